@@ -9,6 +9,7 @@
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/runner_state.h"
 
 namespace cleave {
 namespace {
@@ -21,6 +22,9 @@ constexpr int64_t kCoalesce = kMillisecond;
 // After so many invocations the other handlers get their turn. Otherwise clients that fail at once
 // would keep out Ctrl-C.
 constexpr int kInvocationsAtOnce = 256;
+// Each overdue operation holds a connection, and perhaps a thread of the server. The oldest are
+// kept, because they were under way when the fault began.
+constexpr int kMostOverduePerThread = 3;
 
 Json ErrorOf(const Completion& completion) {
   if (completion.text.empty()) return completion.error.empty() ? Json() : Json(completion.error);
@@ -50,38 +54,6 @@ EventType TypeOf(Outcome outcome) {
 
 }  // namespace
 
-// A client with its current operation. The running coroutine holds it too, so that a client
-// outlives its operation even if the runner has given up on both.
-struct Runner::Session {
-  std::unique_ptr<Client> owned;
-  Client* client = nullptr;  // owned, or the nemesis
-  Invocation invocation;
-  asio::cancellation_signal cancel;
-  bool abandoned = false;  // nobody waits for the answer any more
-};
-
-struct Runner::Worker {
-  int32_t thread = 0;
-  std::string node;
-  std::shared_ptr<Session> session;
-  Op op;                // the open operation
-  int32_t process = 0;  // the process of that operation
-  /// When to cancel the operation, and then when to abandon it; or when a sleep or a pause ends.
-  int64_t deadline = INT64_MAX;
-  int64_t pause = 0;                     // the last one; 0 after an operation that was served
-  bool busy = false, cancelled = false;  // a worker that pauses is neither busy nor free
-};
-
-struct Runner::OnCompletion {
-  std::shared_ptr<Runner*> runner;
-  std::shared_ptr<Session> session;
-  Worker* worker;
-  void operator()(std::exception_ptr error, Completion completion) const {
-    if (*runner == nullptr || session->abandoned) return;
-    (*runner)->Complete(*worker, error, std::move(completion));
-  }
-};
-
 Runner::Runner(asio::any_io_executor executor, RunnerConfig config)
     : executor_(executor),
       config_(std::move(config)),
@@ -110,6 +82,7 @@ Runner::Runner(asio::any_io_executor executor, RunnerConfig config)
 Runner::~Runner() {
   *self_ = nullptr;
   for (const auto& worker : workers_) Abandon(*worker);
+  for (const auto& [process, overdue] : overdue_) Abandon(overdue->worker);
 }
 
 Runner::Worker& Runner::WorkerOf(int32_t thread) {
@@ -265,6 +238,8 @@ void Runner::Invoke(Step step) {
   int64_t timeout = worker.thread < 0 ? config_.nemesis_timeout : config_.op_timeout;
   timeout = std::max(timeout, worker.op.timeout);
   if (worker.op.patience > 0) timeout = std::min(timeout, worker.op.patience);
+  const bool listens = config_.listen && worker.thread >= 0 && worker.op.patience == 0;
+  worker.listen = listens && !unrecorded_ ? config_.listen() : 0;
   worker.deadline = now + (is_invocation ? timeout : worker.op.sleep);
   next_deadline_ = std::min(next_deadline_, worker.deadline);
   if (is_invocation) Start(worker);
@@ -297,7 +272,7 @@ void Runner::Start(Worker& worker) {
   invocation.process = worker.process;
   invocation.thread = worker.thread;
   invocation.time = context_.time;
-  invocation.deadline = worker.deadline;
+  invocation.deadline = worker.deadline + worker.listen;
   asio::awaitable<Completion> answer;
   try {
     answer = session->client->Invoke(invocation);
@@ -374,6 +349,8 @@ void Runner::Expire(Worker& worker, int64_t now) {
     Finish(worker, EventType::kOk);
     return;
   }
+  const bool has_room = std::ssize(overdue_) < int64_t{kMostOverduePerThread} * config_.concurrency;
+  if (worker.listen > 0 && has_room && !worker.cancelled) return KeepListening(worker);
   if (!worker.cancelled) {
     worker.cancelled = true;
     worker.deadline = now + (worker.thread < 0 ? config_.nemesis_grace : config_.grace);
@@ -383,6 +360,41 @@ void Runner::Expire(Worker& worker, int64_t now) {
   }
   Abandon(worker);
   Complete(worker, nullptr, Unanswered("timeout"));
+}
+
+void Runner::KeepListening(Worker& worker) {
+  auto& overdue = overdue_[worker.process];
+  overdue = std::make_unique<Overdue>(Overdue{worker, asio::steady_timer(executor_)});
+  overdue->timer.expires_after(std::chrono::nanoseconds(worker.listen));
+  overdue->timer.async_wait([self = self_, process = worker.process](boost::system::error_code) {
+    if (*self == nullptr || !(*self)->IsOverdue(process)) return;
+    (*self)->CompleteOverdue(process, Unanswered("timeout"));
+  });
+  worker.session = nullptr;
+
+  const Completion timeout = Decide(worker.op.f, worker.op.value, Unanswered("timeout"));
+  const EventType type = TypeOf(timeout.outcome);
+  FillEvent(worker, type, &timeout, Now());
+  if (config_.overdue) config_.overdue(event_);
+  Finish(worker, type);
+  // A process has only one open operation, so here a read ends it too.
+  processes_[worker.thread] = worker.process + config_.concurrency;
+}
+
+void Runner::CompleteOverdue(int32_t process, Completion completion) {
+  Worker& worker = overdue_.at(process)->worker;
+  Abandon(worker);
+  completion = Decide(worker.op.f, worker.op.value, std::move(completion));
+  try {
+    Record(worker, TypeOf(completion.outcome), &completion, Now());
+  } catch (...) {
+    End(std::current_exception());  // Between two Runs it stays open, which means info.
+  }
+  overdue_.erase(process);
+}
+
+void Runner::StopListening() {
+  while (!overdue_.empty()) CompleteOverdue(overdue_.begin()->first, Unanswered("timeout"));
 }
 
 void Runner::Abandon(Worker& worker) {
@@ -401,8 +413,8 @@ void Runner::GiveUp(Worker& worker) {
   if (worker.thread >= 0) processes_[worker.thread] += config_.concurrency;
 }
 
-void Runner::Record(const Worker& worker, EventType type, const Completion* completion,
-                    int64_t now) {
+void Runner::FillEvent(const Worker& worker, EventType type, const Completion* completion,
+                       int64_t now) {
   bool nemesis = worker.thread < 0;
   event_.time = now;
   event_.process = nemesis ? kNemesis : worker.process;
@@ -421,11 +433,16 @@ void Runner::Record(const Worker& worker, EventType type, const Completion* comp
     event_.has_observed = type == EventType::kFail && completion->observed.has_value();
     if (event_.has_observed) event_.observed = *completion->observed;
   }
-  if (unrecorded_) return unrecorded_(event_);
+}
+
+void Runner::Record(const Worker& worker, EventType type, const Completion* completion,
+                    int64_t now) {
+  FillEvent(worker, type, completion, now);
+  if (unrecorded_ && !IsOverdue(worker.process)) return unrecorded_(event_);
   event_.index = index_++;
   config_.journal->Append(event_);
   if (config_.observe) config_.observe(event_);
-  if (nemesis) return;
+  if (worker.thread < 0) return;
   switch (type) {
     case EventType::kInvoke: ++counts_.invoked; break;
     case EventType::kOk: ++counts_.ok; break;

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <exception>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -42,6 +43,12 @@ struct RunnerConfig {
   /// Gets every invocation and completion once it is in the journal, e.g. to judge it. It does not
   /// get the marks of phases. May be empty. Must not call the runner.
   std::function<void(const Event&)> observe;
+  /// For how many nanoseconds after its timeout an operation that is invoked now may still be
+  /// answered. A new process takes over at the timeout, and the generator hears of that as usual.
+  /// But the history gets the true answer. May be empty, which means 0.
+  std::function<int64_t()> listen;
+  /// Gets the completion that such an operation would have had at its timeout. May be empty.
+  std::function<void(const Event&)> overdue;
 };
 
 /// How many operations of clients were recorded so far.
@@ -70,6 +77,10 @@ class Runner {
   void Stop();
   /// Closes all clients, between two Runs. Their threads go on with new processes.
   void CloseClients();
+  /// Records a timeout for each operation whose late answer has not come. These outlast a Run.
+  void StopListening();
+  /// Whether RunnerConfig::overdue has heard of the process's operation. Observers may ask this.
+  bool IsOverdue(int32_t process) const { return overdue_.contains(process); }
 
   /// Records what neither a client nor a fault did, e.g. that a phase of the test begins.
   void Mark(std::string_view what, Json value);
@@ -83,6 +94,7 @@ class Runner {
   struct Session;
   struct Worker;
   struct OnCompletion;
+  struct Overdue;
 
   void Pump();
   void PumpSoon();
@@ -96,8 +108,11 @@ class Runner {
   void Free(Worker& worker);
   void CheckDeadlines(int64_t now);
   void Expire(Worker& worker, int64_t now);
+  void KeepListening(Worker& worker);
+  void CompleteOverdue(int32_t process, Completion completion);
   void Abandon(Worker& worker);
   void GiveUp(Worker& worker);  // abandons it without a completion
+  void FillEvent(const Worker& worker, EventType type, const Completion* completion, int64_t now);
   void Record(const Worker& worker, EventType type, const Completion* completion, int64_t now);
   void Arm(int64_t time);
   void End(std::exception_ptr error);
@@ -112,6 +127,7 @@ class Runner {
   Context context_;
   std::vector<int32_t> processes_;
   std::vector<std::unique_ptr<Worker>> workers_;  // by thread; the nemesis last
+  std::map<int32_t, std::unique_ptr<Overdue>> overdue_;  // by process
   int busy_ = 0;
   int64_t next_deadline_ = INT64_MAX;  // not after any worker's
   Event event_;                        // reused

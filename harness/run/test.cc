@@ -58,6 +58,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
   AwaitSignal();
   TickLater();
   crashes_.at_start = [this](const Node& node, const Program& program) {
+    restarts_ += program.server && prepared_ && Phase() <= kRecovery;
     for (const auto& part : parts_) part->ServerStarts(node, program);
   };
   for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(&crashes_);
@@ -68,6 +69,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
   if (outcome_.error.empty() && prepared_ && !hurry_ && WantsMore()) {
     co_await Guarded(&RunningTest::AfterHeal);
   }
+  runner_.StopListening();
   stopping_ = true;
   co_await Guarded(&RunningTest::BeforeStop);
   co_await Guarded(&RunningTest::LookAtScene);
@@ -95,6 +97,9 @@ RunnerConfig RunningTest::Config() {
   config.journal = &journal_;
   config.log = [this](const std::string& line) { Log(line); };
   config.observe = [this](const Event& event) { Observe(event); };
+  config.listen = [this] { return setup_.listen && Phase() == kMain ? setup_.listen() : 0; };
+  // The recovery expects only what the store has done in time, so it hears of no late answer.
+  config.overdue = [this](const Event& event) { ObserveClient(event); };
   return config;
 }
 
@@ -104,7 +109,7 @@ void RunningTest::Observe(const Event& event) {
     nemesis_works_ = event.type == EventType::kInvoke;
     crashes_.NoteFaults();
     if (setup_.workload.after_fault) setup_.workload.after_fault();
-  } else {
+  } else if (!runner_.IsOverdue(event.process)) {
     ObserveClient(event);
   }
   if (Phase() == kMain) clock_.Progress(event.time);
@@ -185,6 +190,7 @@ void RunningTest::Enter(RunPhase phase) {
     if (ballast_time_ > 0) mark["ballast-ms"] = ballast_time_ / kMillisecond;
   }
   if (Phase() == kDone) mark["stop-ms"] = (runner_.Now() - stopped_at_) / kMillisecond;
+  if (Phase() == kDone) mark["restarts"] = restarts_;
   Mark("phase", std::move(mark));
 }
 
@@ -288,6 +294,7 @@ asio::awaitable<void> RunningTest::LookAtScene() {
   }
   held_ = !violation_.empty() && setup_.scene->Holds();
   if (!held_) co_return;
+  runner_.StopListening();
   co_await Guarded(&RunningTest::AfterFaults);  // Nothing changes the scene.
   if (Phase() == kMain) Warn("a hold skips the final reads, so missing data may only be late");
   progress_.Clear();
@@ -341,6 +348,7 @@ asio::awaitable<void> RunningTest::AfterHeal() {
   start_notice_.Begin(setup_.cluster, "recover", runner_.Now());
   outcome_.recovery = co_await AwaitRecovery(phase);
   if (!setup_.excuse.empty()) outcome_.recovery.excuses.push_back(setup_.excuse);
+  runner_.StopListening();
   if (!hurry_) co_await ReadAndWrite(phase);
   if (hurry_ && Phase() == kFinal) outcome_.recovery = Recovery{};
 }

@@ -71,6 +71,7 @@ struct TestSetup {
   /// Its failure may be an accepted one, which must not hide a store that stays down.
   bool accepts_failures = false;
   std::optional<int64_t> client_pause = std::nullopt;  // in place of the usual RunnerConfig::pause
+  std::function<int64_t()> listen = nullptr;           // RunnerConfig::listen in the main phase
 };
 
 /// The caller's callbacks as one part, and then `parts`.

@@ -1,6 +1,7 @@
 // The clients of a run: those of its workload, spare ones, and the relay that disturbs them.
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/spare_clients.h"
@@ -21,6 +22,20 @@ void SetUpSpareClients(const LiveRun& run) {
   for (size_t i = 0; i < of_threads.size(); ++i) of_threads[i] = nodes[i % nodes.size()]->name();
   setup.spare = std::make_shared<SpareClients>(setup.options, of_threads, Faults());
   setup.parts.push_back(ListeningPart(setup.spare));
+}
+
+/// A leader may acknowledge a write after the election that has overwritten it.
+void SetUpLateAnswers(const LiveRun& run) {
+  const Workload& workload = run.setup.workload;
+  const bool has_table = At(run.setup.target.Description(), "client").contains(workload.interface);
+  // Such a workload would go on without knowing what the history says, e.g. that it holds a lock.
+  const bool follows_answers = workload.file || workload.on_event || workload.on_result ||
+                               std::ranges::count(workload.functions, "release") > 0;
+  if (!has_table || follows_answers || run.plan.options.running) return;
+  run.setup.listen = [&context = run.nemesis.context()] {
+    constexpr int64_t kFailovers = 4, kUsualFailover = 2 * kSecond;
+    return kFailovers * std::max(kUsualFailover, 2 * context.store_timeout);
+  };
 }
 
 void SetUpRelay(const LiveRun& run) {
