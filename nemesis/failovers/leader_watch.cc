@@ -6,7 +6,9 @@
 
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/replica_probe.h"
+#include "harness/run/record/run_effort.h"
 #include "harness/run/spawn.h"
+#include "nemesis/failovers/leader_guess.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -36,10 +38,16 @@ LeaderWatch::LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Targe
       mark_(std::move(mark)),
       service_(Faults()) {}
 
+void LeaderWatch::Guess() {
+  guess_ = std::make_shared<LeaderGuess>(cluster_, target_.Traits().leader.serves_alone);
+}
+
 void LeaderWatch::Take(const Event& event) {
   if (!std::exchange(begun_, true) && cluster_.nodes().size() > 1) {
     Spawn(executor_, "the watch of the leader", Watch());
   }
+  // Later, because the runner is still recording this event.
+  if (guess_ && guess_->Take(event)) asio::post(executor_, [this] { NoteGuess(); });
   if (event.type == EventType::kInvoke) return;
   written_ = written_ || (event.type == EventType::kOk && !IsRead(event.f, event.value));
   if (event.process == kNemesis) {
@@ -79,7 +87,7 @@ asio::awaitable<void> LeaderWatch::Watch() {
     const bool calm = !eager_ && !hurried_ && faults_ <= 0 && now > troubled_ + kAftermath;
     // The first question may have come before the first election.
     const bool too_early = leader_.empty() && written_ && !asked_since_write;
-    if (!calm || answer_ == "none yet" || too_early || now > asked + kRestInCalm) {
+    if (!calm || guess_ || answer_ == "none yet" || too_early || now > asked + kRestInCalm) {
       asked = now;
       asked_since_write = written_;
       try {
@@ -109,7 +117,17 @@ asio::awaitable<std::optional<std::string>> LeaderWatch::Ask() {
     answered_ = question;
     Note(named);
   }
+  if (!named && guess_) co_return NoteGuess();
   co_return named;
+}
+
+std::optional<std::string> LeaderWatch::NoteGuess() {
+  std::optional<std::string> node = guess_->Leader();
+  if (!node || *node == guessed_ || !begun_ || ended_) return node;
+  changes_ += !guessed_.empty();
+  guessed_ = *node;
+  mark_(kGuessedLeaderMark, {{"node", guessed_}});
+  return node;
 }
 
 void LeaderWatch::Note(const std::optional<std::string>& named) {

@@ -3,9 +3,12 @@
 //
 //   leader    {"node": "n2"}, or null while the store names none
 //   rejoined  {"node": "n1"}: a former leader follows again
+//
+// If the store cannot tell, the watch may guess. No checker reads the event "guessed-leader".
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,6 +18,8 @@
 #include "harness/run/live/service_watch.h"
 
 namespace cleave {
+
+class LeaderGuess;
 
 class LeaderWatch {
  public:
@@ -26,6 +31,8 @@ class LeaderWatch {
   LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target, bool eager,
               bool running, Mark mark);
 
+  /// Call it before the first event, if the store never names its leader.
+  void Guess();
   /// Gets every invocation and completion. The first one begins the watch.
   void Take(const Event& event);
   void End() { ended_ = true; }
@@ -49,6 +56,7 @@ class LeaderWatch {
   asio::awaitable<void> Watch();
   std::chrono::nanoseconds Pause() const;
   void Note(const std::optional<std::string>& named);
+  std::optional<std::string> NoteGuess();
   asio::awaitable<void> AskFollowers();
   asio::awaitable<bool> Follows(Node& node);
 
@@ -59,6 +67,8 @@ class LeaderWatch {
   const std::chrono::milliseconds shortest_pause_;
   const Mark mark_;
   ServiceWatch service_;
+  std::shared_ptr<LeaderGuess> guess_;  // may be null
+  std::string guessed_;                 // the last guess
   std::chrono::steady_clock::time_point troubled_;  // the last fault, or operation without answer
   std::chrono::nanoseconds quickest_ = std::chrono::hours(1);  // of all questions
   Json answer_ = "none yet";

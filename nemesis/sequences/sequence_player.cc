@@ -186,7 +186,8 @@ class SequencePlayer {
     if (event == "struck") return !stage_.hunting || !stage_.hunting();
     if (event == "snapshot")
       return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
-    if (event == "leader" && leads_) {
+    const bool named = leads_ && !stage_.guesses_leader;
+    if (event == "leader" && named) {
       const std::string leader = Ask(stage_.leader, pace_.Poll(), now).value_or("");
       elected_ = leader != leader_ && std::ranges::count(cast_, leader) > 0;
       if (elected_) leader_ = leader;
@@ -199,7 +200,7 @@ class SequencePlayer {
       wrote = wrote || service.wrote >= since_;
     }
     if (!others) return true;
-    if (!thorough || !leads_ || !watch_.Away(leader_)) return wrote;
+    if (!thorough || !named || !watch_.Away(leader_)) return wrote;
     // A write is not enough: the clients of other nodes may have found their way to the old leader.
     if (named_at_ < 0) {
       const std::string leader = Ask(stage_.leader, kSecond / 5, now).value_or("");

@@ -37,6 +37,7 @@ struct SequenceStage {
   std::vector<std::string> coordinators = {};  // an isolated node loses these too
   bool leader_only = false;                    // followers refuse all requests
   int64_t time_to_settle = 0;                  // nanoseconds; see MembershipRules
+  bool guesses_leader = false;                 // so only a write shows that there is a new one
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

@@ -96,7 +96,8 @@ class StormMembers : public BackgroundExtras {
       for (const int node : nodes) {
         if (leader >= 0) co_await Change(MemberChange::kJoin, node, leader);
       }
-      led_ = leader >= 0;
+      // A wrong guess of the leader would explain the refusals.
+      led_ = leader >= 0 && context_.target.Traits().leader.told_by != Leadership::kNobody;
       if (maybe_out_.size() < before) continue;
       co_await Sleep(100ms);
       if (ActionClock::now() < restart) continue;

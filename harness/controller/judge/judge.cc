@@ -178,6 +178,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
   Json unchecked = UncheckedOfAll(json["checkers"]);
   json["unchecked"] = std::move(unchecked);
   if (!judgement.health.is_null()) json["health"] = judgement.health;
+  if (judgement.effort) json["effort"] = ToJson(*judgement.effort);
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
   return json;
@@ -277,6 +278,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   }
   AddChecksOfRun(run, judges, &judgement);
   if (run.test) {
+    judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);

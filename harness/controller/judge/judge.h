@@ -15,6 +15,7 @@
 #include "harness/history/history.h"
 #include "harness/history/reader.h"
 #include "harness/history/verdict.h"
+#include "harness/run/record/run_effort.h"
 #include "harness/run/record/test_record.h"
 
 namespace cleave {
@@ -39,6 +40,7 @@ struct Judgement {
   std::string promise;  // as in Judges
   std::string proven = {};  // what a valid verdict shows, if that is less than the promise
   Json health = nullptr;    // of a run: see checkers/health/health.h
+  std::optional<RunEffort> effort = {};
 };
 
 /// The format that --format names. Throws UsageError for an unknown name.

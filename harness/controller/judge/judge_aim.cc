@@ -7,13 +7,15 @@
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/run_effort.h"
 
 namespace cleave {
 namespace {
 
 bool RecordsAnyLeader(const History& history) {
   return std::ranges::any_of(history.faults(), [&history](const FaultEvent& event) {
-    return history.FunctionName(event.function) == "leader" &&
+    const std::string& name = history.FunctionName(event.function);
+    return (name == "leader" || name == kGuessedLeaderMark) &&
            !TextAt(history.values().ToJson(event.value), "node").empty();
   });
 }

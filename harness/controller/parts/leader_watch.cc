@@ -1,5 +1,6 @@
 // Records the store's leader, and paces the clients during the outages of --failovers.
 #include "harness/controller/parts/parts.h"
+#include "harness/history/convergence.h"
 #include "harness/run/clients/outage_pacer.h"
 #include "nemesis/failovers/leader_watch.h"
 
@@ -13,6 +14,13 @@ asio::awaitable<void> PaceClients(TestSetup* setup) {
   co_return;
 }
 
+/// The verdict of --failovers depends on who leads, and a store that only converges needs none.
+bool MayGuessLeader(const TestOptions& options, const Leadership& leader) {
+  if (leader.told_by != Leadership::kNobody || options.nodes == 1) return false;
+  if (options.failovers > 0 || options.running) return false;
+  return leader.Declared() || !OnlyConverges(options.consistency);
+}
+
 }  // namespace
 
 void SetUpLeaderWatch(const LiveRun& run) {
@@ -21,6 +29,7 @@ void SetUpLeaderWatch(const LiveRun& run) {
   const auto watch = std::make_shared<LeaderWatch>(
       run.io.get_executor(), setup->cluster, setup->target, failovers, setup->options.running,
       [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
+  if (MayGuessLeader(setup->options, setup->target.Traits().leader)) watch->Guess();
   run.cues.Watch(watch.get());
   run.nemesis.context().ask_for_leader = [watch = watch.get()] { return watch->Ask(); };
   setup->parts.push_back(ListeningPart(watch));

@@ -57,6 +57,7 @@ void SetUpSequences(const LiveRun& run) {
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
   stage.leader_only = setup->target.Traits().leader.serves_alone == true;
+  stage.guesses_leader = setup->target.Traits().leader.told_by == Leadership::kNobody;
   if (const auto* rules = setup->target.membership_rules()) {
     stage.time_to_settle = rules->TimeToSettle().count();
   }

@@ -224,6 +224,9 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
     if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
     lines.insert(lines.end(), own.begin(), own.end());
   }
+  if (judgement.verdict == Verdict::kValid && judgement.effort) {
+    AddLines(SummaryLine::kPlain, 2, "effort: " + judgement.effort->Words(), &lines);
+  }
   AddAdviceOnStaleReads(judgement, history, &lines);
   return lines;
 }

@@ -1,0 +1,42 @@
+// How hard a run has looked.
+#include "harness/run/record/run_effort.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/history/reader.h"
+
+namespace cleave {
+namespace {
+
+TEST(RunEffort, AWriteThatWasOverwrittenIsNotReadBack) {
+  std::string text;
+  const auto mark = [&text](const char* f, const Json& value) {
+    text += DumpJson({{"process", "nemesis"}, {"type", "info"}, {"f", f}, {"value", value}}) + "\n";
+  };
+  const auto call = [&text](const char* node, const char* f, const char* key, int value) {
+    Json event = {{"process", 0}, {"node", node}, {"f", f}, {"key", key}, {"value", value}};
+    for (const char* type : {"invoke", "ok"}) {
+      event["type"] = type;
+      text += DumpJson(event) + "\n";
+    }
+  };
+  for (const char* node : {"n1", "", "n1", "n2"}) mark("leader", {{"node", node}});
+  call("n3", "write", "a", 1);
+  call("n3", "read", "a", 1);
+  call("n3", "write", "a", 2);
+  call("n3", "write", "b", 1);
+  mark("phase", {{"phase", "final"}});
+  call("n1", "read", "a", 2);
+  call("n2", "read", "a", 2);
+  call("n2", "read", "b", 1);
+  EXPECT_FALSE(EffortOfRun(ReadHistoryText(text, "history.jsonl"), 3));
+
+  mark("phase", {{"phase", "done"}, {"restarts", 4}});
+  const RunEffort effort = EffortOfRun(ReadHistoryText(text, "history.jsonl"), 3).value();
+  EXPECT_EQ(effort.writes, 3u);
+  EXPECT_EQ(EffortFromJson(ToJson(effort)).value().Words(),
+            "1 leader change, 4 restarts, 2 writes read back on 2 of 3 nodes");
+}
+
+}  // namespace
+}  // namespace cleave
