@@ -1,7 +1,12 @@
 // See plan_audit.h.
 #include "harness/controller/plan/plan_audit.h"
 
+#include <algorithm>
+
 #include "harness/base/suggest.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/sequences.h"
 #include "targets/common/audit/audit_file.h"
 
 namespace cleave {
@@ -22,6 +27,31 @@ void RequireAudit(const Plan& plan) {
                               ? "it must wait for the store, which --recovery-time 0 forbids"
                               : WhyTargetHasNoAudit(plan);
   if (!why.empty()) throw UsageError("--audit is impossible: " + why);
+}
+
+AuditPlan::Handover HandoverOfRun(const TestOptions& options,
+                                  const std::vector<std::string>& avoid) {
+  using enum AuditPlan::Handover;
+  // Each failover may lose some writes then, and those of the audit would not be counted.
+  if (!options.max_rpo.empty() || options.failovers > 0) return kNone;
+  const auto allowed = [&avoid](const char* fault) {
+    return !IsAvoided(avoid, fault, "leader") && !IsAvoided(avoid, fault, "one") &&
+           !IsAvoided(avoid, fault, "minority");
+  };
+  bool cuts = false, pauses = false, kills = false;
+  for (const std::string& word : options.nemesis) {
+    const FaultInfo& row = *ResolveFault(word);
+    cuts = cuts || row.strikes == Strikes::kLinks || row.Has(kForcesElections);
+    pauses = pauses || (row.strikes == Strikes::kNodes && row.Has(kSilencesNodes));
+    kills = kills || row.Has(StrikesAtPoints(row) ? kEndsServers : kKillsServers);
+  }
+  if (cuts && allowed("partition")) return kPartition;
+  if (pauses && allowed("pause")) return kPause;
+  // Nearly all nodes restart within moments, which a store without a disk need not survive.
+  if (IsAvoided(avoid, "kill", "all")) return kNone;
+  if (kills && allowed("kill")) return kKill;
+  const bool restarts = AnyFaultHas(options.nemesis, kEndsServers | kHealsByRestart);
+  return restarts && allowed("shutdown") ? kShutdown : kNone;
 }
 
 }  // namespace cleave

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/controller/plan/plan.h"
+#include "harness/run/audit/audit_plan.h"
 
 namespace cleave {
 
@@ -10,5 +11,10 @@ void RequireAudit(const Plan& plan);
 
 /// "" if the run can have an audit.
 std::string WhyTargetHasNoAudit(const Plan& plan);
+
+/// The gentlest fault that takes a leader away, of the kinds that the run demands the store to
+/// survive. It depends on the options alone, so that the run's command repeats it.
+AuditPlan::Handover HandoverOfRun(const TestOptions& options,
+                                  const std::vector<std::string>& avoid);
 
 }  // namespace cleave

@@ -30,7 +30,10 @@ std::string WhyNoAudit(const TestSetup& setup, const LastPhase& phase, const Rec
 
 }  // namespace
 
-std::string Audit::WaitsFor() const { return working_ ? steps_->WaitsFor() : ""; }
+std::string Audit::WaitsFor() const {
+  if (touring_) return "each node to lead";
+  return working_ ? steps_->WaitsFor() : "";
+}
 
 asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome) {
   // The shrinker plays many lists of requests in one run. A list that keeps a node from becoming
@@ -42,6 +45,11 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
     steps_ = StepsOfAudit(plan_, setup_, memory_, phase, outcome->interrupted);
     working_ = true;
     co_await steps_->Look();
+    const auto stop = [&] { return HasFailedOtherwise(*outcome) || *phase.recovery.give_up; };
+    const LeaderTour tour = {setup_, phase, tour_notes_, plan_.handover, stop};
+    touring_ = tour.how != AuditPlan::Handover::kNone;
+    if (touring_) co_await ReadEveryReplica(tour, steps_->record());
+    touring_ = false;
     working_ = false;
     outcome->audit = steps_->Record();
   } else if (plan_.dump || setup_.options.audit) {

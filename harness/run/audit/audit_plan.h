@@ -24,6 +24,8 @@ using AuditCommand =
 
 struct AuditPlan {
   enum Restart { kUnknown, kNever, kKill, kStop };
+  /// The fault by which a leader is made to give way: see leader_tour.h.
+  enum class Handover { kNone, kPartition, kPause, kKill, kShutdown };
 
   AuditCommand dump, integrity;  // may be empty
   std::map<std::string, AuditCommand> backups;
@@ -33,6 +35,7 @@ struct AuditPlan {
   int64_t patience = 20'000'000'000;  // nanoseconds for which copies may differ without progress
   bool reads_may_lag = false;         // the store's promise allows stale reads
   bool only_check = false;            // no model judges the answers, as in the workload api
+  Handover handover = Handover::kNone;
 };
 
 }  // namespace cleave

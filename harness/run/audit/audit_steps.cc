@@ -480,7 +480,6 @@ class StepsOnStore : public AuditSteps {
   const int64_t for_lag_;  // and for a node that makes none, but knows that it is behind
   const AuditPace clock_;
   LeftOut left_out_;
-  AuditRecord record_;
   Dumps dumps_;  // the last ones before the restart
   std::set<std::string> without_dump_;
   int64_t settled_ = 0;  // nanoseconds until the dumps last changed

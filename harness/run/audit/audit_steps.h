@@ -1,6 +1,7 @@
 // The steps of the audit, and how long each waits. See README.md.
 #pragma once
 
+#include "harness/run/audit/audit_record.h"
 #include "harness/run/audit/run_memory.h"
 #include "harness/run/test.h"
 
@@ -15,6 +16,11 @@ class AuditSteps {
   /// See audit_record.h. An audit that was cut short shows nothing but what it has found.
   virtual Json Record() const = 0;
   virtual std::string WaitsFor() const = 0;
+  /// For the steps that other files have.
+  AuditRecord* record() { return &record_; }
+
+ protected:
+  AuditRecord record_;
 };
 
 /// Everything must outlive the result.
