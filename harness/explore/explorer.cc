@@ -30,7 +30,7 @@ class Explorer : public RunSearch {
       for (const NightRun& run : resumed) memory_.Add(run);
     }
     for (const NightRun& run : resumed) {
-      if (DropRefusedWorkload(run)) continue;
+      if (DropRefusedChoice(run)) continue;
       CountTrial(run.explored, &tonight_);
       CountOutcome(run, &tonight_);
       NoteCulprits(run);
@@ -49,7 +49,8 @@ class Explorer : public RunSearch {
     const double most =
         memory_.runs > 0 ? seconds_left - 1.2 * memory_.overhead - 1 : seconds_left / 2;
     if (seconds_left < 1 || (most < kShortestRun && tonight_.all.begun > 0)) return std::nullopt;
-    if (!space_.setup().refused_workloads.empty() && space_.Values("workload").empty()) {
+    if (!space_.setup().refused.empty() && !space_.Fixed("workload") &&
+        space_.Values("workload").empty()) {
       return std::nullopt;
     }
     if (!again_.empty()) {
@@ -86,7 +87,7 @@ class Explorer : public RunSearch {
     WithFile([run](const auto& file) { RememberRun(file, *run); });
     run->explored.news = memory_.Add(*run);
     if (!run->first.store_version.empty()) version_ = run->first.store_version;
-    if (DropRefusedWorkload(*run)) return CountTrial(run->explored, &tonight_, -1);
+    if (DropRefusedChoice(*run)) return CountTrial(run->explored, &tonight_, -1);
     CountOutcome(*run, &tonight_);
     go_on_ = go_on_ || run->first.verdict == "invalid";
   }
@@ -100,11 +101,11 @@ class Explorer : public RunSearch {
 
  private:
   /// Returns whether the run had one. A later search tries it again, because the store may grow.
-  bool DropRefusedWorkload(const NightRun& run) {
-    const std::string workload = RefusedWorkloadOf(run);
-    if (workload.empty()) return false;
+  bool DropRefusedChoice(const NightRun& run) {
+    const std::string choice = RefusedChoiceOf(run);
+    if (choice.empty()) return false;
     ExploreSetup setup = space_.setup();
-    setup.refused_workloads.insert(workload);
+    setup.refused.insert(choice);
     space_ = SearchSpace(std::move(setup));
     return true;
   }

@@ -18,13 +18,16 @@ const SearchPreferences& PreferencesOfSearch() {
       // because a store has dozens, and each takes a restart.
       .kinds = {kMixedStormKind, kWrittenKind,  kStormKind,       kComposedKind, kMixedStormKind,
                 kPointsKind,     kWrittenKind,  kMaintenanceKind, kStormKind,    kWrittenKind,
+                kLargeValuesKind,
                 kMixedStormKind, kComposedKind, kRequestsKind,    kPointsKind,   kWrittenKind,
                 kRandomKind,     kPointsKind,   kMixedStormKind,  kCalmKind,     kRecoveryKind},
       // Three take a second each, and show whether a store keeps its basic promises. Two reach code
-      // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Then
-      // each other sequence runs once, and last of all those that ask for more load or nodes.
+      // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Four
+      // strike where no other replica repairs the damage. Then each other sequence runs once, and
+      // last of all those that ask for more load or nodes.
       .first_sequences = {"blackout", "crash-all", "isolate-leader", "snapshot-then-crash",
-                          "torn-writes"},
+                          "torn-writes", "crash-on-full-disks", "leader-returns-last",
+                          "unreadable-at-start", "voter-restarts"},
       // Most bugs show within seconds under the right options, so early runs try many options.
       // Later runs are longer, and lose less time to their start and their audit.
       .early_runs = 30,
@@ -135,6 +138,16 @@ const RunKind& RunKindNamed(const std::string& name) {
        .rates = {100, 300},
        .clients = {5, 10},
        .timeouts = {"2s"}},
+      // Hand-written journals and protocols often have buffers of 4 or 64 KiB. The rate is low, so
+      // that the size is tested, and not the throughput.
+      {.name = kLargeValuesKind,
+       .workloads = {kAnyModel},
+       .thresholds = {kVaried, kSmall},
+       .nodes = {3},
+       .rates = {30},
+       .clients = {5},
+       .timeouts = {"2s"},
+       .value_sizes = {70'000, 5000}},
       // A slow disk stretches an admin operation, so that writes and crashes fall into it.
       {.name = kMaintenanceKind,
        .workloads = {kKeepsWrites, kKeepsWrites, kApi},

@@ -19,7 +19,8 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kComposedKind[] = "composed", kPointsKind[] = "points",
                       kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
                       kRequestsKind[] = "requests", kStormKind[] = "storms",
-                      kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery";
+                      kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
+                      kLargeValuesKind[] = "large-values";
 inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
                       kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
 
@@ -41,6 +42,7 @@ struct RunKind {
   InTurn<std::string> faults = {};  // of which each run has one
   double slow_disk = 0;             // the chance that a run has this fault too
   std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
+  InTurn<int> value_sizes = {};        // bytes; empty: the workload's own values
 
   bool IsStorm() const { return name == kStormKind || name == kMixedStormKind; }
 };

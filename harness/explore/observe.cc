@@ -5,10 +5,13 @@
 #include <set>
 
 #include "harness/base/words.h"
+#include "harness/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/record/results.h"
+#include "harness/run/record/run_effort.h"
 #include "harness/suite/run_files.h"
+#include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -45,8 +48,12 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   const Json& availability = DataOf(results, "availability");
   const Json& total = At(DataOf(results, "stats"), "total");
   std::set<std::string> covered, signs;
+  const std::optional<RunEffort> effort = EffortFromJson(At(results, "effort"));
+  const bool no_election = effort && effort->leader_changes == 0;
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") != true) continue;
+    const FaultInfo* const row = FindFault(TextAt(fault, "fault"));
+    if (no_election && row != nullptr && row->Has(kForcesElections)) continue;
     covered.insert("fault=" + TextAt(fault, "fault"));
     if (At(fault, "action") == true) covered.insert("action=" + TextAt(fault, "fault"));
   }
@@ -59,7 +66,9 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   for (const std::string& choice : run->chosen) {
     if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
     if (choice.starts_with("action=")) continue;
-    const std::string fault = RequestedFault(choice.substr(choice.find('=') + 1)).fault;
+    const std::string value = choice.substr(choice.find('=') + 1);
+    if (no_election && choice.starts_with("order=") && RunKindNamed(value).IsStorm()) continue;
+    const std::string fault = RequestedFault(value).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
   }
   if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());

@@ -20,5 +20,18 @@ TEST(ObserveRun, CoverageAndPaceComeFromEvents) {
   EXPECT_EQ(run.failover, 1.5);
 }
 
+TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
+  for (const int changes : {0, 1}) {
+    const TemporaryDirectory directory;
+    directory.Write("results.json", R"({"checkers": [
+        {"checker": "stats", "data": {"total": {"ok": 1}}},
+        {"checker": "availability", "data": {"faults": [{"fault": "storm", "effective": true}]}}],
+        "effort": {"leader-changes": )" + std::to_string(changes) + "}}");
+    ExploredRun run = {.chosen = {"order=storms", "shape=storm:chase"}};
+    ObserveRun(directory.path(), &run);
+    EXPECT_EQ(std::ssize(run.covered), 3 * changes);
+  }
+}
+
 }  // namespace
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/explore/kinds.h"
+#include "harness/explore/store_traits.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/target.h"
@@ -38,13 +39,6 @@ std::vector<std::string> Both(std::vector<std::string> first,
 bool NeedsOtherNodes(const std::string& word) {
   const std::string fault = RequestedFault(word).fault;
   return fault == "replace" || fault == "damage" || fault == "disk-lies";
-}
-
-/// A store with a leader may promise little too, as when its followers serve reads.
-bool LacksLeaderToAimAt(const Plan& plan) {
-  const TargetInfo& target = *plan.target;
-  if (target.storms.in_search || target.traits.leader.Declared()) return false;
-  return IsLeaderless(target, plan.options);
 }
 
 }  // namespace
@@ -123,8 +117,8 @@ bool SearchSpace::Has(std::string_view dimension, const std::string& value) cons
 
 void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
                       const std::string& why_not) {
-  if (dimension == "workload" && setup_.refused_workloads.contains(value)) {
-    items_["workload=" + value] = kServerRefusesIt;
+  if (setup_.refused.contains(dimension + "=" + value)) {
+    items_[dimension + "=" + value] = kServerRefusesIt;
     return;
   }
   items_[dimension + "=" + value] = why_not.substr(0, why_not.find('\n'));
@@ -373,7 +367,7 @@ std::vector<std::string> SearchSpace::SurvivedStorms() const {
            !setup_.impossible.contains(fault);
   };
   const TargetInfo::Storms& storms = base_.target->storms;
-  if (!storms.in_search || !survived("partition") || !survived("hold")) return {};
+  if (!GetsStorms(base_) || !survived("partition") || !survived("hold")) return {};
   std::vector<std::string> words;
   for (const std::string& shape : StormShapes()) {
     const std::string word = kStorm + (":" + shape);
@@ -446,6 +440,7 @@ void SearchSpace::AddOrders() {
                                                   : "it needs a fault that is left out");
   }
   AddKind(kWrittenKind, !Values("sequence").empty());
+  if (!Fixed("nemesis") && why_not.empty()) AddLargeValues();
   if (leaderless) return;  // The other kinds of run aim at leaders and their logs.
   AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
   if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
@@ -453,6 +448,16 @@ void SearchSpace::AddOrders() {
 
 void SearchSpace::AddKind(const char* name, bool possible) {
   if (possible) Add("order", name, 1);
+}
+
+/// Other targets can name sizes that suit them in their variants.
+void SearchSpace::AddLargeValues() {
+  if (!HasTableOfRequests(*base_.target) || base_.options.running || Fixed("rate")) return;
+  for (const int size : RunKindNamed(kLargeValuesKind).value_sizes) {
+    AddOption("value-size", {std::to_string(size)});
+  }
+  const bool has_workload = Fixed("workload") || Has("workload", base_.options.workload);
+  AddKind(kLargeValuesKind, has_workload && !Values("value-size").empty());
 }
 
 void SearchSpace::AddFocusedKinds() {

@@ -20,7 +20,7 @@ struct ExploreSetup {
   TestRequest request;                            // its options stay fixed
   std::vector<std::string> survives, avoid;       // beside those of TargetInfo
   std::map<std::string, std::string> impossible;  // faults, with the reason
-  std::set<std::string> refused_workloads;        // by the server, in runs of this search
+  std::set<std::string> refused;                  // see RefusedChoiceOf
   std::filesystem::path memory;
   std::vector<KnownBug> bugs;  // of the target
   bool favour_new = false;
@@ -93,6 +93,7 @@ class SearchSpace {
   void AddOrders();
   void AddKind(const char* name, bool possible);
   void AddFocusedKinds();
+  void AddLargeValues();
 
   ExploreSetup setup_;
   Plan base_;

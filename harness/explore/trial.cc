@@ -73,6 +73,7 @@ class Trial {
     if (workload.keyed && kind.name == kCalmKind) {
       for (const char* option : {"key-count", "ops-per-key"}) Set(option, Pick(option));
     }
+    if (!kind.value_sizes.empty()) PickOption("value-size", InDecimal(kind.value_sizes), faults);
     PickSettings();
     options_ = options_.With(SearchSpace::Load(load));
     options_ = options_.With(space_.Variant(variant));
@@ -124,7 +125,11 @@ class Trial {
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
     const WorkloadClass wanted = kind.workloads[turns_.RunsOfKind() % kind.workloads.size()];
-    const std::string name = Pick("workload", nullptr, [&](const auto& one, double weight) {
+    // The space knows only of this workload that it takes large values.
+    const auto fits = [&](const std::string& one) {
+      return kind.value_sizes.empty() || one == Base().workload;
+    };
+    const std::string name = Pick("workload", fits, [&](const auto& one, double weight) {
       if (one == kApiWorkload) return wanted == WorkloadClass::kApi ? weight : 0;
       const WorkloadTraits traits = TraitsOfWorkload(one);
       // Each data type has its own way to merge, so none stands for the others.

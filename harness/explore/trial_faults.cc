@@ -53,6 +53,7 @@ class FaultChooser {
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
     if (kind == kRecoveryKind) AddRecovery();
+    if (kind == kLargeValuesKind) AddRestarts();
     if (kind == kStormKind) AddStorm();
     if (kind == kMixedStormKind) AddMixedStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
@@ -152,9 +153,21 @@ class FaultChooser {
     Scatter(kBeatsPerFault * beat_);
   }
 
-  /// It lasts for the whole run.
+  /// Makes room for several elections, and returns the seconds of one; 0 if that is unknown.
+  double StretchStorm() {
+    constexpr double kElectionsOfStorm = 8, kSlowElection = 2;
+    // Its timers are shorter than those with which the failover was measured.
+    if (!space_.base().target->storms.variant.empty()) return 0;
+    run_.seconds = std::max(run_.seconds, kElectionsOfStorm * trial_.failover);
+    if (trial_.failover > kSlowElection) run_.prefers["rate"] = "100";
+    return trial_.failover;
+  }
+
+  /// It lasts for the whole run. The chase comes first, because it has the most elections.
   void AddStorm() {
-    AddShapeOf(kStorm);
+    if (turns_.RunsOfKind() == 0) MayAdd(1, {kStorm + std::string(":") + kChaseStorm});
+    if (faults_.empty()) AddShapeOf(kStorm);
+    StretchStorm();
     SetInterval(run_.seconds / 4);
   }
 
@@ -171,7 +184,7 @@ class FaultChooser {
     MayAdd(chance.failing_disk, {"disk-errors:one"});
     if (Draws(chance.resets)) AddShapeOf("reset");
     if (Draws(chance.actions)) AddActions(1);
-    SetInterval(0.5);
+    SetInterval(std::max(0.5, StretchStorm()));
   }
 
   void AddPointFault() {
@@ -188,6 +201,12 @@ class FaultChooser {
     }
     if (Draws(0.7)) AddActions(random_.Between(1, 3));
     Scatter(std::clamp(kBeatsPerFault * beat_, 1.0, kLongestWaitAtPoints));
+  }
+
+  /// The servers must read their files again, with nobody to make up for a loss if possible.
+  void AddRestarts() {
+    if (!MayAdd(1, {"kill:all", "power-loss:all"})) MayAdd(1, {"kill:one"});
+    if (!faults_.empty()) Scatter(std::max(1.0, kBeatsPerFault * beat_));
   }
 
   void AddCalmActions() {

@@ -95,6 +95,9 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   if (!RefusedWorkloadOf(*run).empty()) {
     return set(RunStatus::kUndecided, {"refused workload"}, attempt.reason);
   }
+  if (!RefusedChoiceOf(*run).empty()) {
+    return set(RunStatus::kUndecided, {"refused values"}, "The store took no value of this size.");
+  }
   if (!attempt.error.empty()) return set(RunStatus::kError, {attempt.error}, attempt.reason);
   if (attempt.anomalies.empty() && attempt.verdict != "valid") {
     return set(RunStatus::kUndecided, {attempt.verdict}, attempt.reason);

@@ -109,6 +109,7 @@ RunAttempt AttemptOfResults(const Json& results) {
   const StoredResults stored(results);
   attempt.verdict = stored.verdict;
   attempt.unchecked = ListAt(results, "unchecked");
+  attempt.effort = At(results, "effort");
   attempt.ok = CountAt(At(results, "counts"), "ok");
   attempt.warnings = stored.health_warnings;
   size_t anomalies = 0;

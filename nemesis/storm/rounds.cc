@@ -29,7 +29,9 @@ StormRounds::StormRounds(const StormPlan& plan, std::function<void(const StormRo
 /// Most silences are cut short by an election that had begun before, so a high one is typical.
 int64_t StormRounds::Timeout() const {
   if (plan_.timeout > 0) return plan_.timeout;
-  if (silences_.empty()) return kFirstTimeout;
+  if (silences_.empty()) {
+    return std::clamp(plan_.expected_timeout, kFirstTimeout, kLongestTimeout);
+  }
   std::vector<int64_t> sorted(silences_.begin(), silences_.end());
   std::ranges::sort(sorted);
   return std::clamp(sorted[sorted.size() * 3 / 4], kShortestTimeout, kLongestTimeout);
@@ -38,7 +40,7 @@ int64_t StormRounds::Timeout() const {
 int64_t StormRounds::Advance(int64_t now) {
   // The first round is calm, and shows who leads.
   if (ends_ == 0) {
-    ends_ = now + 2 * Timeout();
+    ends_ = now + 2 * (plan_.timeout > 0 ? plan_.timeout : kFirstTimeout);
     round_.began = heard_ = now;
   }
   if (now >= ends_) NextRound(now);

@@ -31,6 +31,7 @@ struct StormPlan {
   int64_t timeout = 0;
   /// Cuts each new leader off at its first messages.
   bool chase = false;
+  int64_t expected_timeout = 0;  // holds until the first measurement; 0: a short one
 };
 
 class StormRounds : public LinkGate {

@@ -40,7 +40,7 @@ struct StormCourse {
     ++rounds;
     // Stalls lengthen the silences, and must not grow by their own effect.
     if (timeout == 0 || round.timeout < timeout) timeout = round.timeout;
-    context.store_timeout = timeout;
+    if (timeout > 0) context.store_timeout = timeout;
     cuts += round.cut_off;
     messages += round.messages;
     if (extras) extras->AtRound(round);
@@ -79,7 +79,8 @@ class Storm : public Fault {
     const StormPlan plan = {.nodes = context.StoreNodes(),
                             .seed = parameters.value("seed", uint64_t{0}),
                             .timeout = parameters.value("timeout-ms", int64_t{0}) * kMillisecond,
-                            .chase = shape == kChaseStorm};
+                            .chase = shape == kChaseStorm,
+                            .expected_timeout = context.store_timeout};
     course_ = std::make_shared<StormCourse>(
         StormCourse{context, MakeStormExtras(shape, context, executor, plan.seed)});
     if (course_->extras) co_await course_->extras->Prepare();

@@ -114,13 +114,14 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
            !file.json.contains("leader_only"),
        R"("leader_only": true says that only one node serves)"},
       {several && !file.HasLeader() && file.facts.empty(),
-       R"("leader" lets faults aim at the leader)"},
+       R"("leader" names the leader, which Cleave otherwise guesses)"},
       {several && file.HasLeader() && !file.consensus_terms && file.facts.empty(),
        R"("consensus_terms": true checks that a term has one leader, if "leader" gives the term)"},
       {!At(file.json, "audit").contains("dump"),
        R"("audit" with a "dump" compares the nodes' data)"},
       {several && file.facts.empty(), R"("facts" checks terms and positions during the run)"},
-      {several && !stage.plan.target->storms.in_search && (file.HasLeader() || !file.facts.empty()),
+      {several && !stage.plan.target->storms.in_search && file.table.empty() &&
+           At(file.json, "leader_only") != true && (file.HasLeader() || !file.facts.empty()),
        R"("storm" lets a search play storms of elections)"},
       {lacks_function("cas"), R"("cas" and "delete" in "client" test more of the store)"}};
   constexpr size_t kFewKeys = 4;

@@ -52,6 +52,19 @@ std::shared_ptr<RunPart> GatePart(auto gate, const std::function<bool()>& is_ope
       {.take = [gate](const Event& event) { gate->Take(event); }, .wrap_faults = hold_back});
 }
 
+/// A store that keeps its clients waiting at its start is probably holding its first election. A
+/// storm would need many rounds to find so long a timeout by itself.
+std::shared_ptr<RunPart> FirstElectionPart(FaultContext* context) {
+  const auto take = [context, began = int64_t{-1}, over = false](const Event& event) mutable {
+    if (began < 0) began = event.time;
+    if (over || (event.process != kNemesis && event.type != EventType::kOk)) return;
+    over = true;
+    const int64_t waited = event.time - began;
+    if (event.process != kNemesis && waited > kSecond) context->store_timeout = waited / 2;
+  };
+  return PartOf({.take = take});
+}
+
 }  // namespace
 
 void SetUpFaults(const LiveRun& run) {
@@ -88,6 +101,7 @@ void SetUpStorms(const LiveRun& run) {
   const TestOptions& options = run.plan.options;
   if (AnyFaultHas(options.nemesis, kForcesElections)) {
     run.setup.client_pause = PauseInStorm(options.concurrency, options.rate);
+    run.setup.parts.push_back(FirstElectionPart(&context));
   }
 }
 

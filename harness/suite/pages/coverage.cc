@@ -30,6 +30,7 @@ constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"rare-variant", "Rare variants"},
     {"beside", "Beside the workload"},
     {"load", "Load"},
+    {"value-size", "Bytes of a value"},
     {"tuning", "Settings"},
     {"setting", "Settings of the workload"},
     {"key-count", "Keys at once"},
@@ -47,9 +48,10 @@ std::map<std::string, DimensionCoverage> CoverageOf(const TestDigest& test) {
   std::map<std::string, size_t> runs, failures;
   std::map<std::string, std::string> space = test.test->explore.space;
   for (const NightRun* run : test.runs) {
-    const std::string refused = RefusedWorkloadOf(*run);
-    if (!refused.empty()) space["workload=" + refused] = kServerRefusesIt;
+    const std::string refused = RefusedChoiceOf(*run);
+    if (!refused.empty()) space[refused] = kServerRefusesIt;
     for (const std::string& item : run->explored.covered) {
+      if (item == refused) continue;
       ++runs[item];
       failures[item] += run->first.verdict == "invalid";
     }

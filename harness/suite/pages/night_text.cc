@@ -5,6 +5,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/run/record/run_effort.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/finding_table.h"
 #include "harness/suite/pages/night_pages.h"
@@ -85,6 +86,16 @@ std::string CoverageLines(const NightDigest& digest, const std::string& before,
     if (!covered.empty()) text += before + escape(test.test->name + ": " + covered) + "\n";
   }
   return text;
+}
+
+/// How hard a search that found nothing has looked; "" for other nights.
+std::string EffortLine(const NightDigest& digest) {
+  if (!IsSearch(*digest.night) || digest.exit_code != 0) return "";
+  RunEffort sum;
+  for (const NightRun& run : digest.night->runs) {
+    if (const auto effort = EffortFromJson(run.first.effort)) sum.Add(*effort);
+  }
+  return sum.nodes == 0 ? "" : "  effort of all runs: " + sum.Words() + "\n";
 }
 
 std::string DifferencesNote(const TestChange& test) {
@@ -189,6 +200,7 @@ std::string NightText(const NightDigest& digest, bool terminal) {
     text += "  warning: " + OneLine(warning.test) + "\n";
     for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
   }
+  text += EffortLine(digest);
   return text + CoverageLines(digest, "  ", OneLine) + FindingTableText(digest, terminal);
 }
 

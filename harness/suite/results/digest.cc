@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/suite/results/refused_workload.h"
@@ -33,7 +34,9 @@ bool MissedAllFaults(const TestDigest& test) {
     return is_fault(item.first) && item.second.empty();
   });
   const bool struck = std::ranges::any_of(test.runs, [&](const NightRun* run) {
-    return std::ranges::any_of(run->explored.covered, is_fault);
+    // A storm without an election is not covered, but it has held packets all the same.
+    const bool felt = !run->explored.covered.empty() && CountAt(run->explored.pace, "faults") > 0;
+    return felt || std::ranges::any_of(run->explored.covered, is_fault);
   });
   return wanted && !struck && test.decided() > 0 && test.failures() == 0;
 }
@@ -57,7 +60,7 @@ std::vector<TestDigest> DigestTests(const Night& night) {
     }
     test.too_rare = IsTooRare(test, night);
     const size_t begun = std::ranges::count_if(
-        test.runs, [](const NightRun* run) { return RefusedWorkloadOf(*run).empty(); });
+        test.runs, [](const NightRun* run) { return RefusedChoiceOf(*run).empty(); });
     test.searched = test.test->explore.budget > 0 && 2 * test.decided() >= begun;
   }
   return tests;
@@ -230,7 +233,7 @@ int NightExitCode(const NightDigest& digest) {
 }  // namespace
 
 RunStatus TestDigest::StatusOf(const NightRun& run) const {
-  if (!RefusedWorkloadOf(run).empty()) {
+  if (!RefusedChoiceOf(run).empty()) {
     return decided() > 0 ? RunStatus::kVacuous : RunStatus::kError;
   }
   if (searched && run.status == RunStatus::kUndecided && run.first.verdict == "vacuous")

@@ -115,6 +115,7 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
   if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
   if (!attempt.unchecked.empty()) json["unchecked"] = attempt.unchecked;
   if (!attempt.missing.empty()) json["missing"] = attempt.missing;
+  if (!attempt.effort.is_null()) json["effort"] = attempt.effort;
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
@@ -135,6 +136,7 @@ RunAttempt AttemptFromJson(const Json& json) {
   attempt.rpo = json.value("rpo_writes", -1.0);
   if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
   attempt.unchecked = json.value("unchecked", Json::array());
+  attempt.effort = json.value("effort", Json());
   attempt.missing = json.value("missing", "");
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));

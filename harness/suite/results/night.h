@@ -55,6 +55,7 @@ struct RunAttempt {
   double rto = -1, rpo = -1;  // of the worst failover: milliseconds without writes; lost writes
   Json unchecked = Json::array();  // as in results.json
   std::string missing = {};        // as in test.json
+  Json effort = nullptr;           // as in results.json
 };
 
 /// What a run means for the night, from best to worst.

@@ -78,7 +78,7 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
   const auto search = Search("etcd");
   std::vector<std::string> sequences;
   for (uint64_t seed = 0; search->Surveys(); ++seed) {
-    ASSERT_LT(seed, 50U);
+    ASSERT_LT(seed, 65U);
     const ExploredRun run = search->Next(seed, 1000).value();
     for (const std::string& choice : run.chosen) {
       if (!choice.starts_with("sequence=")) continue;
@@ -97,6 +97,42 @@ TEST_F(Exploring, ASingleNodeHasItsTransactionsTornUnlessPowerLossIsAvoided) {
               testing::ContainsRegex("append --sequences torn-writes [^\n]*--nodes 1\n"));
   setup_.avoid = {"power-loss"};
   EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("torn-writes")));
+}
+
+constexpr char kFileOfInit[] = R"({"name": "kv", "nodes": 3, "ports": {"port": 1},
+    "start": ["true"], "ready": "tcp://{ip}:{port}", "client": {"register": {
+      "read": {"url": "http://{ip}:{port}/{key}"},
+      "write": {"url": "http://{ip}:{port}/{key}", "body": "{value}"}}}})";
+
+TEST_F(Exploring, ABareFileSoonGetsAChaseThatLastsForSeveralOfItsFailovers) {
+  top_.Write("kv.json", kFileOfInit);
+  const auto search = Search(top_ / "kv.json");
+  NightRun run;
+  run.first.verdict = "valid";
+  for (uint64_t seed = 0; seed < 3; ++seed) {
+    run.explored = search->Next(seed, 1000).value();
+    run.explored.failover = 5;
+    search->Learn(&run);
+  }
+  EXPECT_THAT(Join(run.explored.words, " "),
+              testing::ContainsRegex("storm:chase.*--rate 100 .*--time-limit 40s"));
+}
+
+TEST_F(Exploring, OnlyTheSizeOfValuesThatTheStoreRefusesIsDropped) {
+  top_.Write("kv.json", kFileOfInit);
+  const auto search = Search(top_ / "kv.json");
+  std::map<std::string, int> sizes;
+  for (uint64_t seed = 0; seed < 90; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    const std::string size = ValueChosen(run.explored, "value-size=");
+    ++sizes[size];
+    run.first.seconds = 10;
+    run.first.effort = {{"writes", size == "70000" ? 0U : 1U}};
+    search->Learn(&run);
+  }
+  EXPECT_EQ(sizes["70000"], 1);
+  EXPECT_GT(sizes["5000"], 1);
 }
 
 TEST_F(Exploring, WhatLeadsToAFindingIsDrawnLessOften) {
@@ -218,6 +254,7 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
   std::set<std::string> kinds;
   uint64_t seed = 0;
   for (const std::string& kind : PreferencesOfSearch().kinds) {
+    if (kind == kLargeValuesKind) continue;  // Only a table of requests gets it.
     const ExploredRun run = search->Next(++seed, 1000).value();
     EXPECT_EQ(ValueChosen(run, "order="), kind);
     kinds.insert("order=" + kind);
