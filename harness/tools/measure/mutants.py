@@ -51,6 +51,8 @@ class Trial:
         build = self.options.keep / "build"
         self.store = make_store(self.library, self.mutant, build, self.folder / "mutant")
         self.unchanged = make_store(self.library, None, build, self.folder / "unchanged")
+        if self.options.bare:
+            self.store[0] = self.unchanged[0] = str(bare_file(self.library))
 
     def start(self, *arguments: str) -> subprocess.Popen[bytes]:
         with open(self.folder / "output.log", "a") as output:
@@ -97,7 +99,9 @@ class Trial:
 
     def search(self) -> tuple[Outcome, str]:
         runs = 0
-        with self.start("explore", *self.store, *self.library.avoid, *accepted(self.library),
+        # Known bugs belong to the shipped file, so here only the control run rules them out.
+        known = [] if self.options.bare else accepted(self.library)
+        with self.start("explore", *self.store, *self.library.avoid, *known,
                         "--no-shrink", "--budget", self.options.budget, "--output", "search",
                         "--seed", str(self.options.seed)) as search:
             try:
@@ -124,6 +128,10 @@ class Trial:
             shutil.rmtree(data, ignore_errors=True)
         print(f"{outcome.value:10}{self.library.target} {self.mutant} ({details})", flush=True)
         return outcome
+
+
+def bare_file(library: Library) -> Path:
+    return TARGETS / library.target / "bare.json"
 
 
 def accepted(library: Library) -> list[str]:
@@ -166,6 +174,8 @@ def main() -> None:
     parser.add_argument("--only", type=int, nargs="+", help="these numbers of --list instead")
     parser.add_argument("--libraries", nargs="+", choices=LIBRARIES,
                         default=["hashicorp-raft", "pysyncobj"])
+    parser.add_argument("--bare", action="store_true",
+                        help="use the target file that has only a write and a read")
     parser.add_argument("--budget", default="3m", help="of each search")
     parser.add_argument("--at-once", type=int, default=1, help="searches")
     parser.add_argument("--keep", type=absolute, help="a directory for the builds and searches")
@@ -175,6 +185,8 @@ def main() -> None:
     for library in libraries:
         if not library.folder.is_dir():
             parser.error(f"the source of {library.target} is not in {library.folder}")
+        if options.bare and not bare_file(library).exists():
+            parser.error(f"{library.target} has no bare.json; give --libraries hashicorp-raft")
     if options.list:
         for library in libraries:
             for number, mutant in draw(library, options).items():

@@ -1,0 +1,100 @@
+"""bare_test.py CLEAVE [CLASS]: what Cleave finds with a file that has only a write and a read."""
+import json
+import sys
+
+from described_test import HERE, Case
+
+from scripted_test import ROOT, needs_namespaces, run_and_report
+
+LINES, HTTP = "tcp://{ip}:{port}", "http://{ip}:{port}/kv/{key}"
+REPAIRS_OF_GUIDE = [
+    ("            return self.read(key)", "            return await self.propose(key, None)"),
+    ("intact += len(line)",
+     'intact += len(line); self.term, self.vote = record["term"], record["vote"]'),
+    ("= last >= self.last", "= (last_term, last) >= (self.log[-1].term, self.last)"),
+    ("TIMEOUT = 0.12", "TIMEOUT = 0.3")]
+
+
+class BareCase(Case):
+    def setUp(self):
+        needs_namespaces()
+        super().setUp()
+
+    def bare(self, start, write, read, ports=(9001, 9002, 9003), **keys):
+        return {"name": "kv", "localhost": True, "ports": {"port": ports}, "ready": LINES,
+                "start": [sys.executable, *start],
+                "client": {"register": {"write": write, "read": read}}, **keys}
+
+    def mock(self, habit, **keys):
+        refusal = {"text": "ERROR", "means": "temporarily-unavailable"}
+        return self.bare(
+            [str(HERE / "bare_store.py"), "{port}", habit],
+            {"url": LINES, "send": "SET {key} {value}", "expect": "^OK$", "answers": [refusal]},
+            {"url": LINES, "send": "GET {key}", "value": {"match": "^VALUE (.+)$"},
+             "answers": [{"text": "NOT_FOUND", "means": "absent"}, refusal]}, **keys)
+
+    def strike(self, code, store, fault, value, *arguments):
+        schedule = self.write("schedule.json", {"faults": [
+            {"after": {"ok": 60}, "f": f"start-{fault}", "value": value},
+            {"after": {"ms": 150}, "f": f"stop-{fault}"}]})
+        return self.run_store(code, store, "--schedule", schedule, "--rate", "100", "--ops", "400",
+                              "--concurrency", "6", *arguments)
+
+    def values(self, name):
+        return [event["value"] for event in self.events()
+                if event["f"] == name and event["type"] == "info"]
+
+
+class Replicas(BareCase):
+    def raft(self, *changes):
+        text = (ROOT / "targets/example-raft/kv.py").read_text()
+        for old, new in [*REPAIRS_OF_GUIDE, *changes]:
+            self.assertIn(old, text)
+            text = text.replace(old, new)
+        self.write("kv.py", text)
+        return self.bare(["{dir}/kv.py", "{port}", "9001,9002,9003"],
+                         {"method": "PUT", "url": HTTP, "body": "{value}"},
+                         {"url": HTTP, "answers": [{"status": 404, "means": "absent"}]},
+                         leader_only=True)
+
+    def test_each_node_leads_by_the_kind_of_fault_that_the_run_has(self):
+        for fault in ("partition", "kill"):
+            said = self.strike(0, self.raft(), fault, {"shape": "leader"})
+            self.assertIn("n1, n2, n3 led in turn", said)
+            self.assertRegex(said, r"effort: .* writes read back on 3 of 3 nodes")
+            self.assertEqual({mark["fault"] for mark in self.values("handover")}, {fault})
+            self.assertEqual(len(json.loads(self.stored("schedule.json"))["faults"]), 2)
+
+    def test_early_writes_that_only_the_followers_have_lost_are_noticed(self):
+        lossy = ("if entry.value is not None:",
+                 'if entry.value is not None and (self.role == "leader" or self.applied > 60):')
+        said = self.strike(1, self.raft(lossy), "pause", {"nodes": ["follower"]})
+        self.assertIn("linearizable: invalid", said)
+
+    def test_nodes_that_never_lead_are_not_blamed(self):
+        said = self.strike(0, self.mock("sound", leader_only=True), "pause", {"shape": "leader"})
+        self.assertEqual(self.values("start-pause")[0]["nodes"], ["n2"])
+        self.assertIn("not checked: the data of n1, n3", said)
+        self.assertIn("on 1 of 3 nodes", said)
+
+
+class Loads(BareCase):
+    def test_later_writes_do_not_hide_a_loss_unless_the_user_has_set_the_keys(self):
+        store = self.mock("forgets", ports=[9002])
+        self.assertIn("k120000000", self.strike(1, store, "kill", {"shape": "all"}))
+        self.strike(0, store, "kill", {"shape": "all"}, "--key-count", "1")
+        self.assertNotIn("k120000000", self.stored("history.jsonl"))
+
+    def test_a_false_acknowledgement_counts_after_the_timeout(self):
+        said = self.run_store(1, self.mock("late", ports=[9002]), "--nemesis", "none", "--rate",
+                              "100", "--ops", "300", "--op-timeout", "500ms")
+        self.assertIn("k120000000", said)
+
+    def test_the_traffic_shows_the_leader_if_all_nodes_serve(self):
+        self.strike(0, self.mock("forwards"), "pause", {"nodes": ["leader"]})
+        self.assertEqual(self.values("start-pause")[0]["nodes"], ["n2"])
+        self.assertEqual(self.values("leader"), [{"node": None}])  # No checker sees the guess.
+
+
+if __name__ == "__main__":
+    run_and_report()
