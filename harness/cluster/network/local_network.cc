@@ -95,19 +95,30 @@ void AddAddress(NetlinkSocket& netlink, int index, uint8_t host) {
   netlink.Send(request, "adding an address");
 }
 
-/// Lets a server that names no interface send to these addresses. A default route would do that
-/// too, but a connection to any other address would then hang instead of failing.
-void AddRouteOnLink(NetlinkSocket& netlink, uint32_t addresses, uint8_t prefix_length) {
+/// Lets a server that names no interface send to these addresses. `gateway` is big-endian.
+void AddRouteOnLink(NetlinkSocket& netlink, uint32_t addresses, uint8_t prefix_length,
+                    uint32_t gateway = 0) {
   rtmsg header = {};
   header.rtm_family = AF_INET;
   header.rtm_dst_len = prefix_length;
   header.rtm_table = RT_TABLE_MAIN;
   header.rtm_protocol = RTPROT_BOOT;
-  header.rtm_scope = RT_SCOPE_LINK;
+  header.rtm_scope = gateway == 0 ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
   header.rtm_type = RTN_UNICAST;
   NetlinkRequest request(RTM_NEWROUTE, kCreate, header);
   request.Add(RTA_DST, htonl(addresses)).Add(RTA_OIF, uint32_t{kEthernet});
+  if (gateway != 0) request.Add(RTA_GATEWAY, gateway);
   netlink.Send(request, "adding a route");
+}
+
+/// A server may find its own address by asking for a route to the outside.
+void AddRouteToNowhere(NetlinkSocket& netlink) {
+  try {
+    Nftables("cleave_outside").CreateDeadEnd(Ip(kController));
+  } catch (const std::system_error&) {
+    return;  // This kernel cannot refuse a connection, which would then hang on the route.
+  }
+  AddRouteOnLink(netlink, INADDR_ANY, 0, Ip(kController));
 }
 
 void AddNeighbour(NetlinkSocket& netlink, int index, uint8_t host, uint8_t family = AF_INET) {
@@ -215,6 +226,7 @@ void LocalNetwork::AddNode(int node, int nodes) {
   AddAddress(netlink, kEthernet, Host(node));
   AddRouteOnLink(netlink, INADDR_UNSPEC_GROUP, 4);  // multicast
   AddRouteOnLink(netlink, INADDR_BROADCAST, 32);
+  AddRouteToNowhere(netlink);
   AddNeighbour(netlink, kEthernet, kController);
   for (int other = 0; other < nodes; ++other) {
     if (other != node) AddNeighbour(netlink, kEthernet, Host(other));

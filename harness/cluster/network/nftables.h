@@ -67,6 +67,8 @@ class Nftables {
   void CreateTranslation(uint32_t own, uint32_t controller);
   /// The same for flows to ::1, which cross the link between the twins of two addresses.
   void CreateIpv6Translation(uint32_t own);
+  /// In place of Create. Refuses every packet that would leave through this big-endian gateway.
+  void CreateDeadEnd(uint32_t gateway);
   void ReplaceKeys(const std::string& set, std::span<const std::string> keys);
   std::vector<std::string> ListKeys(const std::string& set);
   /// Whether the table is there, whoever made it.

@@ -1,4 +1,5 @@
-// The tables of NAT by which nodes share localhost: see localhost_router.h.
+// The tables of NAT by which nodes share localhost: see localhost_router.h. A further table
+// refuses what a node sends to any place outside the run.
 #include <linux/netfilter/nf_conntrack_common.h>
 
 #include "harness/cluster/network/flow_queue.h"
@@ -64,6 +65,24 @@ void Nftables::RefuseMarked(const std::string& chain, uint32_t hook) {
   } catch (const std::system_error&) {  // The kernel lacks that module.
     Commit({NewChain(chain, hook, kAfterQueue), EndRule(marked, NF_DROP)}, "dropping datagrams");
   }
+}
+
+/// TCP would repeat a dropped packet, so it gets a reset. Any other sender gets an error at once.
+void Nftables::CreateDeadEnd(uint32_t gateway) {
+  constexpr uint32_t kDestination = 16, kAfterNat = 0;
+  family_ = NFPROTO_IPV4;
+  NetlinkRequest leaves = BeginRule("refuse");
+  Expression(leaves, "rt").Add(NFTA_RT_KEY, htonl(NFT_RT_NEXTHOP4));
+  leaves.Add(NFTA_RT_DREG, htonl(NFT_REG32_00)).End().End();
+  CompareLoaded(leaves, NFT_CMP_EQ, &gateway, sizeof gateway);
+  LoadFromHeader(leaves, kDestination, sizeof gateway);
+  CompareLoaded(leaves, NFT_CMP_NEQ, &gateway, sizeof gateway);
+  NetlinkRequest reset = leaves;
+  MatchMeta(reset, NFT_META_L4PROTO, NFT_CMP_EQ, uint8_t{IPPROTO_TCP});
+  Expression(reset, "reject").Add(NFTA_REJECT_TYPE, htonl(NFT_REJECT_TCP_RST)).End().End().End();
+  Commit({TableMessage(NFT_MSG_NEWTABLE, NLM_F_CREATE),
+          NewChain("refuse", NF_INET_LOCAL_OUT, kAfterNat), reset, EndRule(leaves, NF_DROP)},
+         "refusing the packets of the default route");
 }
 
 void Nftables::CreateTranslation(uint32_t own, uint32_t controller) {
