@@ -175,11 +175,15 @@ int InitFromReadme(const InitArguments& arguments) {
 
 std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* readme) {
   std::vector<CLI::Option*> options = {
-      command->add_option("--ports", readme->ports, "where each node serves its clients: 9001,9002")
+      command
+          ->add_option("--ports", readme->ports,
+                       "where each node serves its clients; by default it is observed")
           ->delimiter(',')
           ->check(CLI::Range(1, 65535).description(""))
           ->type_name("LIST"),
-      command->add_option("--start", readme->starts, "starts a node; give it once for each node")
+      command
+          ->add_option("--start", readme->starts,
+                       "starts the whole cluster, or one node each time that you give it")
           ->type_name("COMMAND"),
       command->add_option("--procfile", readme->procfile, "a Procfile to read instead of --start")
           ->type_name("FILE"),
@@ -187,7 +191,16 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->add_option("--write", readme->write,
                        "writes {value} to {key}: curl, or your own client")
           ->type_name("COMMAND"),
-      command->add_option("--read", readme->read, "reads {key}")->type_name("COMMAND")};
+      command->add_option("--read", readme->read, "reads {key}")->type_name("COMMAND"),
+      command->add_option("--delete", readme->remove, "deletes {key}")->type_name("COMMAND"),
+      command->add_option("--status", readme->status, "shows a node's role and term")
+          ->type_name("COMMAND"),
+      command
+          ->add_option("--setup", readme->setup,
+                       "runs once when all nodes are up, such as a call to join")
+          ->type_name("COMMAND"),
+      command->add_option("--promises", readme->promises, "the store's consistency model")
+          ->type_name("MODEL")};
   for (CLI::Option* option : options)
     option->allow_extra_args(false)->excludes("--workload", "--language");
   return options;
@@ -213,7 +226,7 @@ void AddInit(CLI::App& app, Action* action) {
       "With --start or --procfile, it writes NAME.json here, and starts the store to complete it.\n"
       "It never overwrites a file.\n\nExamples:\n  cleave init mystore\n"
       "  cleave init shop --workload\n"
-      "  cleave init kv --ports 9001,9002,9003 --procfile Procfile \\\n"
+      "  cleave init kv --start ./start-cluster.sh \\\n"
       "    --write 'curl -X PUT localhost:9001/{key} -d {value}' --read 'curl "
       "localhost:9001/{key}'");
   command->callback([action, arguments, of_readme] {

@@ -1,1 +1,1 @@
-cleave_library(cleave_init cleave_pch_asio GLOB *.cc learn/*.cc LINK cleave_controller)
+cleave_library(cleave_init cleave_pch_asio GLOB *.cc learn/*.cc watch/*.cc LINK cleave_controller)

@@ -18,10 +18,10 @@ std::string JsonInALine(const Json& json) {
 }
 
 std::string JsonInLines(const Json& json, const std::map<std::string, std::string>& comments,
-                        const std::string& indent) {
+                        const std::string& indent, bool of_files = false) {
   constexpr size_t kLongestValue = 80;
   std::string line = JsonInALine(json);
-  const bool words = json.is_array() && !json.empty() && json.front().is_string();
+  const bool words = !of_files && json.is_array() && !json.empty() && json.front().is_string();
   if (!json.is_structured() || words || line.size() <= kLongestValue) return line;
   std::vector<std::string> parts;
   const std::string inner = indent + "  ";
@@ -29,7 +29,7 @@ std::string JsonInLines(const Json& json, const std::map<std::string, std::strin
     std::string& text = parts.emplace_back(inner);
     if (comments.contains(name)) text += Join({"// ", comments.at(name), "\n", inner}, "");
     if (json.is_object()) text += DumpJson(name) + ": ";
-    text += JsonInLines(part, comments, inner);
+    text += JsonInLines(part, comments, inner, of_files || name == "files");
   }
   return line.front() + ("\n" + Join(parts, ",\n") + "\n" + indent) + line.back();
 }
@@ -41,8 +41,10 @@ void Draft::Note(const std::string& note) {
 }
 
 std::string Draft::Text() const {
+  std::string offered;
+  for (const std::string& line : offers) offered += "\n  // " + line;
   return "// How Cleave runs this store. docs/target-files.md explains each key.\n" +
-         JsonInLines(json, comments, "") + "\n";
+         JsonInLines(json, comments, "").insert(1, offered) + "\n";
 }
 
 }  // namespace cleave

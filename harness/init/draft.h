@@ -16,6 +16,7 @@ struct Draft {
   Json json = Json::object();
   std::map<std::string, std::string> comments = {};  // by key, or by function of the client
   std::vector<std::string> notes = {};               // for the user, before anything starts
+  std::vector<std::string> offers = {};  // lines of comment, with keys that the user may want
 
   /// Ignores a note that it has already.
   void Note(const std::string& note);
@@ -23,13 +24,6 @@ struct Draft {
 };
 
 // These throw UsageError.
-
-/// The commands of a Procfile.
-std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file);
-
-/// Adds "start", and what it needs. There is a line for each port, or one for all. With
-/// `joins_once`, an option such as --join is only for a node's first start.
-void DraftStart(const std::vector<std::string>& lines, bool joins_once, Draft* draft);
 
 /// The request that does what this command line does, on any node.
 Json DraftRequest(const std::string& line, Draft* draft);

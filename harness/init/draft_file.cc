@@ -26,6 +26,7 @@ std::string MarkedAsFailed(const std::string& text) {
 void ReplaceUsersPaths(const std::string& folder, bool in_command, Json* json) {
   if (json->is_structured()) {
     for (const auto& part : json->items()) {
+      if (part.key() == "files") continue;  // These are lines of text, and no paths.
       const bool command = in_command || part.key() == "start" || part.key() == "command";
       ReplaceUsersPaths(folder, command, &part.value());
     }

@@ -16,7 +16,7 @@ std::string NameOfProgram(const ShellCommand& command) {
 }
 
 /// The lines that `echo` or `printf` prints.
-Json PrintedLines(const ShellCommand& command) {
+std::string PrintedLines(const ShellCommand& command) {
   std::vector<std::string> words(command.words.begin() + 1, command.words.end());
   if (!words.empty() && RE2::FullMatch(words.front(), "-[en]+")) words.erase(words.begin());
   std::string text = Join(words, " ");
@@ -29,27 +29,30 @@ Json PrintedLines(const ShellCommand& command) {
 }
 
 /// A client that knows all nodes keeps them. One that names a single node gets each in turn.
-Json CommandForAnyNode(const ShellCommand& command, Draft* draft) {
+Json CommandForAnyNode(const ShellCommand& command, Draft* draft, std::string* input = nullptr) {
   std::vector<std::string> words = command.words;
   words.front() = ProgramOfUser(words.front(), *draft);
   if (!command.variables.empty()) {
     words.insert(words.begin(), command.variables.begin(), command.variables.end());
     words.insert(words.begin(), "env");
   }
+  const std::string all = Join(words) + " " + (input != nullptr ? *input : "");
   std::set<std::string> named;
   for (const int port : draft->ports) {
     const std::string pattern = "\\b" + std::to_string(port) + "\\b";
-    if (RE2::PartialMatch(Join(words), pattern)) named.insert(pattern);
+    if (RE2::PartialMatch(all, pattern)) named.insert(pattern);
   }
-  if (named.size() != 1 && Join(words).find("{port}") == std::string::npos) {
+  if (named.size() != 1 && all.find("{port}") == std::string::npos) {
     draft->Note(command.words.front() +
                 " chooses its node itself, so a report cannot tell which one answered.");
   }
   if (named.size() != 1) return words;
-  for (std::string& word : words) {
-    RE2::GlobalReplace(&word, *named.begin(), "{port}");
-    RE2::GlobalReplace(&word, R"(\b(localhost|127\.0\.0\.1)\b)", "{ip}");
-  }
+  const auto generalise = [&](std::string* text) {
+    RE2::GlobalReplace(text, *named.begin(), "{port}");
+    RE2::GlobalReplace(text, R"(\b(localhost|127\.0\.0\.1)\b)", "{ip}");
+  };
+  for (std::string& word : words) generalise(&word);
+  if (input != nullptr) generalise(input);
   return words;
 }
 
@@ -57,7 +60,7 @@ Json CommandForAnyNode(const ShellCommand& command, Draft* draft) {
 
 Json DraftRequest(const std::string& line, Draft* draft) {
   std::set<std::string> secrets;
-  std::vector<ShellCommand> commands = SplitShellLine(line, {}, &secrets);
+  std::vector<ShellCommand> commands = SplitShellLine(line, &secrets);
   for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
   // Cleave finds the value in the response itself.
   if (commands.size() > 1 && NameOfProgram(commands.back()) == "jq") commands.pop_back();
@@ -70,11 +73,12 @@ Json DraftRequest(const std::string& line, Draft* draft) {
     throw UsageError("in `" + line + "`, only echo or printf may stand before the |");
   }
   // Anything counts as a success, until the rehearsal has shown how one looks.
-  const Json lines = PrintedLines(commands[0]);
+  std::string lines = PrintedLines(commands[0]);
   if (last == "nc" || last == "netcat" || last == "ncat" || last == "telnet") {
     return {{"url", "tcp://{ip}:{port}"}, {"send", lines}, {"expect", "^"}};
   }
-  return {{"command", CommandForAnyNode(commands[1], draft)}, {"input", lines}, {"expect", "^"}};
+  const Json command = CommandForAnyNode(commands[1], draft, &lines);
+  return {{"command", command}, {"input", lines}, {"expect", "^"}};
 }
 
 }  // namespace cleave

@@ -1,36 +1,17 @@
-// Turns the commands that start a store's nodes into "start".
+// Turns the layout of a store into "start", and the keys that go with it.
 #include <re2/re2.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 
 #include "harness/base/child_process.h"
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
-#include "harness/init/draft.h"
-#include "harness/init/shell_line.h"
+#include "harness/base/words.h"
+#include "harness/init/store_layout.h"
 
 namespace cleave {
 namespace {
-
-/// These tools build in the user's folder, or start the server somewhere else than in the node.
-void RefuseLaunchers(const std::vector<std::string>& words) {
-  const std::pair<const char*, const char*> launchers[] = {
-      {"go", "build it with `go build -o server`, and give ./server"},
-      {"cargo", "build it with `cargo build`, and give the program in ./target/debug"},
-      {"npm|npx|yarn|pnpm",
-       "give the command of its script in package.json, such as node server.js"},
-      {"mvnw?|gradlew?|sbt", "build it, and give the java command"},
-      {"make|just|uv|poetry|sudo|cd", "give the server's own command"},
-      {"goreman|foreman|honcho", "use --procfile"},
-      {"docker|docker-compose|podman", "give the server's own command, or see docs/clusters.md"}};
-  const std::string program = std::filesystem::path(words.front()).filename();
-  for (const auto& [names, advice] : launchers) {
-    if (RE2::FullMatch(program, names))
-      throw UsageError("a node cannot start by " + program + ": " + advice);
-  }
-}
 
 /// How many words from `at` on found a cluster or join one: 0, 1, or 2 with a value.
 size_t WordsOfFirstStart(const std::vector<std::string>& words, size_t at, bool* joins) {
@@ -45,35 +26,106 @@ size_t WordsOfFirstStart(const std::vector<std::string>& words, size_t at, bool*
   return value ? 2 : 1;
 }
 
-Json StartOfNode(const std::string& line, bool joins_once, Draft* draft) {
-  std::set<std::string> secrets;
-  const std::vector<ShellCommand> pipeline = SplitShellLine(line, {{"PORT", "{port}"}}, &secrets);
-  for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
-  if (pipeline.size() > 1)
-    throw UsageError("leave out the | of `" + line + "`: Cleave keeps the log");
-  const ShellCommand& command = pipeline.front();
-  RefuseLaunchers(command.words);
+/// How many words from `at` on are an option that another node of the same program lacks.
+size_t WordsOfOwnOption(const StoreLayout& layout, const std::vector<std::string>& words,
+                        size_t at) {
+  const auto name = [](const std::string& word) { return word.substr(0, word.find('=')); };
+  const auto lacks = [&](const NodeLayout& other) {
+    return other.words.front() == words.front() &&
+           std::ranges::count(other.words, name(words[at]), name) == 0;
+  };
+  if (!words[at].starts_with('-') || std::ranges::none_of(layout.nodes, lacks)) return 0;
+  const bool has_next = at + 1 < words.size() && name(words[at]) == words[at];
+  return has_next && RE2::FullMatch(words[at + 1], R"(true|\d+|[^-]?.*:\d+/?)") ? 2 : 1;
+}
 
-  std::vector<std::string> words = command.words;
-  words.front() = ProgramOfUser(words.front(), *draft);
+bool PlacesFiles(const StoreLayout& layout) {
+  return std::ranges::any_of(layout.nodes, [](auto& node) { return !node.preparation.empty(); });
+}
 
+Json StartOfNode(const StoreLayout& layout, const NodeLayout& node, bool prepares) {
   Json start = Json::array();
-  if (!command.variables.empty()) {
-    start.push_back("env");
-    for (const std::string& one : command.variables) start.push_back(one);
-  }
-  for (size_t i = 0; i < words.size();) {
+  if (PlacesFiles(layout)) start = ParseJson(R"(["env", {"first": ["FIRST_START=1"]}])");
+  if (prepares) start.insert(start.end(), {"bash", "{prepare}"});
+  if (!node.variables.empty() || !node.folder.empty()) start.push_back("env");
+  if (!node.folder.empty()) start.push_back("--chdir=" + node.folder);
+  for (const std::string& one : node.variables) start.push_back(one);
+  const bool drops_own =
+      layout.once == StoreLayout::kAllThatDiffer ||
+      (layout.once == StoreLayout::kOwnOfFirstNode && &node == layout.nodes.data());
+  for (size_t i = 0; i < node.words.size();) {
     bool joins = false;
-    const size_t once = WordsOfFirstStart(words, i, &joins);
-    if (once == 0 || (joins && !joins_once)) {
-      start.push_back(words[i++]);
+    size_t once = WordsOfFirstStart(node.words, i, &joins);
+    if (joins && layout.once != StoreLayout::kFoundingAndJoining) once = 0;
+    if (once == 0 && drops_own) once = WordsOfOwnOption(layout, node.words, i);
+    if (once == 0) {
+      start.push_back(node.words[i++]);
       continue;
     }
     Json& first = start.emplace_back()["first"];
-    while (first.size() < once) first.push_back(words[i++]);
-    draft->comments["start"] = R"(The words under "first" are left out when a node starts again.)";
+    while (first.size() < once) first.push_back(node.words[i++]);
   }
   return start;
+}
+
+/// One command for all nodes, if theirs differ only in their ports and numbers.
+Json SharedStart(const Json& starts, const std::vector<int>& ports) {
+  Json shared = starts.front();
+  for (const Json& start : starts) {
+    if (start.size() != shared.size()) return starts;
+  }
+  for (size_t at = 0; at < shared.size(); ++at) {
+    std::set<Json> words, patterns;
+    for (size_t node = 0; node < starts.size(); ++node) {
+      Json word = *words.insert(starts[node][at]).first;
+      if (auto* text = word.get_ptr<std::string*>()) {
+        if (RE2::GlobalReplace(text, std::to_string(ports[node]), "{port}") == 0)
+          RE2::GlobalReplace(text, std::to_string(node + 1) + R"((\D*)$)", "{id}\\1");
+      }
+      patterns.insert(word);
+    }
+    if (words.size() == 1) continue;
+    if (patterns.size() > 1) return starts;
+    shared[at] = *patterns.begin();
+  }
+  return shared;
+}
+
+/// The script that runs before each server. Empty if there is nothing to prepare.
+std::vector<std::string> PreparationOf(const StoreLayout& layout) {
+  std::vector<std::string> lines = layout.preparation;
+  // A server may keep state in its configuration, so a restart replaces only a file that is lost.
+  if (PlacesFiles(layout)) {
+    lines.emplace_back(
+        R"(place() { [[ -s $2 && ! $FIRST_START ]] || { cp "$1" "$2"; sync "$2"; }; })");
+  }
+  for (size_t i = 0; i < layout.nodes.size(); ++i) {
+    const NodeLayout& node = layout.nodes[i];
+    std::vector<std::string> own(node.preparation.begin(), node.preparation.end());
+    // A node ends with its command. Signal 0 only asks whether the node has any other process.
+    if (node.detaches) own.emplace_back(R"("$@" && while kill -0 -1; do sleep 0.2; done; exit 1)");
+    if (own.empty()) continue;
+    lines.push_back("if [ {id} = " + std::to_string(i + 1) + " ]; then " + Join(own, "; ") +
+                    "; fi");
+  }
+  if (!lines.empty()) lines.emplace_back(R"(exec "$@")");
+  return lines;
+}
+
+/// A role takes consecutive nodes, so this moves those with clients together.
+void DraftRoles(std::vector<NodeLayout>* nodes, Draft* draft) {
+  const auto serves = [](const NodeLayout& node) { return node.has_clients; };
+  if (std::ranges::all_of(*nodes, serves)) return;
+  const auto first = std::ranges::find_if(*nodes, serves);
+  const auto rest = std::stable_partition(first, nodes->end(), serves);
+  Json roles;
+  if (first != nodes->begin()) roles["inner"] = first - nodes->begin();
+  roles["front"] = rest - first;
+  if (rest != nodes->end())
+    roles[roles.contains("inner") ? "later" : "inner"] = nodes->end() - rest;
+  draft->json["roles"] = roles;
+  draft->json["serves"] = "front";
+  draft->comments["roles"] = "Only the nodes in front took requests, so only they get clients.";
 }
 
 }  // namespace
@@ -93,33 +145,39 @@ std::string ProgramOfUser(const std::string& word, const Draft& draft) {
   return known ? word : absolute(found).string();
 }
 
-std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
-  std::ifstream in(file);
-  if (!in) throw UsageError("cannot read the Procfile " + file.string());
-  std::vector<std::string> commands;
-  int number = 0;
-  for (std::string line; std::getline(in, line);) {
-    if (++number == 1 && line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
-    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
-    if (RE2::FullMatch(line, R"(\s*[\w.-]+\s*:\s*(.*?)\s*)", &commands.emplace_back())) continue;
-    throw UsageError(file.string() + ": line " + std::to_string(number) + " must be NAME: COMMAND");
-  }
-  return commands;
-}
-
-void DraftStart(const std::vector<std::string>& lines, bool joins_once, Draft* draft) {
-  const bool for_all =
-      lines.size() == 1 && RE2::PartialMatch(lines[0], R"(\{(port|id|node)\}|\$\{?PORT)");
-  if (lines.size() != draft->ports.size() && !for_all) {
-    throw UsageError("--ports must have one port for each command that starts a node: there are " +
-                     std::to_string(draft->ports.size()) + " for " + std::to_string(lines.size()));
-  }
+void DraftStart(StoreLayout layout, Draft* draft) {
+  Json& json = draft->json;
+  DraftRoles(&layout.nodes, draft);
+  const std::vector<std::string> preparation = PreparationOf(layout);
   Json starts = Json::array();
-  for (const std::string& line : lines) starts.push_back(StartOfNode(line, joins_once, draft));
-  draft->json["start"] = lines.size() == 1 ? starts.front() : starts;
-  if (!RE2::PartialMatch(DumpJson(starts), "(?i)join|bootstrap|seed")) return;
-  draft->json["start_in_order"] = "3s";
+  draft->ports.clear();
+  for (const NodeLayout& node : layout.nodes) {
+    starts.push_back(StartOfNode(layout, node, !preparation.empty()));
+    draft->ports.push_back(node.port);
+  }
+  json["nodes"] = layout.nodes.size();
+  json["ports"]["port"] = draft->ports;
+  json["start"] = SharedStart(starts, draft->ports);
+  draft->ports.insert(draft->ports.end(), layout.inseparable.begin(), layout.inseparable.end());
+  draft->comments.erase("start");
+  const bool has_first = DumpJson(starts).find(R"({"first":["-)") != std::string::npos;
+  if (has_first)
+    draft->comments["start"] = R"(The words under "first" are left out when a node starts again.)";
+  if (layout.in_order || has_first) json["start_in_order"] = "3s";
   draft->comments["start_in_order"] = "The first node needs a moment to found the cluster.";
+  for (const std::string& name : layout.secrets) json["environment"][name]["from"] = name;
+
+  if (!preparation.empty()) layout.files["prepare"] = preparation;
+  draft->comments["prepare"] =
+      "This runs before each start of a server, so it must remove no data.";
+  if (!layout.setup.empty()) {
+    layout.files["calls"] = layout.setup;
+    json["setup"] = Json::array({"bash", "{calls}"});
+  }
+  if (!layout.files.empty()) json["files"] = layout.files;
+  if (!layout.inseparable.empty()) json["inseparable_ports"] = layout.inseparable;
+  draft->comments["inseparable_ports"] =
+      "No fault can separate these. Remove the key if they belong to one server.";
 }
 
 }  // namespace cleave

@@ -7,7 +7,9 @@
 #include "harness/base/suggest.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/base/words.h"
+#include "harness/init/learn/roles.h"
 #include "harness/init/shell_line.h"
+#include "harness/init/store_layout.h"
 
 namespace cleave {
 namespace {
@@ -17,11 +19,12 @@ using testing::ThrowsMessage;
 using TextPairs = std::vector<std::pair<std::string, std::string>>;
 
 TEST(ShellLines, AreSplitAsAShellDoes) {
+  setenv("P", "9", 1);
   for (const auto& [line, words] :
        TextPairs{{R"(a 'b c' "d \"e\" \n" f\ g '')", R"(|a,b c,d "e" \n,f g,)"},
                  {"$ A=1 B='x y' ./a C=2", "A=1,B=x y|./a,C=2"},
                  {"nohup a \\\n -p $P:${P} '$P' >log 2>&1 & # why", "|a,-p,9:9,$P"}}) {
-    const ShellCommand command = SplitShellLine(line, {{"P", "9"}}).at(0);
+    const ShellCommand command = SplitShellLine(line).at(0);
     EXPECT_EQ(Join(command.variables, ",") + "|" + Join(command.words, ","), words);
   }
   for (const char* line :
@@ -41,7 +44,8 @@ class DraftsTest : public testing::Test {
   }
 
   std::string Start(const std::string& line) {
-    DraftStart({line}, true, &draft_);
+    const ShellCommand command = SplitShellLine(line).at(0);
+    DraftStart({.nodes = {NodeLayout{9001, command.words, command.variables}}}, &draft_);
     return DumpJson(draft_.json["start"]);
   }
 
@@ -59,6 +63,48 @@ TEST_F(DraftsTest, FoundingAndJoiningAreForTheFirstStart) {
       Start("./kv --bootstrap -join :9001 --bootstrap-expect 3"),
       R"(["./kv",{"first":["--bootstrap"]},{"first":["-join",":9001"]},"--bootstrap-expect","3"])");
   EXPECT_TRUE(draft_.json.contains("start_in_order"));
+}
+
+TEST_F(DraftsTest, CommandsThatDifferOnlyInPortAndNumberBecomeOne) {
+  StoreLayout layout = {
+      .nodes = {{9001, {"kv", ":9001", "d1", "9001"}}, {9002, {"kv", ":9002", "d2", "9001"}}}};
+  DraftStart(layout, &draft_);
+  EXPECT_EQ(DumpJson(draft_.json["start"]), R"(["kv",":{port}","d{id}","9001"])");
+  layout.nodes[1].words[2] = "d3";
+  DraftStart(layout, &draft_);
+  EXPECT_EQ(DumpJson(draft_.json["start"][1]), R"(["kv",":9002","d3","9001"])");
+}
+
+TEST_F(DraftsTest, NodesWithClientsShareOneRole) {
+  StoreLayout layout = {.nodes = {{7, {"a"}}, {8, {"b"}}, {9, {"c"}}}};
+  layout.nodes[1].has_clients = false;
+  DraftStart(layout, &draft_);
+  EXPECT_EQ(DumpJson(draft_.json["roles"]), R"({"front":2,"inner":1})");
+  EXPECT_EQ(DumpJson(draft_.json["start"]), R"([["a"],["c"],["b"]])");
+  EXPECT_THAT(draft_.ports, testing::ElementsAre(7, 9, 8));
+}
+
+TEST(LearnedRoles, OnlyANodeOfAnotherKindLosesItsClients) {
+  StoreLayout layout = {.nodes = {{1, {"kv"}}, {2, {"kv"}}, {3, {"kv"}}, {4, {"monitor"}}}};
+  std::vector<ObservedCall> calls;
+  const auto add = [&](const char* node, const char* written, int status, const char* body) {
+    calls.push_back({node, "k1", written, {}});
+    calls.back().answer.response.sense = Response::kUntold;
+    calls.back().answer.response.status = status;
+    calls.back().answer.response.body = body;
+  };
+  add("n1", "71001", 200, "");
+  add("n2", "71002", 503, "");
+  add("n3", "71003", 404, "");
+  add("n1", "", 200, "71001");
+  LearnRoles(&calls, &layout);
+  for (const NodeLayout& node : layout.nodes)
+    EXPECT_EQ(node.has_clients, node.port <= 2) << node.port;
+}
+
+TEST_F(DraftsTest, APortInTheInputGoesToEachNode) {
+  EXPECT_EQ(DraftRequest("echo connect 127.0.0.1 9001 | ./kv", &draft_)["input"],
+            "connect {ip} {port}");
 }
 
 TEST_F(DraftsTest, AClientsCommandBecomesARequest) {

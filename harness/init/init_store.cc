@@ -12,8 +12,12 @@
 #include "harness/controller/screen/wrapped.h"
 #include "harness/init/data_paths.h"
 #include "harness/init/draft_file.h"
+#include "harness/init/learn/deletes.h"
 #include "harness/init/learn/experiment.h"
 #include "harness/init/learn/observed.h"
+#include "harness/init/learn/roles.h"
+#include "harness/init/learn/status_page.h"
+#include "harness/init/watch/find_layouts.h"
 #include "targets/common/user/description_reader.h"
 
 namespace cleave {
@@ -21,9 +25,8 @@ namespace {
 
 void RequireCommands(const ReadmeCommands& commands) {
   if (commands.starts.empty() == commands.procfile.empty()) {
-    throw UsageError("give either --start for each node, or --procfile");
+    throw UsageError("give either --start or --procfile");
   }
-  if (commands.ports.empty()) throw UsageError("--ports must name the clients' port of each node");
   const auto lacks = [](const std::string& line, const char* name) {
     return line.find(name) == line.npos;
   };
@@ -32,12 +35,15 @@ void RequireCommands(const ReadmeCommands& commands) {
         "--write must be a command with {key} and {value}, such as 'curl -X PUT "
         "localhost:9001/kv/{key} -d {value}'");
   }
+  if (!commands.remove.empty() && lacks(commands.remove, "{key"))
+    throw UsageError("--delete must be a command with {key}");
   if (lacks(commands.read, "{key")) {
     throw UsageError("--read must be a command with {key}, such as 'curl localhost:9001/kv/{key}'");
   }
 }
 
-Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool joins_once) {
+Draft FirstDraft(const std::string& name, const ReadmeCommands& commands,
+                 const StoreLayout& layout) {
   Draft draft = {std::filesystem::current_path(), commands.ports};
   draft.json = {{"name", name}, {"nodes", commands.ports.size()}, {"localhost", true}};
   draft.json["ports"]["port"] = commands.ports;
@@ -46,8 +52,14 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool j
   draft.comments["private_files"] = "Each node has its own view of your files, and changes none.";
   draft.json["data_paths"] = Json::array();
   draft.comments["data_paths"] = "The servers write here. A run hides what you have there.";
-  const bool listed = commands.procfile.empty();
-  DraftStart(listed ? commands.starts : LinesOfProcfile(commands.procfile), joins_once, &draft);
+  DraftStart(layout, &draft);
+  for (const std::string& note : layout.notes) draft.Note(note);
+  if (!layout.inseparable.empty()) {
+    draft.Note("one node listens on the ports " + DumpJson(layout.inseparable) +
+               ". If these are several servers, no partition can cut them apart, and each verdict "
+               "will say so. To test them, give --start a command for each.");
+  }
+  if (!commands.promises.empty()) draft.json["promises"] = commands.promises;
   draft.json["ready"] = "tcp://{ip}:{port}";
   draft.json["start_timeout"] = "40s";
   // A read has no value to send, so this one is the store's own word, as in GraphQL.
@@ -62,37 +74,49 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, bool j
   return draft;
 }
 
+/// Adds the requests of --delete and --status, still without rules.
+void DraftFurtherRequests(const ReadmeCommands& commands, Draft* draft) {
+  if (!commands.remove.empty()) {
+    const Json request = DraftRequest(commands.remove, draft);
+    draft->json["client"]["register"]["delete"] = request;
+  }
+  if (!commands.status.empty()) {
+    const Json request = DraftRequest(commands.status, draft);
+    draft->json["leader"] = request;
+  }
+  MakePortable(draft);
+}
+
+void PrintNotes(Draft* draft) {
+  for (const std::string& note : draft->notes) std::cout << Wrapped("note:  " + note + "\n");
+  std::cout.flush();
+  draft->notes.clear();
+}
+
+/// Greater if more of the store has worked.
+int ProgressOf(const Rehearsal& seen) {
+  if (!seen.started) return 0;
+  if (seen.writers.empty()) return 1;
+  return seen.apart ? 2 : 3;
+}
+
 class DraftRehearsals {
  public:
-  DraftRehearsals(std::string file, const std::function<Plan(const std::string&)>& plan_of)
-      : file_(std::move(file)), plan_of_(plan_of) {}
+  DraftRehearsals(const std::string& name, const ReadmeCommands& commands,
+                  const std::function<Plan(const std::string&)>& plan_of)
+      : name_(name), file_(name + ".json"), commands_(commands), plan_of_(plan_of) {}
 
-  /// `always_joining` differs from `draft` if the nodes join by an option.
-  int Complete(Draft draft, Draft always_joining, const std::filesystem::path& folder) {
-    const Rehearsal surveyed = SurveyStore(&draft, folder);
-    if (!surveyed.started) return Finish(draft, surveyed);
-    std::cout << "Starting the store, to see how it responds." << std::endl;
-    std::vector<ObservedCall> calls;
-    Rehearsal last = Try(draft, folder / "first", [&calls](const RehearsedStore& stage) {
-      return ExperimentWithClients(stage, &calls);
-    });
-    const std::string doubt = FillInObserved(calls, &draft);
-    if (doubt.empty()) {
-      std::cout << "Starting it again, to rehearse the file." << std::endl;
-      last = Try(draft, folder / "second");
-    } else if (last.Fits()) {
-      last.Add(Rehearsal::kProblem, "client", doubt);
+  int Complete(const std::vector<StoreLayout>& layouts, const std::filesystem::path& folder) {
+    folder_ = folder;
+    Draft draft;
+    Rehearsal last = Attempt(layouts.front(), &draft);
+    // A script may do something for its server that the watch has not seen.
+    if (layouts.size() > 1 && (!last.restarted || last.apart)) {
+      Draft other;
+      const Rehearsal seen = Attempt(layouts.back(), &other);
+      if (!last.started || (seen.restarted && !seen.apart))
+        std::tie(draft, last) = std::tie(other, seen);
     }
-    const bool lost_its_cluster = doubt.empty() && last.started && (last.apart || !last.restarted);
-    if (lost_its_cluster && draft.json["start"] != always_joining.json["start"]) {
-      std::cout << "Starting it once more, with nodes that join at every start." << std::endl;
-      const Json start = always_joining.json["start"];
-      always_joining.json = draft.json;
-      always_joining.json["start"] = start;
-      const Rehearsal other = Try(always_joining, folder / "third");
-      if (other.restarted && !other.apart) std::tie(draft, last) = std::tie(always_joining, other);
-    }
-    if (last.Fits()) NoteWhoServes(&last, &draft);
     return Finish(draft, last);
   }
 
@@ -102,23 +126,119 @@ class DraftRehearsals {
   }
 
  private:
-  Rehearsal Try(const Draft& draft, const std::filesystem::path& folder,
-                const RehearsalStep& instead = nullptr) {
-    return Rehearse(PlanOf(draft), folder, instead);
+  std::filesystem::path NextFolder() { return folder_ / ("start-" + std::to_string(++starts_)); }
+
+  Rehearsal Try(const Draft& draft, const RehearsalStep& instead = nullptr) {
+    return Rehearse(PlanOf(draft), NextFolder(), instead);
   }
 
-  Rehearsal SurveyStore(Draft* draft, const std::filesystem::path& folder) const {
-    int starts = 0;
+  Rehearsal Attempt(const StoreLayout& layout, Draft* draft) {
+    layout_ = layout;
+    *draft = FirstDraft(name_, commands_, layout_);
+    std::cout << "The nodes have the ports " << DumpJson(draft->json["ports"]["port"]) << ".\n";
+    PrintNotes(draft);
+    const Rehearsal surveyed = ChooseOrder(draft);
+    PrintNotes(draft);
+    if (!surveyed.started) return surveyed;
+    std::cout << "Starting the store, to see how it responds." << std::endl;
+    std::vector<ObservedCall> calls;
+    Rehearsal last = Try(*draft, [&calls](const RehearsedStore& stage) {
+      return ExperimentWithClients(stage, &calls);
+    });
+    LearnRoles(&calls, &layout_);
+    DraftStart(layout_, draft);
+    const std::string doubt = FillInObserved(calls, draft);
+    if (!doubt.empty()) {
+      if (last.Fits()) last.Add(Rehearsal::kProblem, "client", doubt);
+      return last;
+    }
+    if (!stores_data_) OfferTestWithoutKills(draft);
+    PrintNotes(draft);
+    std::cout << "Starting it again, to rehearse the file." << std::endl;
+    last = ChooseFirstWords(draft);
+    if (last.Fits() && !(commands_.remove + commands_.status).empty()) {
+      LearnFurtherRequests(draft);
+      std::cout << "Starting it again, to rehearse the whole file." << std::endl;
+      last = Try(*draft);
+    }
+    if (last.Fits()) NoteWhoServes(&last, draft);
+    return last;
+  }
+
+  /// Surveys the store. Its nodes start in order if it then works better.
+  Rehearsal ChooseOrder(Draft* draft) {
+    Draft ordered = *draft;
+    Rehearsal seen = SurveyStore(draft, "Starting the store, to see where it writes.");
+    const bool works = !seen.writers.empty() && !seen.apart;
+    if (works || layout_.nodes.size() == 1 || draft->json.contains("start_in_order")) return seen;
+    StoreLayout in_order = layout_;
+    in_order.in_order = true;
+    DraftStart(in_order, &ordered);
+    Rehearsal other = SurveyStore(&ordered, "Starting it again, with the nodes in order.");
+    if (ProgressOf(other) <= ProgressOf(seen)) return seen;
+    std::tie(*draft, layout_) = std::tie(ordered, in_order);
+    return other;
+  }
+
+  Rehearsal SurveyStore(Draft* draft, const char* why) {
     const auto survey = [&](const Draft& tried) {
-      std::cout << (starts == 0 ? "Starting the store, to see where it writes."
-                                : "Starting it again, to see which files it needs.")
+      std::cout << std::exchange(why, "Starting it again, to see which files it needs.")
                 << std::endl;
-      return SurveyFiles(PlanOf(tried), folder / ("files-" + std::to_string(++starts)));
+      FileSurvey files = SurveyFiles(PlanOf(tried), NextFolder());
+      stores_data_ |=
+          !files.in_service.empty() || (files.seen.started && files.seen.writers.empty());
+      return files;
     };
-    draft->notes.clear();
-    Rehearsal seen = FindDataPaths(survey, draft);
-    for (const std::string& note : draft->notes) std::cout << Wrapped("note:  " + note + "\n");
-    return seen;
+    return FindDataPaths(survey, draft);
+  }
+
+  /// Rehearses the file. If a restart fails, it tries other words for the later starts.
+  Rehearsal ChooseFirstWords(Draft* draft) {
+    const auto comes_back = [](const Rehearsal& seen) { return seen.restarted && !seen.apart; };
+    Rehearsal first = Try(*draft);
+    if (!first.started || comes_back(first)) return first;
+    std::set<Json> tried = {draft->json["start"]};
+    StoreLayout layout = layout_;
+    for (const auto once :
+         {StoreLayout::kFounding, StoreLayout::kOwnOfFirstNode, StoreLayout::kAllThatDiffer}) {
+      Draft other = *draft;
+      layout.once = once;
+      DraftStart(layout, &other);
+      if (!tried.insert(other.json["start"]).second) continue;
+      std::cout << "Starting it once more, with other options at a restart." << std::endl;
+      Rehearsal seen = Try(other);
+      if (!comes_back(seen)) continue;
+      *draft = other;
+      return seen;
+    }
+    return first;
+  }
+
+  void LearnFurtherRequests(Draft* draft) {
+    DraftFurtherRequests(commands_, draft);
+    if (!commands_.remove.empty()) {
+      std::cout << "Starting it again, to see how it deletes." << std::endl;
+      Json& request = draft->json["client"]["register"]["delete"];
+      Try(*draft, [&](const RehearsedStore& stage) { return LearnDeletes(stage, &request); });
+    }
+    if (commands_.status.empty()) return;
+    std::cout << "Starting it again, to see its status during failovers." << std::endl;
+    Json rules = Json::object();
+    Try(*draft, [&](const RehearsedStore& stage) { return LearnStatusPage(stage, &rules); });
+    draft->json["leader"].update(rules);
+    if (rules.empty()) {
+      draft->json.erase("leader");
+      draft->Note(R"(no field of the status moved in a failover, so the file has no "leader".)");
+    }
+    PrintNotes(draft);
+  }
+
+  static void OfferTestWithoutKills(Draft* draft) {
+    draft->Note(
+        "the servers changed no file while they took writes, so a kill may lose data. If the store "
+        R"(is meant to keep nothing on disk, remove the // before "avoid" in the file.)");
+    draft->offers.emplace_back("If the store is meant to keep nothing on disk:");
+    draft->offers.emplace_back(R"("avoid": ["kill"],)");
   }
 
   int Finish(const Draft& draft, const Rehearsal& last) const {
@@ -127,9 +247,9 @@ class DraftRehearsals {
     return last.Fits() ? 0 : kEnvironment;
   }
 
-  static void NoteWhoServes(Rehearsal* seen, Draft* draft) {
-    if (draft->ports.size() == 1 || seen->writers.size() > 1 || seen->readers != seen->writers)
-      return;
+  void NoteWhoServes(Rehearsal* seen, Draft* draft) const {
+    const auto fronts = std::ranges::count(layout_.nodes, true, &NodeLayout::has_clients);
+    if (fronts == 1 || seen->writers.size() > 1 || seen->readers != seen->writers) return;
     draft->json["leader_only"] = true;
     draft->comments["leader_only"] = "Only one node served reads and writes.";
     std::erase_if(seen->more_keys,
@@ -145,13 +265,21 @@ class DraftRehearsals {
     const bool taken =
         std::find(data.begin(), data.end(), "store") != data.end() ||
         (std::filesystem::exists("store") && !std::filesystem::is_symlink("store/latest"));
-    if (!taken) return "Now test the store:" + cleave + " test " + file_ + "\n";
-    return "Now test the store. Without --store, the results would go into your folder ./store:" +
-           cleave + " test " + file_ + " --store runs\n";
+    const std::string words = file_ + (taken ? " --store runs\n" : "\n");
+    const std::string why =
+        taken ? ". Without --store, the results would go into your folder ./store" : "";
+    return "Now test the store" + why + ":" + cleave + " test " + words +
+           "One test can miss a bug, so then search with many faults:" + cleave + " explore " +
+           words;
   }
 
-  const std::string file_;
+  const std::string name_, file_;
+  const ReadmeCommands& commands_;
   const std::function<Plan(const std::string&)>& plan_of_;
+  std::filesystem::path folder_;
+  StoreLayout layout_;
+  int starts_ = 0;
+  bool stores_data_ = false;  // also if the survey could not tell
 };
 
 }  // namespace
@@ -161,13 +289,24 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
   RequireCommands(commands);
   const std::string file = name + ".json";
   RequireFreeName(file);
-  const Draft draft = FirstDraft(name, commands, true), other = FirstDraft(name, commands, false);
-  DraftRehearsals rehearsals(file, plan_of);
-  RequireMachine(rehearsals.PlanOf(draft));
-  for (const std::string& note : draft.notes) std::cout << Wrapped("note:  " + note + "\n");
-  std::cout.flush();
+  const WatchedLines watched = LinesToWatch(commands);
+  DraftRehearsals rehearsals(name, commands, plan_of);
+  // A draft without real servers shows the mistakes in the other options before anything starts.
+  StoreLayout blank;
+  for (const int port : watched.ports) blank.nodes.push_back({port, {"true"}});
+  if (blank.nodes.empty()) blank.nodes = {{80, {"true"}}, {443, {"true"}}};
+  Draft early = FirstDraft(name, commands, blank);
+  DraftFurtherRequests(commands, &early);
+  RequireMachine(rehearsals.PlanOf(early));
   return OnRehearsalStage([&](const std::filesystem::path& folder) {
-    return rehearsals.Complete(draft, other, folder);
+    constexpr int kWrongUsage = 254;
+    try {
+      return rehearsals.Complete(FindLayouts(commands, watched, folder / "watched"), folder);
+    } catch (const UsageError& error) {
+      remove_all(folder / "watched");
+      std::cerr << "cleave: " << error.what() << "\n";
+      return kWrongUsage;
+    }
   });
 }
 

@@ -7,15 +7,9 @@
 #include <vector>
 
 #include "harness/controller/plan/plan.h"
+#include "harness/init/readme_commands.h"
 
 namespace cleave {
-
-struct ReadmeCommands {
-  std::vector<int> ports;
-  std::vector<std::string> starts;
-  std::string procfile;  // instead of `starts`
-  std::string write, read;
-};
 
 /// Writes NAME.json into the working directory, and returns the exit code. `plan_of` plans a run of
 /// a target file without faults. Throws UsageError before it has written or started anything.

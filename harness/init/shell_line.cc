@@ -13,20 +13,10 @@
 namespace cleave {
 namespace {
 
-/// Any value may be one, unless it is very short, a path, a list of ports, or a local address.
-bool MayBeSecret(const std::string& value) {
-  static const RE2 kPlain(
-      R"(.{0,5}|\.{0,2}/[\w./-]*|(?:\d{1,5},)+\d{1,5}|)"
-      R"((?:(?:\w+=)?(?:\w+://)?(?:localhost|127\.[\d.]+|0\.0\.0\.0)(?::\d+)?[\w/.-]*,?)+)");
-  std::error_code none;
-  return !RE2::FullMatch(value, kPlain) && !std::filesystem::exists(value, none);
-}
-
 class ShellSplitter {
  public:
-  ShellSplitter(const std::string& line, const std::map<std::string, std::string>& known,
-                std::set<std::string>* secrets)
-      : line_(line), rest_(line), known_(known), secrets_(secrets) {}
+  ShellSplitter(const std::string& line, std::set<std::string>* secrets)
+      : line_(line), rest_(line), secrets_(secrets) {}
 
   std::vector<ShellCommand> Split() {
     static const RE2 kPrompt(R"(\s*\$\s)"), kBlanks(R"((?:\s|\\\r?\n)*)"),
@@ -109,7 +99,6 @@ class ShellSplitter {
       if (rest_.starts_with("(") || rest_.starts_with("{")) RefuseSyntax('$');
       return "$";
     }
-    if (known_.contains(name)) return known_.at(name);
     const char* const value = std::getenv(name.c_str());
     if (value == nullptr) Refuse("the variable " + name + " is not set: export it");
     if (secrets_ == nullptr || (!IsSecretName(name) && !MayBeSecret(value))) return value;
@@ -119,16 +108,21 @@ class ShellSplitter {
 
   const std::string& line_;
   re2::StringPiece rest_;
-  const std::map<std::string, std::string>& known_;
   std::set<std::string>* const secrets_;
 };
 
 }  // namespace
 
-std::vector<ShellCommand> SplitShellLine(const std::string& line,
-                                         const std::map<std::string, std::string>& known,
-                                         std::set<std::string>* secrets) {
-  return ShellSplitter(line, known, secrets).Split();
+bool MayBeSecret(const std::string& value) {
+  static const RE2 kPlain(
+      R"(.{0,5}|\.{0,2}/[\w./-]*|(?:\d{1,5},)+\d{1,5}|)"
+      R"((?:(?:\w+=)?(?:\w+://)?(?:localhost|127\.[\d.]+|0\.0\.0\.0)(?::\d+)?[\w/.-]*,?)+)");
+  std::error_code none;
+  return !RE2::FullMatch(value, kPlain) && !std::filesystem::exists(value, none);
+}
+
+std::vector<ShellCommand> SplitShellLine(const std::string& line, std::set<std::string>* secrets) {
+  return ShellSplitter(line, secrets).Split();
 }
 
 }  // namespace cleave

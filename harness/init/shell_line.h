@@ -1,7 +1,6 @@
-// Splits a command line from a README as a shell would, without running anything.
+// Splits the command line of a client as a shell would, without running anything.
 #pragma once
 
-#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -17,7 +16,9 @@ struct ShellCommand {
 /// redirections of the output are dropped. Throws UsageError for other syntax. With `secrets`, a
 /// variable such as $TOKEN becomes the placeholder {TOKEN}, and is added there.
 std::vector<ShellCommand> SplitShellLine(const std::string& line,
-                                         const std::map<std::string, std::string>& known = {},
                                          std::set<std::string>* secrets = nullptr);
+
+/// Any value may be one, unless it is very short, a path, a list of ports, or a local address.
+bool MayBeSecret(const std::string& value);
 
 }  // namespace cleave

@@ -104,7 +104,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"harness/shrink",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
         "reports", "checkers", "targets", "workloads", "workloads/types", "workloads/own"}},
-      {"harness/init", {"harness/run", "harness/controller", "targets"}},
+      {"harness/init", {"harness/run", "harness/cluster", "harness/controller", "targets"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       {"harness/explore",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",

@@ -45,10 +45,7 @@ asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, int64_t 
   }
 }
 
-asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
-  const bool last_leads = stage.result.writers == std::set{stage.serving.back()->name()};
-  Node& node =
-      *stage.serving[stage.serving.size() - (last_leads && stage.serving.size() > 1 ? 2 : 1)];
+asio::awaitable<void> RestartInRehearsal(const RehearsedStore& stage, Node& node) {
   const UserDescription& file = stage.store.file();
   const std::chrono::milliseconds usual(5000);
   const auto grace = file.stop_timeout.count() > 0 ? file.stop_timeout : usual;
@@ -61,6 +58,18 @@ asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
   co_await stage.store.Start(node);
   const std::string took = co_await AwaitAllNodes(stage, began);
   stage.result.Add(Rehearsal::kFits, "restart", node.name() + " was ready again after " + took);
+}
+
+asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
+  const bool last_leads = stage.result.writers == std::set{stage.serving.back()->name()};
+  Node& node =
+      *stage.serving[stage.serving.size() - (last_leads && stage.serving.size() > 1 ? 2 : 1)];
+  co_await RestartInRehearsal(stage, node);
+  // The node that founds the cluster may have an option that works only once.
+  const UserDescription& file = stage.store.file();
+  Node& founder = *stage.cluster.nodes().front();
+  const bool differs = file.StartOf(0).first.size() != file.starts.back().first.size();
+  if (differs && &founder != &node) co_await RestartInRehearsal(stage, founder);
   stage.result.restarted = true;
   if (stage.result.Fits()) co_await RehearseClients(stage);
 }

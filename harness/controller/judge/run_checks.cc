@@ -17,6 +17,17 @@
 namespace cleave {
 namespace {
 
+std::optional<CheckResult> NoteInseparableServers(const RunFacts& facts) {
+  const Json& file = facts.test.target_description;
+  if (!file.contains("inseparable_ports") || file["inseparable_ports"].empty()) return std::nullopt;
+  CheckResult result;
+  result.data["warning"] =
+      "one node has the ports " + DumpJson(file["inseparable_ports"]) +
+      ". If these are several servers, no partition has cut them apart, and this "
+      "verdict says nothing about their replication";
+  return result;
+}
+
 struct RunCheck {
   const char* name;  // of its result
   /// Gives no result if it has nothing to say about this run.
@@ -68,6 +79,7 @@ constexpr RunCheck kRunChecks[] = {
     {.name = "responses", .judge = JudgeResponses, .excuse = QuoteResponses},
     {"leader-faults", JudgeAim, HeadlineOfAim},
     {"data", RequireJudgedData},
+    {"servers", NoteInseparableServers},
     {.name = "private-files", .judge = JudgePrivateFiles, .excuse = ExcuseOldData},
     // It comes last, because it may excuse all others.
     {.name = kFaultModel,

@@ -34,18 +34,6 @@ void AddFieldsOf(const Json& json, const std::string& path, SeenResponse* seen) 
   }
 }
 
-SeenResponse SeenIn(const ObservedCall& call, std::string value) {
-  SeenResponse seen = {&call, std::move(value), {}};
-  const Json& body = call.answer.body;
-  // A condition finds the fields of a failed command in its errors.
-  const Json error = call.answer.FieldsOfError();
-  if (!error.is_null()) AddFieldsOf(error, "$", &seen);
-  AddFieldsOf(body.is_discarded() ? Json("") : body, "$", &seen);
-  const std::string errors(WithoutBlanksAround(seen.response().errors));
-  if (!errors.empty() && error.is_null()) seen.fields[kErrorsField] = errors;
-  return seen;
-}
-
 std::string FormOfResponse(const SeenResponse& seen) {
   std::string form = std::to_string(seen.response().status);
   for (const auto& [path, field] : seen.fields) {
@@ -76,6 +64,18 @@ void DropAccidents(const SeenResponses& refusals, SeenResponses* usual) {
 }
 
 }  // namespace
+
+SeenResponse SeenIn(const ObservedCall& call, std::string value) {
+  SeenResponse seen = {&call, std::move(value), {}};
+  const Json& body = call.answer.body;
+  // A condition finds the fields of a failed command in its errors.
+  const Json error = call.answer.FieldsOfError();
+  if (!error.is_null()) AddFieldsOf(error, "$", &seen);
+  AddFieldsOf(body.is_discarded() ? Json("") : body, "$", &seen);
+  const std::string errors(WithoutBlanksAround(seen.response().errors));
+  if (!errors.empty() && error.is_null()) seen.fields[kErrorsField] = errors;
+  return seen;
+}
 
 bool ShowsNumber(const Response& response, const std::string& number) {
   const std::string text = response.body + "\n" + response.rest + "\n" + response.errors;

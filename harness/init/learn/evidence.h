@@ -35,6 +35,9 @@ struct SeenResponse {
 };
 using SeenResponses = std::vector<SeenResponse>;
 
+/// The call must outlive the result.
+SeenResponse SeenIn(const ObservedCall& call, std::string value);
+
 struct ResponseEvidence {
   SeenResponses values;      // reads that showed a value of their key, also an old one
   SeenResponses absences;    // calm reads of a new key, on a node that then showed its first value

@@ -13,6 +13,10 @@
 namespace cleave {
 namespace {
 
+/// Many stores refuse a request after five seconds without a majority.
+constexpr std::chrono::milliseconds kLongestCall{5500}, kBetweenTries{50};
+constexpr std::chrono::seconds kFirstElection{15}, kPatience{2};
+
 class ClientExperiment {
  public:
   ClientExperiment(const RehearsedStore& stage, std::vector<ObservedCall>* calls)
@@ -46,10 +50,6 @@ class ClientExperiment {
     int64_t value;
   };
 
-  /// Many stores refuse a request after five seconds without a majority.
-  static constexpr std::chrono::milliseconds kLongestCall{5500}, kBetweenTries{50};
-  static constexpr std::chrono::seconds kFirstElection{15}, kPatience{2};
-
   void Note(const std::string& node, const Invocation& call, const RequestAnswer& answer) {
     const std::string key = PlainText(call.key);
     const bool reads = call.value.is_null();
@@ -65,18 +65,11 @@ class ClientExperiment {
     }
   }
 
-  /// A null value makes a read. Each call has its own connection, so none gets another's lines.
+  /// A null value makes a read.
   asio::awaitable<void> Call(Node& node, std::string key, Json value) {
     if (silent_.contains(&node) || std::ranges::count(stage_.serving, &node) == 0) co_return;
-    const int64_t limit = std::chrono::nanoseconds(kLongestCall).count();
-    const Invocation call = {value.is_null() ? "read" : "write", value, key, 0, 0, 0, limit};
-    const auto client = stage_.store.OpenFor(node, stage_.store.file().offers.front().interface);
-    Completion done;
-    try {
-      co_await FinishWithin(kLongestCall, KeepResult(client->Invoke(call), &done));
-    } catch (const std::exception&) {
-      done = Thrown(std::current_exception());
-    }
+    const char* const function = value.is_null() ? "read" : "write";
+    const Completion done = co_await CallOnStage(stage_, node, function, key, value);
     if (done.error == "timeout") silent_.insert(&node);
   }
 
@@ -233,6 +226,36 @@ class ClientExperiment {
 };
 
 }  // namespace
+
+asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
+                                        const char* function, std::string key, Json value) {
+  const int64_t limit = std::chrono::nanoseconds(kLongestCall).count();
+  const Invocation call = {function, value, key, 0, 0, 0, limit};
+  const auto client = stage.store.OpenFor(node, stage.store.file().offers.front().interface);
+  Completion done;
+  try {
+    co_await FinishWithin(kLongestCall, KeepResult(client->Invoke(call), &done));
+  } catch (const std::exception&) {
+    done = Thrown(std::current_exception());
+  }
+  co_return done;
+}
+
+asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key) {
+  const Json none, value = 73'401;
+  const std::string name(key);
+  const auto end = std::chrono::steady_clock::now() + kFirstElection;
+  while (std::chrono::steady_clock::now() < end) {
+    for (Node* node : stage.serving) {
+      const Completion write = co_await CallOnStage(stage, *node, "write", name, value);
+      if (write.outcome != Outcome::kOk) continue;
+      const Completion read = co_await CallOnStage(stage, *node, "read", name, none);
+      if (read.outcome == Outcome::kOk && read.value == value) co_return node;
+    }
+    co_await Sleep(kBetweenTries);
+  }
+  co_return nullptr;
+}
 
 asio::awaitable<void> ExperimentWithClients(const RehearsedStore& stage,
                                             std::vector<ObservedCall>* calls) {

@@ -11,4 +11,12 @@ namespace cleave {
 asio::awaitable<void> ExperimentWithClients(const RehearsedStore& stage,
                                             std::vector<ObservedCall>* calls);
 
+/// Each call has its own connection, so none gets another's lines.
+asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
+                                        const char* function, std::string key, Json value);
+
+/// Writes the key until some node shows it, and returns that node; nullptr if none does in time.
+/// The file must have the rules of its reads and writes.
+asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key);
+
 }  // namespace cleave

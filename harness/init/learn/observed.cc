@@ -137,6 +137,25 @@ std::string DoubtAboutRules(const ResponseEvidence& evidence, Draft* draft) {
   return "";
 }
 
+/// A calm read follows the response to its key's write, so it should not find the key absent.
+void OfferWeakerModel(const ResponseEvidence& evidence, Draft* draft) {
+  const RulesOnTrial read(draft, "read");
+  const auto lags = [&](const SeenResponse& miss) {
+    const auto precedes = [&](const SeenResponse& write) {
+      return write.call->key == miss.call->key && write.call < miss.call;
+    };
+    return miss.call->calm && read.Meaning(miss).means == "absent" &&
+           std::ranges::any_of(evidence.stored, precedes);
+  };
+  const auto miss = std::ranges::find_if(evidence.misses, lags);
+  if (miss == evidence.misses.end() || draft->json.contains("promises")) return;
+  draft->Note(
+      "without any fault, a read missed an acknowledged write. A test will call that a "
+      R"(stale read. If the replicas may lag, name the store's model in "promises".)");
+  draft->offers.emplace_back("If the replicas are meant to lag, name the store's model:");
+  draft->offers.emplace_back(R"("promises": "eventual",)");
+}
+
 }  // namespace
 
 std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
@@ -151,6 +170,7 @@ std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
   if (evidence.absences.empty()) return "no node that serves has answered a read of an absent key";
   AddRulesOfRead(evidence, *place, &read);
   AddRulesOfWrite(evidence, *place, &RequestOfDraft(draft, "write"));
+  OfferWeakerModel(evidence, draft);
   return DoubtAboutRules(evidence, draft);
 }
 

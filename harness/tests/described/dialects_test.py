@@ -99,7 +99,8 @@ class Ordinary(InitCase):
         self.cleave(0, "test", "kv.json", *CALM, "--ops", 400, "--rate", 100, "--value-size", 2000)
 
     def test_a_refusal_in_the_words_of_an_absent_key_is_left_to_the_user(self):
-        self.serve('return usual(r.path, r.body) if "9001" in sys.argv else (404, "no")')
+        self.serve('if "9001" in sys.argv: return usual(r.path, r.body)',
+                   'return (503 if r.body else 404), "no"')
         said = self.init(255, START, WRITE, READ, "9001,9002")
         self.assertIn("written key on n2 got status 404: no a read of an absent key on n1", said)
         self.assertIn('in place of the "?"', self.cleave(254, "test", "kv.json"))

@@ -176,7 +176,9 @@ class Drafts(Project):
 
     def test_a_folder_that_the_server_needs_loses_only_its_data(self):
         self.write("data/settings", "needed")
-        self.assertEqual(self.data_paths("cat data/settings", "data/journal"), ["data/journal"])
+        server = (self.folder / "journal_store.py").read_text()
+        self.write("journal_store.py", "open('data/settings').close()\n" + server)
+        self.assertEqual(self.data_paths("", "data/journal"), ["data/journal"])
 
     def test_a_server_that_refuses_old_data_gets_none(self):
         self.assertEqual(self.data_paths("[ ! -e $1/journal ] || [ -e $1/j ]", "$1/j", "data"),

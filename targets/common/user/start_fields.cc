@@ -140,6 +140,10 @@ void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
   ReadCopies(in, out);
   ReadStartInOrder(in, out);
   out->localhost = in.Flag("localhost");
+  if (const Json* ports = in.Find("inseparable_ports")) {
+    if (!ports->is_array()) in.Expect("inseparable_ports", "a list of ports", *ports);
+    for (const Json& port : *ports) in.Number("inseparable_ports", port, UINT16_MAX);
+  }
   ReadFromSetup(in, out);
   out->after_start = ProbeReader(in, out->environment).Read("after_start");
   out->private_tmp = in.Flag("private_tmp");

@@ -1,0 +1,18 @@
+// The options of `cleave init` that describe a store as its README does.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace cleave {
+
+struct ReadmeCommands {
+  std::vector<int> ports;  // may be empty
+  std::vector<std::string> starts;
+  std::string procfile;  // instead of `starts`
+  std::vector<std::string> setup;
+  std::string write, read;
+  std::string remove, status, promises;  // each may be empty
+};
+
+}  // namespace cleave

@@ -1,0 +1,39 @@
+// The nodes of a store and how they start, from which a draft gets "start", "ports" and "roles".
+// All texts may have placeholders.
+#pragma once
+
+#include <set>
+
+#include "harness/init/draft.h"
+
+namespace cleave {
+
+struct NodeLayout {
+  int port = 0;  // of its clients
+  std::vector<std::string> words = {};
+  std::vector<std::string> variables = {};  // NAME=VALUE
+  std::string folder = {};                  // "": that of the target file
+  std::set<std::string> preparation = {};   // lines of a shell: place SOURCE FILE
+  bool detaches = false;                    // the program ends, and leaves the server behind
+  bool has_clients = true;
+};
+
+struct StoreLayout {
+  /// Which options only a node's first start gets. A trial restart chooses among these.
+  enum Once : uint8_t { kFoundingAndJoining, kFounding, kOwnOfFirstNode, kAllThatDiffer };
+
+  std::vector<NodeLayout> nodes = {};
+  std::vector<std::string> preparation = {};                   // for all nodes, before their own
+  std::vector<std::string> setup = {};                         // lines of a shell
+  std::map<std::string, std::vector<std::string>> files = {};  // their lines, by placeholder
+  std::set<std::string> secrets = {};                          // variables that each run needs
+  std::set<int> inseparable = {};  // the ports of what may be several servers in one node
+  std::vector<std::string> notes = {};
+  bool in_order = false;
+  Once once = kFoundingAndJoining;
+};
+
+/// Replaces what the draft says of the nodes.
+void DraftStart(StoreLayout layout, Draft* draft);
+
+}  // namespace cleave

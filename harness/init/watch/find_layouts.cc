@@ -1,0 +1,261 @@
+// Each server that listens becomes a node. If the user has given a line for each port, the lines'
+// own programs are a second choice, because a server may work only on a node or behind its script.
+#include "harness/init/watch/find_layouts.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <fstream>
+#include <iostream>
+
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/init/watch/transcript.h"
+#include "harness/run/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+/// These names only choose the advice for a command that gives Cleave no server.
+constexpr const char* kContainerTools = R"((?:docker|podman|nerdctl)(?:-compose)?(?:[\s:]|$))";
+constexpr const char* kAboutContainers =
+    "`init` cannot watch servers in containers. Give --start the server's own command, or start "
+    "the containers yourself and test them with --cluster: see docs/clusters.md";
+
+std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
+  std::ifstream in(file);
+  if (!in) throw UsageError("cannot read the Procfile " + file.string());
+  std::vector<std::string> commands;
+  int number = 0;
+  for (std::string line; std::getline(in, line);) {
+    if (++number == 1 && line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
+    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
+    if (RE2::FullMatch(line, R"(\s*[\w.-]+\s*:\s*(.*?)\s*)", &commands.emplace_back())) continue;
+    throw UsageError(file.string() + ": line " + std::to_string(number) + " must be NAME: COMMAND");
+  }
+  if (commands.empty()) throw UsageError(file.string() + " has no command");
+  return commands;
+}
+
+std::vector<int> PortsInAddresses(const std::string& line) {
+  static const RE2 kAddress(
+      R"((?:(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\])[: ]| :)(\d{2,5})\b)");
+  std::vector<int> ports;
+  re2::StringPiece rest(line);
+  for (int port = 0; RE2::FindAndConsume(&rest, kAddress, &port);) ports.push_back(port);
+  return ports;
+}
+
+bool NamesPort(const std::string& text, int port) {
+  return RE2::PartialMatch(text, "(^|\\D)" + std::to_string(port) + "($|\\D)");
+}
+
+/// The ports of a server that the user has named.
+std::vector<int> NamedPorts(const SeenServer& server, const ReadmeCommands& commands) {
+  std::vector<int> named;
+  for (const int port : server.ports) {
+    const bool given = std::ranges::count(commands.ports, port) > 0;
+    if (commands.ports.empty() ? NamesPort(commands.write + " " + commands.read, port) : given)
+      named.push_back(port);
+  }
+  return named;
+}
+
+/// Servers of one kind number their ports alike. The experiment with clients tests this choice.
+int PortOfClients(const SeenServer& server, const SeenStart& seen, const ReadmeCommands& commands) {
+  if (const auto own = NamedPorts(server, commands); !own.empty()) return own.front();
+  for (const SeenServer& other : seen.servers) {
+    const std::vector<int> named = NamedPorts(other, commands);
+    if (named.empty() || other.ports.size() != server.ports.size()) continue;
+    return *std::next(server.ports.begin(),
+                      std::distance(other.ports.begin(), other.ports.find(named.front())));
+  }
+  return *server.ports.begin();
+}
+
+/// Whether a later server turns to the first one, which has not been told of it. A trial without
+/// an order could then succeed by luck.
+bool JoinsFirstServer(const SeenStart& seen) {
+  const SeenProgram& first = seen.programs[seen.servers.front().program];
+  return std::any_of(seen.servers.begin() + 1, seen.servers.end(), [&](const SeenServer& server) {
+    const SeenProgram& later = seen.programs[server.program];
+    const auto is_known = [&](int port) { return NamesPort(Join(first.words), port); };
+    const auto is_asked = [&](int port) {
+      return later.called.contains(port) ||
+             (later.words.size() != first.words.size() && NamesPort(Join(later.words), port));
+    };
+    return std::ranges::none_of(server.ports, is_known) &&
+           std::ranges::any_of(seen.servers.front().ports, is_asked);
+  });
+}
+
+std::set<int> InseparablePorts(const SeenStart& seen, const ReadmeCommands& commands) {
+  for (const SeenServer& server : seen.servers) {
+    const bool several = seen.servers.size() == 1 || server.processes.size() > 1 ||
+                         NamedPorts(server, commands).size() > 1;
+    if (several && server.ports.size() > 1) return server.ports;
+  }
+  return {};
+}
+
+StoreLayout LayoutOfServers(const SeenStart& seen, const ReadmeCommands& commands,
+                            const WatchedLines& watched) {
+  std::vector<ChosenProgram> nodes;
+  for (const SeenServer& server : seen.servers) {
+    nodes.push_back({server.program, PortOfClients(server, seen, commands)});
+  }
+  StoreLayout layout = TranscribeStart(seen, nodes, watched.lines, commands.setup);
+  layout.in_order = JoinsFirstServer(seen);
+  layout.inseparable = InseparablePorts(seen, commands);
+  return layout;
+}
+
+/// The program that each line has run for its port. Empty if the lines do not match the ports.
+std::vector<ChosenProgram> ProgramsOfLines(const SeenStart& seen, const std::vector<int>& ports,
+                                           size_t lines) {
+  if (ports.size() != lines) return {};
+  std::map<size_t, int> chosen;
+  std::set<size_t> serving;
+  for (int i = 0; i < std::ssize(seen.programs); ++i) {
+    const SeenProgram& program = seen.programs[i];
+    if (program.parent < 0 || seen.programs[program.parent].parent >= 0) continue;
+    if (!serving.contains(program.line)) chosen[program.line] = i;
+    for (const SeenServer& server : seen.servers) {
+      if (seen.Descends(server.program, i) && !serving.insert(program.line).second) return {};
+    }
+  }
+  std::vector<ChosenProgram> nodes;
+  if (chosen.size() != lines) return nodes;
+  for (const auto& [line, program] : chosen) nodes.push_back({program, ports[line]});
+  return nodes;
+}
+
+/// "" if the lines have started all that they should.
+std::string WhatIsMissing(const SeenStart& seen, const WatchedLines& watched) {
+  if (seen.servers.empty()) return "no server listens on a port of TCP";
+  std::multiset<int> ports;
+  std::set<size_t> serving;
+  for (const SeenServer& server : seen.servers) {
+    ports.insert(server.ports.begin(), server.ports.end());
+    serving.insert(seen.programs[server.program].line);
+  }
+  for (const int port : watched.ports) {
+    if (!ports.contains(port)) return "no server listens on port " + std::to_string(port);
+  }
+  for (int i = 0; i < std::ssize(seen.programs); ++i) {
+    const SeenProgram& program = seen.programs[i];
+    if (program.status.value_or(0) == 0 || seen.InServer(i)) continue;
+    const bool was_server = program.listened != WatchClock::time_point();
+    if ((was_server && WIFEXITED(program.status.value_or(0))) || !serving.contains(program.line))
+      return "a server has failed";
+  }
+  return "";
+}
+
+/// The server whose program only the watched command had; nullptr if there is none.
+const SeenProgram* TemporaryServer(const SeenStart& seen) {
+  for (const SeenServer& server : seen.servers) {
+    const SeenProgram& program = seen.programs[server.program];
+    const bool cached = program.executable.native().find("/go-build/") != std::string::npos;
+    if (std::error_code none; cached || !exists(program.executable, none)) return &program;
+  }
+  return nullptr;
+}
+
+std::string HowToBuild(const SeenProgram& server) {
+  const std::string name = server.executable.filename();
+  const std::string start = "the command builds the server " + name + ", but Cleave keeps no file ";
+  if (server.executable.native().find("/go-build") == std::string::npos)
+    return start + "that it writes. Build " + server.executable.string() + " yourself first";
+  return start + "that it writes. Build it with `go build -o " + name + "`, and put ./" + name +
+         " in place of `go run`";
+}
+
+}  // namespace
+
+WatchedLines LinesToWatch(const ReadmeCommands& commands) {
+  const bool listed = commands.procfile.empty();
+  WatchedLines watched = {listed ? commands.starts : LinesOfProcfile(commands.procfile),
+                          commands.ports};
+  std::vector<std::string>& lines = watched.lines;
+  if (watched.ports.empty())
+    watched.ports =
+        PortsInAddresses(Join({commands.write, commands.read, commands.remove, commands.status}));
+  if (lines.size() == 1 && !commands.ports.empty() &&
+      RE2::PartialMatch(lines[0], R"((^|[^$])\{(port|id|node)\}|\$\{?PORT\b)")) {
+    lines.resize(commands.ports.size(), std::string(lines[0]));
+  }
+  const bool has_ports = lines.size() == commands.ports.size();
+  for (size_t i = 0; i < lines.size(); ++i) {
+    std::string& line = lines[i];
+    RE2::Replace(&line, R"(^\s*\$\s)", "");  // the prompt in a README
+    if (RE2::PartialMatch(line, std::string(R"(^\s*(sudo\s+)?)") + kContainerTools))
+      throw UsageError(kAboutContainers);
+    if (!has_ports && RE2::PartialMatch(line, R"((^|[^${])\{(port|id|node)\})"))
+      throw UsageError(
+          "a command with {port}, {id} or {node} needs --ports, with one for each node");
+    // The runners of Procfiles count from 5000 in steps of 100.
+    const std::string port = std::to_string(has_ports ? commands.ports[i] : 5000 + 100 * i);
+    const std::string id = std::to_string(i + 1);
+    for (const auto& [name, value] :
+         VariableValues{{"port", port}, {"id", id}, {"node", "n" + id}}) {
+      RE2::GlobalReplace(&line, R"((^|[^${])\{)" + name + R"(\})", "\\1" + value);
+    }
+    if (has_ports && RE2::PartialMatch(line, R"((^|[^${])\{[a-z][\w.]*\})"))
+      watched.can_serve = false;
+    RE2::GlobalReplace(&line, R"(^\{dir\}/)", "./");
+    RE2::GlobalReplace(&line, R"(^\{home\}/)", "~/");
+    if (!listed || (has_ports && RE2::PartialMatch(line, R"(\$\{?PORT\b)")))
+      line.insert(0, "export PORT=" + port + "\n");
+    if (!listed && std::filesystem::is_regular_file(".env"))
+      line.insert(0, std::string(kLoadDotEnv) + "\n");
+  }
+  return watched;
+}
+
+std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLines watched,
+                                     const std::filesystem::path& scratch) {
+  std::cout << "Running your command, to see which servers it starts." << std::endl;
+  SeenStart seen = WatchStart(watched, scratch);
+  const bool may_need_lead = watched.can_serve && watched.lines.size() > 1 && !seen.servers.empty();
+  if (may_need_lead && !WhatIsMissing(seen, watched).empty()) {
+    std::cout << "Running it again, with more time for the first server." << std::endl;
+    watched.lead = std::chrono::seconds(3);
+    seen = WatchStart(watched, scratch);
+  }
+  const std::string missing = WhatIsMissing(seen, watched);
+  const auto of_lines = ProgramsOfLines(seen, commands.ports, watched.lines.size());
+  const auto is_of_line = [&](int program) {
+    return std::ranges::count(of_lines, program, &ChosenProgram::program) > 0;
+  };
+  const SeenProgram* const temporary = TemporaryServer(seen);
+  if (temporary != nullptr && (of_lines.empty() || is_of_line(temporary->parent)))
+    throw UsageError(HowToBuild(*temporary));
+  if (seen.servers.empty()) {
+    std::string named = seen.output;
+    for (const SeenProgram& program : seen.programs) named += " " + program.words.front();
+    if (RE2::PartialMatch(named, kContainerTools)) throw UsageError(kAboutContainers);
+  }
+
+  std::vector<StoreLayout> layouts;
+  if (missing.empty() && temporary == nullptr) {
+    layouts.push_back(LayoutOfServers(seen, commands, watched));
+    layouts.back().in_order |= watched.lead.count() > 0;
+    if (std::ranges::all_of(seen.servers, is_of_line, &SeenServer::program)) return layouts;
+  }
+  StoreLayout typed = TranscribeStart(seen, of_lines, watched.lines, commands.setup);
+  typed.inseparable = InseparablePorts(seen, commands);
+  typed.notes.emplace_back(
+      "each node runs its command as you gave it, also at a restart. So that command must start "
+      "only one server, and remove no data.");
+  if (!of_lines.empty()) layouts.push_back(typed);
+  if (!layouts.empty()) return layouts;
+  constexpr size_t kShownOutput = 1500;
+  const std::string output = Redact(WithoutSecrets(seen.output));
+  throw UsageError("after the start command, " + missing +
+                   ". It runs without the internet, so build the store first. " +
+                   (output.empty() ? "It has printed nothing." : "Its output ends with:\n") +
+                   output.substr(output.size() - std::min(output.size(), kShownOutput)));
+}
+
+}  // namespace cleave

@@ -1,0 +1,161 @@
+// A shell has expanded the variables already, so secrets are found again by their values.
+#include "harness/init/watch/portable_words.h"
+
+#include <re2/re2.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "harness/base/environment.h"
+#include "harness/base/folders.h"
+#include "harness/base/read_file.h"
+#include "harness/init/shell_line.h"
+#include "harness/run/logins/secrets.h"
+#include "targets/common/user/placeholders.h"
+#include "targets/common/user/private_fields.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path ProgramInFolders(const std::string& name, const std::string& folders, const fs::path& at) {
+  std::istringstream list(folders);
+  for (std::string folder; std::getline(list, folder, ':');) {
+    fs::path path = (at / folder / name).lexically_normal();
+    if (access(path.c_str(), X_OK) == 0 && !is_directory(path)) return path;
+  }
+  return {};
+}
+
+}  // namespace
+
+PortableWords::PortableWords(const SeenStart& seen, std::string typed, StoreLayout* layout)
+    : typed_(std::move(typed)), dot_env_(ContentOfFile(".env")), layout_(*layout) {
+  if (seen.programs.empty()) return;
+  inherited_ = seen.programs.front().variables;
+  std::string scripts = typed_;
+  std::set<std::pair<std::string, std::string>> variables;
+  for (int i = 0; i < std::ssize(seen.programs); ++i) {
+    if (!seen.InServer(i)) scripts += SourcesOf(seen.programs[i]);
+    variables.insert(seen.programs[i].variables.begin(), seen.programs[i].variables.end());
+  }
+  for (const auto& [name, value] : variables) {
+    if (value.empty() || !RE2::FullMatch(name, R"([A-Za-z]\w*)") || name.ends_with("PWD")) continue;
+    const bool inherited = inherited_.contains(name) && inherited_[name] == value;
+    const bool expanded = inherited && !name.ends_with("PATH") &&
+                          RE2::PartialMatch(scripts, R"(\$[{(]?)" + name + R"(\b)");
+    const bool marked = (IsSecretName(name) && value.size() >= 4) || !SecretsIn(value).empty();
+    if (typed_.find(value) != std::string::npos) continue;
+    if (!marked && !(expanded && MayBeSecret(value))) continue;
+    if (!expanded && (value == "true" || value == "false")) continue;
+    // Each node may have another value.
+    const auto has_name = [&own = name](const auto& secret) { return secret.second == own; };
+    const bool taken = std::ranges::any_of(secrets_, has_name);
+    if (inherited || !secrets_.contains(value))
+      secrets_[value] = taken ? name + "_" + std::to_string(secrets_.size()) : name;
+    AddSecret(value);
+  }
+}
+
+std::string PortableWords::SourcesOf(const SeenProgram& program) const {
+  constexpr size_t kLargestSource = 256 << 10, kEnough = 2 << 20;
+  std::string text;
+  for (const fs::path& path : program.opened) {
+    if (!LiesIn(path, folder_.native()) || text.size() > kEnough) continue;
+    // Libraries name many variables that say nothing about the store.
+    static const RE2 kLibrary("/(node_modules|site-packages)/");
+    if (RE2::PartialMatch(path.native(), kLibrary)) continue;
+    if (std::error_code none; file_size(path, none) <= kLargestSource) text += ContentOfFile(path);
+  }
+  return text;
+}
+
+bool PortableWords::HasSecret(const std::string& text) const {
+  const auto shows = [&](const auto& secret) { return text.find(secret.first) != text.npos; };
+  return std::ranges::any_of(secrets_, shows) || !SecretsIn(text).empty() ||
+         text.find("PRIVATE KEY-----") != text.npos;
+}
+
+std::string PortableWords::Word(std::string text) {
+  const auto is_typed = [this](const std::string& name) {
+    return RE2::PartialMatch(typed_, R"((^|[^$])\{)" + name + R"(\})");
+  };
+  if (!std::ranges::all_of(PlaceholdersIn(text), is_typed)) text = WithoutPlaceholders(text);
+  for (const auto& [value, name] : secrets_) {
+    if (RE2::GlobalReplace(&text, RE2::QuoteMeta(value), "{" + name + "}") == 0) continue;
+    if (!layout_.secrets.insert(name).second || inherited_.contains(name)) continue;
+    setenv(name.c_str(), value.c_str(), 1);
+    layout_.notes.push_back("the file leaves out the secret " + name + ". Export it for each run.");
+  }
+  for (const auto& [path, name] : {std::pair(folder_, "{dir}"), {HomeOfUser(), "{home}"}}) {
+    if (path == "/") continue;
+    RE2::GlobalReplace(&text,
+                       R"((^|^-\w|[^\w.}-]))" + RE2::QuoteMeta(path.native()) + R"(($|[^\w.-]))",
+                       std::string("\\1") + name + "\\2");
+  }
+  return text;
+}
+
+std::string PortableWords::ShellWord(const std::string& text) {
+  std::string word = Word(text);
+  if (RE2::FullMatch(word, R"([\w./:=,@%+-]+)")) return word;
+  RE2::GlobalReplace(&word, "'", R"('\\'')");
+  for (const std::string& name : layout_.secrets) {
+    RE2::GlobalReplace(&word, "\\{" + name + "\\}", "'\"$" + name + "\"'");
+  }
+  return "'" + word + "'";
+}
+
+std::string PortableWords::Path(const fs::path& path) const {
+  return LiesIn(path, folder_.native()) ? path.lexically_relative(folder_) : path;
+}
+
+std::vector<std::string> PortableWords::CommandOf(const SeenProgram& program) const {
+  std::vector<std::string> words = program.words;
+  std::string& name = words.front();
+  if (name.find('/') != std::string::npos) return words;
+  const std::string usual = MinimalEnvironment({}).at("PATH");
+  const auto own = program.variables.find("PATH");
+  const fs::path found =
+      ProgramInFolders(name, own == program.variables.end() ? usual : own->second, program.folder);
+  if (found.empty()) {
+    name = program.executable;
+  } else if (found != ProgramInFolders(name, usual, program.folder)) {
+    name = found;
+  }
+  return words;
+}
+
+std::vector<std::string> PortableWords::VariablesOf(const SeenProgram& program) {
+  // Shells keep these for themselves, and each node gets its own PATH and LANG.
+  static const RE2 kOfShell("_|PWD|OLDPWD|SHLVL|PATH|LANG|BASH_FUNC_.*");
+  // make and npm give these to every command.
+  static const RE2 kOfLauncher("MAKE.*|MFLAGS|npm_.*|INIT_CWD|COLOR|EDITOR");
+  const std::string sources = SourcesOf(program);
+  std::vector<std::string> variables;
+  for (const auto& [name, value] : program.variables) {
+    const bool inherited = inherited_.contains(name) && inherited_[name] == value;
+    if (RE2::FullMatch(name, kOfShell) || (inherited && (name == "HOME" || name == "TMPDIR")))
+      continue;
+    if (name == "NODE" && program.variables.contains("npm_execpath") && value.starts_with('/'))
+      continue;
+    const std::string quoted = RE2::QuoteMeta(name);
+    std::string assignment = R"((?m)^\s*(export\s+)?)" + quoted;
+    assignment += R"( *= *["']?)" + RE2::QuoteMeta(value) + R"(["']?\s*(#.*)?$)";
+    if (RE2::PartialMatch(dot_env_, assignment)) {
+      needs_dot_env_ = true;
+      continue;
+    }
+    if (inherited || RE2::FullMatch(name, kOfLauncher)) {
+      const bool typed = RE2::PartialMatch(typed_, "\\b" + quoted + "=");
+      if (!typed && !RE2::PartialMatch(sources, R"((["']|env\.))" + quoted + "\\b")) continue;
+      if (!typed && inherited && MayBeSecret(value)) secrets_.emplace(value, name);
+    }
+    variables.push_back(name);
+    variables.back() += "=" + value;
+  }
+  return variables;
+}
+
+}  // namespace cleave

@@ -1,0 +1,63 @@
+// What the programs of a start command have done. A process belongs to the program that it has
+// executed last, or else to that of its parent.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace cleave {
+
+using WatchClock = std::chrono::steady_clock;
+using VariableValues = std::map<std::string, std::string>;
+
+/// A file that another program had written, as its reader found it.
+struct HandedFile {
+  int writer = 0;
+  std::optional<std::string> text = {};  // nothing if it is large or binary
+};
+
+struct SeenProgram {
+  int parent = -1;  // its place among the programs; -1 for the shell of a line
+  size_t line = 0;
+  std::vector<std::string> words = {};
+  VariableValues variables = {};
+  std::filesystem::path folder = {}, executable = {};
+  WatchClock::time_point began = {}, listened = {};
+  std::optional<int> status = {};  // of wait(2), once its first process has ended
+  std::string input = {};          // the beginning of what it has read from its standard input
+  std::set<int> called = {};       // the ports to which it has tried to connect
+  std::set<std::filesystem::path> opened = {}, written = {}, made_folders = {};
+  std::map<std::filesystem::path, HandedFile> handed = {};
+};
+
+struct SeenServer {
+  int program = 0;
+  std::set<int> ports = {};      // of TCP, with those of its workers
+  std::set<int> processes = {};  // the first one that listens on each port
+};
+
+struct SeenStart {
+  std::vector<SeenProgram> programs = {};
+  std::vector<SeenServer> servers = {};
+  std::set<int> unfinished = {};  // programs that are no servers, and may yet have done more
+  std::string output = {};
+
+  /// A program also descends from itself.
+  bool Descends(int program, int ancestor) const {
+    while (program > ancestor) program = programs[program].parent;
+    return program == ancestor;
+  }
+  bool InServer(int program) const {
+    for (const SeenServer& server : servers) {
+      if (Descends(program, server.program)) return true;
+    }
+    return false;
+  }
+};
+
+}  // namespace cleave

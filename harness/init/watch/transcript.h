@@ -1,0 +1,24 @@
+// Writes down what a start command has done, so that each node can start without it. Only what the
+// command has made is repeated, and never what it has removed.
+#pragma once
+
+#include "harness/init/store_layout.h"
+#include "harness/init/watch/seen_program.h"
+
+namespace cleave {
+
+/// Exports the variables of .env, which may have unquoted blanks and the line ends of Windows.
+inline constexpr const char* kLoadDotEnv =
+    R"sh(set -a; eval "$(sed -E 's/\r$//; s/^(\w+) *= *([^"\x27#]*)$/\1="\2"/' .env)"; set +a)sh";
+
+struct ChosenProgram {
+  int program, port;
+};
+
+/// `lines` and `setup` are what the user has typed. The secrets that it finds are hidden from then
+/// on, and become variables of this process.
+StoreLayout TranscribeStart(const SeenStart& seen, const std::vector<ChosenProgram>& nodes,
+                            const std::vector<std::string>& lines,
+                            const std::vector<std::string>& setup);
+
+}  // namespace cleave

@@ -1,0 +1,170 @@
+"""watching_test.py CLEAVE CLASS: what `cleave init` learns by watching a start command."""
+import errno
+import json
+import os
+import shutil
+import textwrap
+from unittest import mock
+
+from described_test import CALM, HERE, Case
+
+from scripted_test import run_and_report
+
+CURL = ["--write", "curl -X POST localhost:9001/kv/{key} -d {value}",
+        "--read", "curl localhost:9001/kv/{key}"]
+KV = "python3 -S kv.py"
+
+
+class Watched(Case):
+    def store(self, lines="serve()"):
+        base = (HERE / "testdata/joining_store.py").read_text()
+        self.write("kv.py", base + "import os, socket, time\n" + textwrap.dedent(lines))
+
+    def init(self, code, *options, client=CURL):
+        self.said = " ".join(self.cleave(code, "init", "kv", *options, *client).split())
+        if code != 0:
+            return self.assertFalse((self.folder / "kv.json").exists())
+        self.text = (self.folder / "kv.json").read_text()
+        self.assertNotIn(str(self.folder), self.text)
+        return json.loads("".join(one for one in self.text.splitlines() if "// " not in one))
+
+    def verdict(self, code=0):
+        return " ".join(self.cleave(code, "test", "kv.json", *CALM, "--ops", 60).split())
+
+
+class Scripts(Watched):
+    def test_a_script_gives_its_servers_files_and_calls_but_not_its_clean_up(self):
+        self.store("""
+            DATA = Path(Path(sys.argv[2]).read_text().split()[0])
+            assert ("changed" in Path(sys.argv[2]).read_text()) == (DATA / "seen").exists()
+            Path(sys.argv[2]).write_text(f"{DATA} changed"), (DATA / "seen").touch()
+            assert os.environ["MODE"] == "a b" and sys.argv[3] == "made-up-words"
+            def answer(method, path, body):
+                joined = PORT != 9001 or path == "/join" or (DATA / "join").exists()
+                return usual(method, path, body) if joined else (503, "alone")
+            serve(answer)""")
+        (self.folder / "run").mkdir()
+        self.write("run/mine", "the user's")
+        self.write("cluster.sh", """
+            rm -rf run; mkdir -p run/data1 run/data2; cd run
+            for n in 1 2; do
+              echo "$PWD/data$n" >$n.conf
+              MODE='a b' nohup python3 -S ../kv.py 900$n $n.conf $OPENER >$n.log 2>&1 &
+            done
+            until echo $OPENER | curl -sf localhost:9001/join -d @-; do sleep 0.1; done""")
+        with mock.patch.dict(os.environ, OPENER="made-up-words"):
+            file = self.init(0, "--start", "sh cluster.sh")
+            self.verdict()
+        self.assertEqual(file["ports"]["port"], [9001, 9002])
+        self.assertNotRegex(self.text, "rm |made-up|cluster.sh|avoid|promises|inseparable")
+        self.assertIn("explore kv.json", self.said)
+        self.assertEqual(os.listdir(self.folder / "run"), ["mine"])
+
+    def test_a_procfile_gets_a_shell_its_port_and_its_variables(self):
+        self.store("""
+            assert sys.argv[2:] == ["a", "b", "kv.py", "c", "d"] and os.environ["MINE"] == "1"
+            assert os.environ["PORT"] == "9001" and os.environ["FLAGS"] == "a b"
+            if os.fork() == 0: serve()""")
+        self.write(".env", "FLAGS=a b\r\n")
+        self.write("Procfile", f"kv: exec {KV} ${{PORT:-1}} $FLAGS *.py {{c,d}}")
+        with mock.patch.dict(os.environ, MINE="1"):
+            self.init(0, "--ports", 9001, "--procfile", "Procfile",
+                      "--setup", "curl -f localhost:9001/greeted -d 1")
+        self.verdict()
+        self.assertTrue(list(self.folder.glob("store/latest/nodes/n1/data/root/**/greeted")))
+
+    def test_a_script_stays_if_its_server_cannot_start_without_it(self):
+        self.store("os.remove('link'); DATA = Path(sys.argv[2]); serve()")
+        self.write("node.sh", f"ln -s kv.py link; mkdir -p $1; exec {KV} 9001 $1")
+        file = self.init(0, "--ports", 9001, "--start", "sh node.sh {data}")
+        self.assertEqual(file["start"], ["sh", "node.sh", "{data}"])
+
+    def test_the_verdict_names_servers_that_share_a_process(self):
+        self.store("serve(); serve(port=9002)")
+        self.assertEqual(self.init(0, "--start", f"{KV} bad; {KV} 9001")["nodes"], 1)
+        self.assertIn("kv.py bad` has failed", self.said)
+        self.assertIn("no partition has cut them apart", self.verdict())
+
+    def test_what_cannot_be_watched_gets_advice(self):
+        self.store()
+        self.write("up.sh", "./docker-compose up")
+        for start, advice in [
+                ("docker compose up", "--cluster"), ("sh up.sh", "--cluster"),
+                ("echo out of luck; false", "out of luck"), (KV + " {port}", "needs --ports"),
+                ("cp /usr/bin/python3 built && ./built kv.py 9001", "built yourself first")]:
+            self.init(254, "--start", start)
+            self.assertIn(advice, self.said)
+
+    def test_the_default_route_gives_an_address_and_refuses_at_once(self):
+        # `setup` gives the address to the controller's namespace, where only the route leads.
+        self.store("""
+            def answer(method, path, body):
+                if path != "/route": return usual(method, path, body)
+                udp = socket.socket(type=socket.SOCK_DGRAM)
+                udp.connect(("10.43.0.1", 7))
+                try: udp.send(b"?")
+                except PermissionError:
+                    error = socket.socket().connect_ex(("10.43.0.1", 7))
+                    return 200, f"{udp.getsockname()[0]} {error}"
+            serve(answer)""")
+        url = "http://{ip}:9001/{key}"
+        self.run_store(0, {
+            "name": "kv", "nodes": 1, "localhost": True, "ready": "tcp://{ip}:9001",
+            "start": ["python3", "{dir}/kv.py", "9001"],
+            "setup": ["sh", "-c", "ip address add 10.43.0.1 dev lo && curl -s {ip}:9001/route"],
+            "client": {"register": {
+                "write": {"url": url, "body": "{value}"},
+                "read": {"url": url, "answers": [{"status": 404, "means": "absent"}]}}}},
+            *CALM, "--ops", 60)
+        self.assertEqual(self.stored("nodes/n1/setup.log"), f"10.42.0.1 {errno.ECONNREFUSED}")
+
+
+class Trials(Watched):
+    def test_the_order_and_an_option_of_the_first_start_are_observed(self):
+        self.store("""
+            if "-n" in sys.argv: os.mkdir("founded")
+            else: assert PORT == 9001 or ask("GET", "/none")[0] == 404
+            serve()""")
+        file = self.init(0, "--start", f"{KV} 9001 -n", "--start", f"{KV} 9002 -b :9001")
+        self.assertIn("start_in_order", file)
+        self.assertEqual([start[-1] for start in file["start"]], [{"first": ["-n"]}, ":9001"])
+
+    def test_only_the_router_gets_clients_and_its_deletes_are_learned(self):
+        self.store("""
+            def answer(method, path, body):
+                if PORT == 9002: return ask(method, "/inner" + path, body)
+                return usual(method, path, body) if "inner" in path else (404, "none")
+            serve(answer)""")
+        file = self.init(0, "--ports", "9001,9002", "--start", KV + " {port}", "--promises",
+                         "sequential", "--delete", "curl -X DELETE localhost:9002/kv/{key}")
+        self.assertIn("removed", str(file["client"]["register"]["delete"]["expect"]))
+        self.assertIn("promised: sequential", self.verdict())
+        self.assertEqual({one["node"] for one in self.events() if one["f"] == "read"}, {"n2"})
+
+    def test_a_weaker_test_is_only_offered(self):
+        self.store("""
+            data, asked = {}, set()
+            def answer(method, path, body):
+                if body: data[path] = body; return 200, "stored"
+                if path in asked: return 200, data[path]
+                if path in data: asked.add(path)
+                return 404, "none"
+            serve(answer)""")
+        file = self.init(0, "--start", f"{KV} 9001")
+        self.assertFalse({"avoid", "promises"} & set(file))
+        self.write("kv.json", self.text.replace('// "', '"'))
+        self.assertIn('// "avoid": ["kill"],', self.text)
+        self.assertIn("promised: eventual", self.verdict((0, 1)))
+
+    def test_failovers_show_the_role_and_the_term(self):
+        shutil.copy(HERE.parents[2] / "targets/example-raft/kv.py", self.folder)
+        file = self.init(0, "--start", f"for n in 1 2 3; do {KV} 900$n 9001,9002,9003 & done",
+                         "--status", "curl localhost:9001/status",
+                         client=[word.replace("POST", "PUT") for word in CURL])
+        self.assertEqual(file["leader"]["expect"], {"$.role": "leader"})
+        self.assertEqual(file["leader"]["term"], "$.term")
+        self.assertNotIn("roles", file)
+
+
+if __name__ == "__main__":
+    run_and_report()
