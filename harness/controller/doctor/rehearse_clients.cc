@@ -176,7 +176,13 @@ class ClientRehearsal {
     Results results = co_await ReadEverywhere(key);
     // The key's shard may still elect its leader.
     const auto refuses = [](const auto& node) { return node.second.outcome != Outcome::kOk; };
-    const auto end = RehearsalClock::now() + kLongestCall;
+    const bool knows_absence =
+        std::ranges::any_of(stage_.store.file().table, [](const TableFunction& one) {
+          return std::ranges::count(one.probe.requests().back().answers, "absent",
+                                    &AnswerRule::means) > 0;
+        });
+    const auto end =
+        RehearsalClock::now() + (knows_absence ? kLongestCall : std::chrono::seconds(0));
     while (std::ranges::all_of(results, refuses) && silent_.empty() &&
            RehearsalClock::now() < end) {
       co_await Sleep(kBetweenTries);

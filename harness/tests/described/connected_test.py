@@ -136,6 +136,12 @@ class Responses(ConnectedCase):
                                 and lots.random() < 0.2 and (200, answer(data[r.path])))
             self.assertIn(words, self.connect(code, server, client={"register": table}))
 
+    def test_a_refusal_that_sounds_absent_is_settled_by_an_unwritten_key(self):
+        lots = random.Random(1)
+        self.connect(0, self.serve(lambda r, data: r.command == "GET" and "k21000" not in r.path
+                                   and (r.path not in data or lots.random() < 0.2)
+                                   and (503, {"found": False})))
+
     def test_couchdb_keeps_its_usual_copies(self):
         server = self.serve(lambda *_: (200, {"rows": []}))
         server.RequestHandlerClass = type("Deletes", (Handler,), {"do_DELETE": Handler.do_GET})

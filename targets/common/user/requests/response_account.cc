@@ -112,6 +112,10 @@ std::vector<ResponseKind> ResponseAccount::Kinds() const {
         R"(or name it in "answers")"};
   }
   for (ResponseKind& kind : kinds) {
+    if (kind.understood.words == kMayBeAbsence &&
+        FieldHasGrade(kinds, kind.field, Understanding::kAbsent)) {
+      kind.understood = {Understanding::kUnexplained, "failed"};
+    }
     for (std::string* text : {&kind.request, &kind.example, &kind.understood.mend}) {
       *text = Redact(*text);
     }

@@ -12,6 +12,9 @@
 
 namespace cleave {
 
+/// Such a misfit is only an error, once another response has shown how an absent key looks.
+inline constexpr char kMayBeAbsence[] = "may say that a written key is gone";
+
 class ResponseAccount {
  public:
   /// A request on its way.

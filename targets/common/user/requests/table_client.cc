@@ -26,9 +26,16 @@ struct TableClients::State {
   std::map<std::string, bool> written = {};   // by key: whether a write was acknowledged
   bool knows_absence = false;                 // a read was understood as absent
   std::optional<Json> absent_value = {};      // it seems to stand for an absent key
+  bool met_doubt = false;                     // a response was kMayBeAbsence
+  int reads_of_no_key = 0;
+
+  /// A read of a key that nobody writes, on a node that serves, then shows who is right.
+  bool DoubtsAbsence() const { return met_doubt && !knows_absence && reads_of_no_key < 3; }
 };
 
 namespace {
+
+constexpr char kKeyNeverWritten[] = "k2100000000";
 
 Json PlaceholdersOfCall(const TableFunction& function, const Invocation& call) {
   Json given = Json::object();
@@ -78,6 +85,13 @@ class TableClient : public Client {
     }
     const std::string key = PlainText(call.key);
     const bool reads = IsReadFunction(call.f);
+    if (reads && std::exchange(has_read_value_, false) && state_->DoubtsAbsence() &&
+        key.find('k') != key.npos) {
+      ++state_->reads_of_no_key;
+      Invocation of_no_key = call;
+      of_no_key.key = key.substr(0, key.rfind('k')) + kKeyNeverWritten;
+      co_await Invoke(of_no_key);
+    }
     if (!reads) state_->written.try_emplace(key);
     if (!reads) sender_.account().strays.NoteWrite(call);
     const bool acknowledged = state_->written.contains(key) && state_->written.at(key);
@@ -102,6 +116,7 @@ class TableClient : public Client {
       }
       StepOutcome outcome = OutcomeOfStep(*function, step, call, answer);
       if (reads) DoubtRead(sent, answer, acknowledged, &outcome);
+      if (reads) has_read_value_ = outcome.understood.grade == Understanding::kOk;
       sender_.account().Note(sent, answer, outcome.understood);
       ThrowIfHopeless(form, answer, outcome);
       PassOnValues(form, answer, &given);
@@ -121,7 +136,8 @@ class TableClient : public Client {
     const Invocation& call = *sent.operation;
     if (answer.means != "ok" && LooksAbsent(answer)) {
       if (acknowledged && answer.means != "temporarily-unavailable") {
-        understood = {Understanding::kMisfit, "may say that a written key is gone"};
+        understood = {Understanding::kMisfit, kMayBeAbsence};
+        state_->met_doubt = true;
       }
       understood.mend = AdviceOnAbsence(sent.form, call, answer);
       return;
@@ -160,6 +176,7 @@ class TableClient : public Client {
   const std::shared_ptr<TableClients::State> state_;
   const Placeholders node_;
   RequestSender sender_;
+  bool has_read_value_ = false;  // with its last read
   const int64_t number_ = FreshNumberFor(node_);
 };
 
