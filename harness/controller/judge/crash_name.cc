@@ -153,6 +153,12 @@ CrashName WithoutEntryPoint(CrashName name) {
   return name;
 }
 
+CrashName WithFirstPanic(CrashName name, const Json& exit) {
+  static const RE2 kFirstOfSeveral(R"((?m)^(panic: .*?)(?: \[recovered\])?\n\tpanic: )");
+  RE2::PartialMatch(TextAt(exit, "log"), kFirstOfSeveral, &name.message);
+  return name;
+}
+
 CrashName FormerNameOfCrash(const Json& exit) {
   const std::string log = TextAt(exit, "log");
   CrashName name = {log.empty() ? "" : MessageOfExit(exit, log), FramesOfExit(exit)};

@@ -21,5 +21,10 @@ TEST(CrashFrames, EndBeforeTheEntryPoint) {
   }
 }
 
+TEST(FirstPanics, NameACrashWhoseCleanUpPanicsToo) {
+  const Json exit = {{"log", "panic: no backend\n\tpanic: nil pointer\n\ngoroutine 1:"}};
+  EXPECT_EQ(WithFirstPanic(NameOfCrash(exit), exit).message, "panic: no backend");
+}
+
 }  // namespace
 }  // namespace cleave

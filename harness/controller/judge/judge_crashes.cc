@@ -90,7 +90,8 @@ class ShownCrashes {
       named = failure.mapped();
     }
     if (exit.contains("failure")) failures_[node] = exit;
-    const CrashName whole = NameOfCrash(named), own = WithoutEntryPoint(whole);
+    const CrashName whole = NameOfCrash(named),
+                    own = WithFirstPanic(WithoutEntryPoint(whole), named);
     Json needs = NeedsOfCrash(own, exit);
     const std::string key = LogTemplate(own.message) + DumpJson(needs);
     const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;

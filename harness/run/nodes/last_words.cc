@@ -37,6 +37,10 @@ std::string QuoteLogLines(std::vector<std::string> lines) {
 /// The last line with a sign of a crash; behind the lines if there is none.
 size_t PlaceOfSign(const std::vector<std::string>& lines) {
   for (size_t i = lines.size(); i-- > 0;) {
+    // Go indents a further panic of the clean-up.
+    if (i > 0 && lines[i].starts_with("\tpanic: ") &&
+        lines[i - 1].find("panic: ") != std::string::npos)
+      continue;
     const auto in_line = [&](auto sign) { return lines[i].find(sign) != std::string::npos; };
     if (std::ranges::any_of(kSignsOfCause, in_line)) return i;
   }
