@@ -8,6 +8,7 @@
 #include "reports/html.h"
 #include "reports/run_figures.h"
 #include "reports/sections/evidence.h"
+#include "reports/sections/story.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
@@ -144,7 +145,8 @@ std::string BannerOfReport(const ReportInput& input) {
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   const bool violated = first && verdict == "invalid";
   const std::string headline =
-      violated ? Shorten(WhatHappened(TextAt(first->anomaly, "explanation")), 400)
+      violated ? Shorten(WhatHappened(TextAt(first->anomaly, "explanation")), 400) +
+                     HeadlineOfStory(At(first->anomaly, "detail"))
                : VerdictInWords(verdict);
   const std::string anchor = first ? "<a id=\"" + AnchorOfAnomaly(first->number) + "\"></a>" : "";
   return "<div class=\"banner " + Escape(verdict) + "\">" + anchor + "<p class=\"what\">" +

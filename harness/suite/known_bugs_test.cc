@@ -102,6 +102,18 @@ TEST_F(FindingIds, ASilentCrashNeverTakesTheIdOfAnotherCrash) {
   }
 }
 
+TEST_F(FindingIds, AWriteThatVanishedIsAnotherFindingWhichTheOldIdStillAccepts) {
+  SeenAnomaly behind = Seen("stale read");
+  behind.needs = {{"faults", {"kill"}}, {"near", {"kill"}}};
+  SeenAnomaly vanished = behind;
+  vanished.needs["fate"] = "vanished";
+  Search({{behind}, {vanished, behind}});
+  EXPECT_EQ(Left().size(), 2U);
+  EXPECT_THAT(Left({"id:stale-read-vanished-after-kill"}),
+              testing::ElementsAre(testing::ElementsAre("id:stale-read-after-kill")));
+  EXPECT_THAT(Left({"id:stale-read-after-kill"}), testing::IsEmpty());
+}
+
 TEST_F(FindingIds, ABroadIdStillAcceptsItsFamilyAndTheSummaryCountsWhatItHides) {
   SeenAnomaly stale = Seen("stale read"), twice = Seen("duplicate");
   stale.needs = twice.needs = {{"faults", {"pause"}}, {"near", {"pause"}}};

@@ -16,6 +16,7 @@
 #include "reports/html.h"
 #include "reports/run_figures.h"
 #include "reports/sections/failovers.h"
+#include "reports/sections/story.h"
 
 namespace cleave {
 namespace {
@@ -55,10 +56,14 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     one.explanation = Shorten(cited.explanation, 20'000);
     one.features = NeededFeaturesAt(cited.detail(), one.kind);
     one.needs = At(cited.detail(), "needs");
+    if (one.needs.contains("fate")) one.sentence += HeadlineOfStory(cited.detail());
     one.number = ++number;
-    const std::vector<std::string> key = {one.name, one.kind, LogTemplate(one.log_line),
+    const std::vector<std::string> key = {one.name,
+                                          one.kind,
+                                          LogTemplate(one.log_line),
                                           DumpJson(At(one.needs, "frames")),
-                                          TextAt(one.needs, "ending")};
+                                          TextAt(one.needs, "ending"),
+                                          TextAt(one.needs, "fate")};
     const auto [place, fresh] = seen.try_emplace(key, attempt->anomalies.size());
     if (fresh) attempt->anomalies.push_back(one);
     // The earliest one shows best how little the bug needs.

@@ -12,6 +12,7 @@
 #include "reports/sections.h"
 #include "reports/sections/answers_table.h"
 #include "reports/sections/partial_orders.h"
+#include "reports/sections/story.h"
 #include "reports/selection.h"
 #include "reports/timeline/violation.h"
 
@@ -125,9 +126,9 @@ std::string CopiesTable(const Json& places) {
 /// The parts of `detail` that the page does not show in another form.
 std::string OtherDetails(Json detail) {
   if (!detail.is_object()) return "";
-  for (const char* shown :
-       {"partial", "transactions", "edges", "element", "count", "labels", "sql", "schema",
-        "accused", "brief", "key", "places", "circumstances", "answers", "recent", "responses"}) {
+  for (const char* shown : {"partial", "transactions", "edges", "element", "count", "labels", "sql",
+                            "schema", "accused", "brief", "key", "places", "circumstances",
+                            "answers", "recent", "responses", "story"}) {
     detail.erase(shown);
   }
   return detail.empty() ? "" : FoldedJson("Machine-readable details", detail);
@@ -187,6 +188,10 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
   const std::string graph = DependencyGraph(detail);
   // The sentences below a graph are the proof.
   if (!graph.empty()) return graph + ResponsesOfAnomaly(detail);
+  // The proof speaks of events and processes, so it follows among the particulars.
+  if (detail.contains("story"))
+    return DiagramOf(history, operations, detail) + StoryOfWrite(history, detail) +
+           ResponsesOfAnomaly(detail);
   return (operations.empty() ? "" : DiagramOf(history, operations, detail)) + ProofOf(anomaly) +
          ResponsesOfAnomaly(detail);
 }
@@ -197,7 +202,9 @@ std::string ParticularsOfAnomaly(const History& history, const std::string& chec
   const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
   if (operations.empty() || checker == "audit") return OtherDetails(detail);
   const bool has_graph = !ListAt(detail, "edges").empty();
-  return (has_graph ? DiagramOf(history, operations, detail) : "") + SqlOfAnomaly(detail) +
+  const bool has_story = detail.contains("story");
+  return (has_graph ? DiagramOf(history, operations, detail) : "") +
+         (has_story ? ProofOf(anomaly) : "") + SqlOfAnomaly(detail) +
          (operations.size() > kSelfEvident ? PartialOrders(detail, history) : "") +
          OperationsTable(history, operations, detail, report, "Operations of this anomaly") +
          OtherDetails(detail);

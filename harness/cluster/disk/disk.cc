@@ -52,7 +52,7 @@ Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
     : folder_(std::move(folder)),
       unmodelled_(folder_.parent_path()),
       tree_(folder_, std::move(removed)),
-      unsynced_(tree_),
+      unsynced_(tree_, folder_.parent_path() / kFollowedKeysFile),
       stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
   AllowManyFiles();
   Mount();

@@ -93,6 +93,7 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
   if (!written->staged) NoteUse(request);
   unsynced_.Of(written).WillWrite(range);
   const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
+  if (!written->staged) unsynced_.keys().Wrote(written, offset, {data, static_cast<size_t>(done)});
   const bool synced = (file->flags & O_DSYNC) != 0;
   if (synced || file->writepage) written->whole_syncs = 0;
   if (synced && !failures_.Lies(*written)) {

@@ -16,6 +16,7 @@ void Unsynced::Sync(const InodePtr& file, bool only_data, ByteRange range) {
   if (!only_data) names_.Commit();
   const auto found = files_.find(file->number());
   if (found == files_.end()) return;
+  keys_.Synced(*file, range);
   if (found->second.Sync(range)) names_.Commit();
   if (found->second.Durable()) files_.erase(found);
 }
@@ -24,6 +25,7 @@ void Unsynced::SyncFiles(const std::function<bool(const UnsyncedFile&)>& chosen)
   for (auto item = files_.begin(); item != files_.end();) {
     UnsyncedFile& file = item->second;
     const bool synced = chosen(file);
+    if (synced && !file.Gone()) keys_.Synced(file.file());
     if (synced) file.Sync();
     item = synced && (file.Durable() || file.Gone()) ? files_.erase(item) : std::next(item);
   }
@@ -58,6 +60,7 @@ LostData Unsynced::LosePower(const PowerLoss& loss) {
     if (file.file().Removed()) removed[files.size()] = file.shared_file();
     files.push_back(std::move(shown));
   }
+  keys_.LostPower();
   files_.clear();
   lost.names = names_.LosePower(loss.torn, random, &names);
   for (const auto& [place, file] : removed) files[place]["file"] = file->NameOnDisk();

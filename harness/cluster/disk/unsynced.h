@@ -7,6 +7,7 @@
 
 #include <functional>
 
+#include "harness/cluster/disk/key_follower.h"
 #include "harness/cluster/disk/unsynced_file.h"
 #include "harness/cluster/disk/unsynced_names.h"
 #include "harness/run/cluster.h"
@@ -18,9 +19,12 @@ class Unsynced {
  public:
   using Clock = std::chrono::steady_clock;
 
-  explicit Unsynced(Inodes& inodes) : names_(inodes) {}
+  /// `keys` is the file for the KeyFollower.
+  explicit Unsynced(Inodes& inodes, std::filesystem::path keys = {})
+      : names_(inodes), keys_(std::move(keys)) {}
 
   UnsyncedNames& names() { return names_; }
+  KeyFollower& keys() { return keys_; }
   /// To be called before the file changes.
   UnsyncedFile& Of(const InodePtr& file);
   bool Has(const Inode& file) const { return files_.contains(file.number()); }
@@ -39,6 +43,7 @@ class Unsynced {
 
  private:
   UnsyncedNames names_;
+  KeyFollower keys_;
   std::map<ino_t, UnsyncedFile> files_;
 };
 

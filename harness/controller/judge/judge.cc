@@ -20,6 +20,7 @@
 #include "harness/controller/judge/excused_exits.h"
 #include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
+#include "harness/controller/judge/write_story.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
@@ -280,6 +281,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (run.test) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, &judgement.results);
+    AddStoriesOfWrites(run, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);

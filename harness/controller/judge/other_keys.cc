@@ -9,15 +9,15 @@
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
-namespace {
 
-/// kNoValue unless the operation is a write or a cas.
 ValueId ValueStoredBy(const History& history, const Operation& op) {
   if (op.function == kWrite) return op.input;
   if (op.function != kCas || !history.values().IsList(op.input)) return kNoValue;
   const auto pair = history.values().Elements(op.input);
   return pair.size() == 2 ? pair.back() : kNoValue;
 }
+
+namespace {
 
 std::optional<uint32_t> WriteToOtherKey(const History& history, const Operation& read,
                                         bool must_be_current) {

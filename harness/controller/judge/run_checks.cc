@@ -8,6 +8,7 @@
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_steps.h"
+#include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/rule_check.h"
@@ -66,6 +67,7 @@ constexpr RunCheck kRunChecks[] = {
     {"replicas", JudgePositions, KindOfFirstAnomaly},
     {"rules", JudgeRules, HeadlineOfRules},
     {"points", [](const RunFacts& facts) { return SummarizePoints(facts.run.history); }},
+    {"durability", SummarizeDurability},
     {"log-stalls", SummarizeLogStalls},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},

@@ -8,6 +8,7 @@
 #include "harness/history/verdict_words.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
+#include "reports/sections/story.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
@@ -84,8 +85,9 @@ std::string WhatElse(const Judgement& judgement, const CheckResult& failed) {
 SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& failed,
                             const History& history) {
   const Anomaly& anomaly = failed.anomalies[0];
-  SummaryLines lines = {
-      {SummaryLine::kPlain, "  " + anomaly.name + ": " + WhatHappened(anomaly.explanation)}};
+  SummaryLines lines = {{SummaryLine::kPlain, "  " + anomaly.name + ": " +
+                                                  WhatHappened(anomaly.explanation) +
+                                                  HeadlineOfStory(anomaly.detail)}};
   // The audit cites requests that have touched an object, and none of them need be wrong.
   const bool by_operations = !anomaly.operations.empty() && failed.checker != "audit";
   const Texts evidence =

@@ -15,6 +15,7 @@
 #include "harness/run/record/results.h"
 #include "harness/run/record/severity.h"
 #include "reports/sections/failovers.h"
+#include "reports/sections/story.h"
 
 namespace cleave {
 namespace {
@@ -63,7 +64,7 @@ void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLine
                 Shorten(DescribeCited(history, index, anomaly.detail), kMostBytesOfOperation) +
                 "\n";
   }
-  evidence += WhyItIsWrong(anomaly.explanation) + "\n";
+  evidence += WhyItIsWrong(anomaly.explanation) + HeadlineOfStory(anomaly.detail) + "\n";
   for (const std::string& sentence : ResponsesIn(anomaly.detail)) evidence += sentence + "\n";
   evidence += TextAt(anomaly.detail, "sql") + LongestOrder(anomaly, history);
   AddLines(SummaryLine::kEvidence, 6, evidence, lines);
@@ -183,7 +184,8 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
     AddFailoverLines(result, &lines);
   }
   AddLinesOfAnomalies(result, history, max_anomalies, &lines);
-  const bool plain = result.unchecked.empty() && lines.size() == 1 && result.checker != "lag";
+  const bool plain = result.unchecked.empty() && lines.size() == 1 && result.checker != "lag" &&
+                     result.checker != "durability";
   if (result.ending() == CheckEnding::kProved && plain) {
     lines[0] = {SummaryLine::kPassedCheck, text, result.checker};
   }

@@ -86,6 +86,8 @@ bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
   const bool lost = cause.kind == "lost write" || cause.kind == "lost-append";
+  // One loss takes writes that were seen, and others that were not.
+  if (seen.kind == "stale read" && cause.needs.contains("fate")) return &cause < &seen;
   if (seen.kind == "stale read" || seen.kind == "non-linearizable") return lost;
   // Beside a checker's anomaly, the audit gives its differences no kind of their own.
   const bool differs =
@@ -123,8 +125,9 @@ struct FindingName {
       narrow = !needs.contains("ending");
     } else {
       const bool cycle = IsCycleOfRun(speaker);
-      stem = AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
-                        : speaker.kind + " " + LogTemplate(speaker.log_line));
+      stem =
+          AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
+                     : speaker.kind + " " + LogTemplate(speaker.log_line) + TextAt(needs, "fate"));
       faults = common.value_or(TextsAt(needs, "near"));
       requests = ShrunkRequests(run, speaker);
       const IdWords got = TextsAt(needs, "requests");
@@ -236,6 +239,8 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
     text = "a whole family of anomalies";
   }
   if (speaker.name == "rule-broken") text = "every breach of this rule";
+  if (speaker.needs.contains("fate"))
+    text += " of the form \"" + TextAt(speaker.needs, "fate") + "\"";
   if (!speaker.log_line.empty()) text += " with this message";
   if (!name.requests.empty()) text += " in a scope that got " + Join(name.requests, " and ");
   if (!name.faults.empty()) text += " that follows " + Join(name.faults, " and ");
@@ -270,6 +275,7 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
 
 SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
   if (seen.needs.is_object()) seen.needs.erase("follows");
+  if (seen.needs.is_object()) seen.needs.erase("fate");
   seen.bug = {};  // The signature may be newer than the id that a user has accepted.
   if (seen.name == "state-differs") seen.kind = seen.name;  // Its id did not name the value.
   const Json former = At(seen.needs, field);

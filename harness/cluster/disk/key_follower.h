@@ -1,0 +1,48 @@
+// Looks for the keys that are written only once in all that a node writes, and records when each
+// reaches a file, is synced, or is lost: see followed_keys.h. It knows no file format.
+#pragma once
+
+#include <fstream>
+#include <map>
+#include <string_view>
+#include <vector>
+
+#include "harness/cluster/disk/unsynced_file.h"
+#include "harness/run/record/followed_keys.h"
+
+namespace cleave {
+
+struct KeyInBytes {
+  int64_t number;
+  std::string_view bytes;  // a part of those that were searched
+};
+
+/// As text, in hexadecimal and in base64.
+std::vector<KeyInBytes> FindFollowedKeys(std::string_view bytes);
+
+class KeyFollower {
+ public:
+  /// The file is made at the first key.
+  explicit KeyFollower(std::filesystem::path record) : path_(std::move(record)) {}
+
+  void Wrote(const InodePtr& file, off_t offset, std::string_view bytes);
+  void Synced(const Inode& file, ByteRange range = {});
+  /// Call it once the unsynced contents are gone, and while their files still exist.
+  void LostPower();
+
+ private:
+  struct Place {
+    std::weak_ptr<Inode> file;
+    off_t offset;
+    std::string bytes, name;
+  };
+
+  void Record(KeyStep step, int64_t number, const std::string& file);
+
+  std::filesystem::path path_;
+  std::ofstream record_;
+  std::map<int64_t, std::vector<Place>> unsynced_;
+  std::vector<bool> synced_ = std::vector<bool>(kMostFollowedKeys);
+};
+
+}  // namespace cleave

@@ -1,0 +1,212 @@
+// See write_story.h.
+#include "harness/controller/judge/write_story.h"
+
+#include <algorithm>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/controller/judge/keys_on_disks.h"
+#include "harness/controller/judge/other_keys.h"
+#include "harness/controller/judge/write_fate.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/generator.h"
+#include "reports/facts.h"
+#include "reports/timeline/events.h"
+
+namespace cleave {
+namespace {
+
+/// What all stories of a run draw on.
+struct StorySources {
+  const History& history;
+  KeysOnDisks disks;
+  std::vector<LeaderNamed> leaders = LeadersNamed(history);
+  std::vector<FaultSpan> faults = FaultsAsStruck(history);
+};
+
+class WriteStory {
+ public:
+  WriteStory(const StorySources& run, const WriteFate& fate)
+      : run_(run), history_(run.history), fate_(fate), write_(history_.times()[fate.write]) {}
+
+  Json Tell() {
+    AddFaultsAndLeaders();
+    AddOperations();
+    AddDisks();
+    std::ranges::stable_sort(steps_, {}, &Step::time);
+    Json story = {{"headline", Headline()}};
+    if (run_.disks.StepsOf(fate_.write) != nullptr) story["followed"] = true;
+    for (const Step& step : steps_) {
+      story["steps"].push_back(
+          {{"time", step.time}, {"nodes", step.nodes}, {"kind", step.kind}, {"text", step.text}});
+    }
+    return story;
+  }
+
+ private:
+  struct Step {
+    int64_t time;
+    std::vector<std::string> nodes;
+    std::string kind, text;
+  };
+
+  std::string NodeOf(uint32_t op) const { return history_.node_names()[history_.nodes()[op]]; }
+  bool Acknowledged() const { return history_.operations()[fate_.write].outcome == Outcome::kOk; }
+
+  /// Compared with the writes before it.
+  bool WasOpenForLong() const {
+    constexpr int64_t kLeastLongWait = 100 * kMillisecond, kTimesTheUsual = 10;
+    constexpr size_t kWritesCompared = 100;
+    std::vector<int64_t> waits = {0};
+    for (uint32_t i = fate_.write; i-- > 0 && waits.size() < kWritesCompared;) {
+      const Operation& op = history_.operations()[i];
+      if (op.function == kWrite && op.outcome == Outcome::kOk)
+        waits.push_back(history_.times()[i].ret - history_.times()[i].call);
+    }
+    std::ranges::sort(waits);
+    return Acknowledged() && write_.ret - write_.call >
+                                 std::max(kLeastLongWait, kTimesTheUsual * waits[waits.size() / 2]);
+  }
+
+  std::string FateInWords() const {
+    switch (fate_.kind) {
+      case WriteFate::kNeverSeen: return "The write was never seen.";
+      case WriteFate::kVanished: return "The write was seen, and then vanished.";
+      case WriteFate::kLackedByNode:
+        return "In the end " + NodeOf(fate_.last_miss) +
+               " still lacks the write, and another node has it.";
+      case WriteFate::kCameBack: return "The read was behind: the value came back.";
+      case WriteFate::kUntold: break;
+    }
+    return "No later read tells whether the write was lost.";
+  }
+
+  std::string Headline() const {
+    if (!WasOpenForLong()) return FateInWords();
+    return FateInWords() + " The write was open for " + Duration(write_.ret - write_.call) + ".";
+  }
+
+  void AddRead(uint32_t read, const char* kind, const std::string& verb) {
+    const std::string value = history_.values().ToShortText(history_.operations()[read].output);
+    steps_.push_back({history_.times()[read].ret,
+                      {NodeOf(read)},
+                      kind,
+                      "A read on " + NodeOf(read) + verb + value + "."});
+  }
+
+  void AddOperations() {
+    const std::string node = NodeOf(fate_.write);
+    const auto next = std::ranges::upper_bound(run_.leaders, write_.call, {}, &LeaderNamed::time);
+    const bool led = next != run_.leaders.begin() && (next - 1)->node == node;
+    const std::string value =
+        history_.values().ToShortText(ValueStoredBy(history_, history_.operations()[fate_.write]));
+    steps_.push_back({write_.call,
+                      {node},
+                      "client",
+                      "A client sent the write of " + value + " to " + node +
+                          (led ? ", the last known leader." : ".")});
+    if (Acknowledged()) {
+      std::string text =
+          node + " acknowledged it after " + Duration(write_.ret - write_.call) + ".";
+      if (run_.disks.StepsOf(fate_.write) != nullptr) {
+        text += " " + run_.disks.SyncedAtAnswer(fate_.write) + " had synced it.";
+      } else if (const auto others = run_.disks.Durability()) {
+        text += " In this run, " + others->reason + ".";
+      }
+      steps_.push_back({write_.ret, {node}, "client", text});
+    }
+    if (fate_.seen_before) AddRead(*fate_.seen_before, "client", " saw ");
+    AddRead(fate_.miss, "loss", " missed it, and returned ");
+    if (fate_.seen_after) AddRead(*fate_.seen_after, "client", " saw ");
+    if (fate_.last_miss != fate_.miss) AddRead(fate_.last_miss, "loss", " still returned ");
+  }
+
+  /// A store may log its reads too, so the key's first read ends the search for its write.
+  void AddDisks() {
+    const std::vector<StepOnDisk>* all = run_.disks.StepsOf(fate_.write);
+    if (all == nullptr) return;
+    const auto ops = history_.operations();
+    uint32_t read = fate_.write + 1;
+    while (read < fate_.miss && ops[read].key != ops[fate_.write].key) ++read;
+    for (auto one = all->begin(); one != all->end(); ++one) {
+      if (one->step != KeyStep::kWritten ||
+          one->time > history_.times()[std::min(read, fate_.miss)].call)
+        continue;
+      const auto next = one + 1;
+      const auto then = [&](KeyStep step) {
+        return next != all->end() && next->node == one->node && next->step == step;
+      };
+      std::string text = one->node + " wrote it to `" + one->file + "`";
+      if (then(KeyStep::kSynced))
+        text += ", and synced it " + Duration(next->time - one->time) + " later";
+      steps_.push_back({one->time,
+                        {one->node},
+                        "disk",
+                        text + (then(KeyStep::kSynced) ? "." : ", without a sync.")});
+      if (then(KeyStep::kLost))
+        steps_.push_back(
+            {next->time, {one->node}, "loss", "A power loss took it from " + one->node + "."});
+    }
+  }
+
+  /// Of many steps, those after the write and those before the read matter most.
+  void AddFaultsAndLeaders() {
+    constexpr ptrdiff_t kStepsAtEachEnd = 3;
+    const int64_t end = history_.times()[fate_.miss].ret;
+    for (const FaultSpan& fault : run_.faults) {
+      if (NeverStruck(fault) || fault.asked.time > end ||
+          (fault.healed && fault.healed.time < write_.call))
+        continue;
+      steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120)});
+      if (fault.healed && fault.healed.time < end)
+        steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + " ended"});
+    }
+    for (const LeaderNamed& leader : run_.leaders) {
+      if (leader.node.empty() || leader.time <= write_.call || leader.time > end) continue;
+      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + " was seen to lead."});
+    }
+    std::ranges::stable_sort(steps_, {}, &Step::time);
+    const ptrdiff_t between = std::ssize(steps_) - 2 * kStepsAtEachEnd;
+    if (between < 2) return;
+    Step& gap = steps_[kStepsAtEachEnd];
+    gap = {
+        gap.time, {}, "gap", "… " + std::to_string(between) + " more steps of faults and leaders"};
+    steps_.erase(steps_.begin() + kStepsAtEachEnd + 1, steps_.end() - kStepsAtEachEnd);
+  }
+
+  const StorySources& run_;
+  const History& history_;
+  const WriteFate fate_;
+  const Times write_;
+  std::vector<Step> steps_;
+};
+
+}  // namespace
+
+void AddStoriesOfWrites(const RecordedRun& run, std::vector<CheckResult>* results) {
+  static const std::map<WriteFate::Kind, const char*> kFatesInIds = {
+      {WriteFate::kNeverSeen, "never seen"},
+      {WriteFate::kVanished, "vanished"},
+      {WriteFate::kLackedByNode, "on one node"}};
+  std::optional<StorySources> sources;
+  for (CheckResult& result : *results) {
+    for (Anomaly& anomaly : result.anomalies) {
+      const std::optional<WriteFate> fate = FateOfMissedWrite(run.history, anomaly);
+      if (!fate) continue;
+      if (!sources) sources.emplace(StorySources{run.history, KeysOnDisks(run)});
+      anomaly.detail["story"] = WriteStory(*sources, *fate).Tell();
+      if (kFatesInIds.contains(fate->kind))
+        anomaly.detail["needs"]["fate"] = kFatesInIds.at(fate->kind);
+    }
+    // A write that stays away says the most, and a proof with two suspects the least.
+    const auto end = std::ranges::find_if(
+        result.anomalies, [](const Anomaly& one) { return one.name != "stale-read"; });
+    std::ranges::stable_sort(result.anomalies.begin(), end, std::greater(), [](const Anomaly& one) {
+      return std::tuple(At(one.detail, "needs").contains("fate"),
+                        At(one.detail, "story").contains("followed"),
+                        ListAt(one.detail, "accused").size() == 1);
+    });
+  }
+}
+
+}  // namespace cleave

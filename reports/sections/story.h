@@ -1,0 +1,20 @@
+// The story of the write that a stale read has missed, as the judge has put it into an anomaly.
+#pragma once
+
+#include <string>
+
+#include "harness/base/json_at.h"
+#include "harness/history/history.h"
+
+namespace cleave {
+
+/// What became of the write, after a space; "" if the anomaly with this detail has no story.
+inline std::string HeadlineOfStory(const Json& detail) {
+  const std::string headline = TextAt(At(detail, "story"), "headline");
+  return headline.empty() ? "" : " " + headline;
+}
+
+/// A row for each step, with a lane for each node.
+std::string StoryOfWrite(const History& history, const Json& detail);
+
+}  // namespace cleave
