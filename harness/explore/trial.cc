@@ -122,9 +122,20 @@ class Trial {
     return value;
   }
 
+  /// On a store with only registers, the keys that `register` writes once show a loss. Without this
+  /// rule, the slow workloads would get these runs too.
+  WorkloadClass WantedWorkloads() const {
+    using enum WorkloadClass;
+    const std::vector<WorkloadClass>& listed = turns_.kind().workloads;
+    const WorkloadClass wanted = listed[turns_.RunsOfKind() % listed.size()];
+    if (wanted != kKeepsWrites && wanted != kTransactions) return wanted;
+    const auto keeps = [](const auto& one) { return TraitsOfWorkload(one.first).keeps_writes; };
+    return std::ranges::any_of(space_.Values("workload"), keeps) ? wanted : kQuick;
+  }
+
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
-    const WorkloadClass wanted = kind.workloads[turns_.RunsOfKind() % kind.workloads.size()];
+    const WorkloadClass wanted = WantedWorkloads();
     // The space knows only of this workload that it takes large values.
     const auto fits = [&](const std::string& one) {
       return kind.value_sizes.empty() || one == Base().workload;

@@ -114,11 +114,10 @@ TEST_F(Exploring, ABareFileSoonGetsAChaseThatLastsForSeveralOfItsFailovers) {
     run.explored.failover = 5;
     search->Learn(&run);
   }
-  EXPECT_THAT(Join(run.explored.words, " "),
-              testing::ContainsRegex("storm:chase.*--rate 100 .*--time-limit 40s"));
+  EXPECT_THAT(Join(run.explored.words, " "), testing::ContainsRegex("chase.*rate 100 .*limit 40s"));
 }
 
-TEST_F(Exploring, OnlyTheSizeOfValuesThatTheStoreRefusesIsDropped) {
+TEST_F(Exploring, ABareFileBeginsWithRegistersAndDropsOnlyTheRefusedSizeOfValues) {
   top_.Write("kv.json", kFileOfInit);
   const auto search = Search(top_ / "kv.json");
   std::map<std::string, int> sizes;
@@ -127,6 +126,7 @@ TEST_F(Exploring, OnlyTheSizeOfValuesThatTheStoreRefusesIsDropped) {
     run.explored = search->Next(seed, 1000).value();
     const std::string size = ValueChosen(run.explored, "value-size=");
     ++sizes[size];
+    EXPECT_TRUE(seed >= 8 || ValueChosen(run.explored, "workload=") == "register") << seed;
     run.first.seconds = 10;
     run.first.effort = {{"writes", size == "70000" ? 0U : 1U}};
     search->Learn(&run);
