@@ -11,8 +11,6 @@
 
 namespace cleave {
 
-static constexpr const char* kViewRecordFile = "private-files.json";
-
 bool NameFitsPattern(std::string_view name, std::string_view pattern) {
   if (pattern.empty()) return name.empty();
   const char first = pattern.front();

@@ -9,6 +9,9 @@
 
 namespace cleave {
 
+/// In a node's folder: see ViewRecord.
+inline constexpr const char* kViewRecordFile = "private-files.json";
+
 /// All paths are absolute.
 struct PrivateFiles {
   std::filesystem::path folder = {};  // in which the commands run
