@@ -436,6 +436,20 @@ TEST(Tidy, TheReadmeLinksToEveryPageOfTheManual) {
   }
 }
 
+TEST(Tidy, TheManualListsEveryCheckOfARun) {
+  std::string page;
+  for (const std::string& line : Lines(kRoot / "docs/reference/runs.md")) page += line;
+  const std::regex row(R"re(^    \{(?:\.name = )?"([\w-]+)",)re");
+  int checks = 0;
+  for (const std::string& line : Lines(kRoot / "harness/controller/judge/run_checks.cc")) {
+    std::smatch match;
+    if (!std::regex_search(line, match, row)) continue;
+    EXPECT_NE(page.find("`" + match.str(1) + "`"), std::string::npos) << line;
+    ++checks;
+  }
+  EXPECT_GT(checks, 0);
+}
+
 TEST(Tidy, PagesThatTheSourcesNameExist) {
   const std::regex page(
       R"(\b(docs|harness|checkers|targets|nemesis|reports|workloads)/[\w/-]+\.md)");
