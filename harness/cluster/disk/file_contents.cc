@@ -42,6 +42,7 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
     inode->Discard(made);
   } else {
     unsynced_.names().Made(folder, made);
+    if (!inode->OfOverlay()) NoteUse(request);  // A store may keep its data in names alone.
   }
   const fuse_entry_param entry = Entry(inode);
   Opened(*inode, file);

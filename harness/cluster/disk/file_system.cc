@@ -185,6 +185,7 @@ void FileSystem::MakeNode(fuse_req_t request, fuse_ino_t parent, const char* nam
     const InodePtr file = tree_.Find(At(parent), name);  // An overlay creates all files like this.
     reservations_.Remove(*file);
     unsynced_.Of(file).Remapped();
+    if (!file->OfOverlay()) NoteUse(request);
     return 0;
   });
 }
