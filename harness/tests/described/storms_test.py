@@ -7,6 +7,9 @@ from scripted_test import run_and_report
 
 LOAD = ["--nodes", "3", "--concurrency", "3", "--rate", "100"]
 CALM = ["--nemesis", "none", "--concurrency", "3", "--op-timeout", "30s"]
+# The first round of this seed holds every link, and asks the leader to remove members. Other seeds
+# remove one before any packet is held, or none within the time limit.
+EARLY_REMOVAL = {"shape": "members", "seed": 49}
 
 
 class Storms(HashicorpCase):
@@ -14,12 +17,12 @@ class Storms(HashicorpCase):
         return next(event["value"]["evidence"] for event in self.events()
                     if event["f"] == "stop-storm" and event["type"] == "info")
 
-    def storm(self, shape, **end):
-        start = {"after": {"ok": 20}, "f": "start-storm", "value": {"shape": shape}}
+    def storm(self, value, **end):
+        start = {"after": {"ok": 20}, "f": "start-storm", "value": value}
         return self.write("schedule.json", {"faults": [start, {"after": end, "f": "stop-storm"}]})
 
     def test_a_correct_store_survives_and_a_replay_has_the_same_seed(self):
-        self.cleave(0, "test", "raft", *LOAD, "--schedule", self.storm("kill", ms=3000),
+        self.cleave(0, "test", "raft", *LOAD, "--schedule", self.storm({"shape": "kill"}, ms=3000),
                     "--time-limit", "6s", "--op-timeout", "500ms")
         evidence = self.evidence()
         self.assertTrue(evidence["effective"] and evidence["healed"])
@@ -35,12 +38,13 @@ class Storms(HashicorpCase):
         # The run stops at the violation, after some seconds. The time limit only stops a hang.
         said = self.cleave(1, "test", "raft", "--bug", "stale-read", "--nodes", "3", "--rate",
                            "100", "--concurrency", "9", "--key-count", "1", "--op-timeout", "200ms",
-                           "--schedule", self.storm("rounds", ms=170_000), "--time-limit", "3m")
+                           "--schedule", self.storm({"shape": "rounds"}, ms=170_000),
+                           "--time-limit", "3m")
         self.assertIn("linearizable: invalid", said)
         self.assertGreater(self.evidence()["held"], 0)
 
     def test_members_that_a_storm_removes_join_again(self):
-        storm = self.storm("members", log="command=RemoveServer", ms=2000)
+        storm = self.storm(EARLY_REMOVAL, log="command=RemoveServer", ms=2000)
         self.cleave(0, *self.hashicorp(), "--set", "election_ms=150", "--concurrency", "3",
                     "--rate", "50", "--schedule", storm, "--time-limit", "15s")
         evidence = self.evidence()
@@ -51,7 +55,7 @@ class Storms(HashicorpCase):
     def test_members_join_again_after_another_fault_has_kept_them_out(self):
         apart = {"groups": [["n1"], ["n2"], ["n3"]]}
         schedule = self.write("schedule.json", {"faults": [
-            {"after": {"ok": 20}, "f": "start-storm", "value": {"shape": "members"}},
+            {"after": {"ok": 20}, "f": "start-storm", "value": EARLY_REMOVAL},
             {"after": {"log": "command=RemoveServer"}, "f": "start-partition", "value": apart},
             {"after": {"ms": 100}, "f": "stop-storm"},
             {"after": {"ms": 100}, "f": "stop-partition"},
