@@ -111,7 +111,8 @@ class Interpreter {
     const Json& body = answer_.body;
     for (const FieldCondition& condition : conditions) {
       const Json found = Find(condition.field, false).value_or(Json());
-      if (condition.match) {
+      // A store's own object may have the key "match", and then the file means that object.
+      if (condition.match && !found.contains("match")) {
         const bool there =
             !found.is_null() || (body.is_discarded() && condition.field.steps.empty());
         const std::string text = found.is_null() ? "" : PlainText(found);

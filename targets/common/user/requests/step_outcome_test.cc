@@ -77,6 +77,13 @@ TEST_F(StepOutcomesTest, AWriteFailsOnlyIfTheFileSaysSo) {
   EXPECT_EQ(After(500, "no leader"), "fail temporarily-unavailable");
 }
 
+TEST_F(StepOutcomesTest, AnObjectWithTheKeyMatchIsComparedWhole) {
+  Describe("write", R"({"url": "http://{ip}/{key}/{value}", "expect": {"$.r": {"match": "a+b"}}})");
+  EXPECT_EQ(After(200, R"({"r": {"match": "a+b"}})"), "ok null");
+  EXPECT_EQ(After(200, R"({"r": {"match": "aab"}})"), "info nonsense");
+  EXPECT_EQ(After(200, R"({"r": "aab"})"), "ok null");
+}
+
 TEST_F(StepOutcomesTest, ALineIsASuccessOnlyIfTheFileSaysSo) {
   EXPECT_THROW(Describe("write", R"({"url": "tcp://{ip}:1", "send": "{key} {value}"})"),
                UsageError);
