@@ -307,6 +307,7 @@ Plan MakePlan(const TestOptions& options_given) {
           ValidateNemesis(options.nemesis, options.nodes, RolesOfRun(*plan.target, options)))
     throw UsageError(*problem);
   RequireCountableLoss(plan);
+  CheckChangesOfMembers(&plan);
   RequireActions(plan);
   RequireAudit(plan);
   PlanPoints(&plan);

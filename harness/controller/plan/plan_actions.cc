@@ -153,14 +153,28 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
                    " are avoided or impossible in this run: " + Join(NamesOfActions(target)));
 }
 
-void RequireActions(const Plan& plan) {
-  const std::vector<std::string> words = FaultsToEquip(plan);
+void CheckChangesOfMembers(Plan* plan) {
+  const std::vector<std::string> words = FaultsToEquip(*plan);
+  std::vector<std::string>& warnings = plan->options.warnings;
   for (const std::string& word : words) {
+    const std::string change = ClashingChange(*plan->target, words, word);
+    if (change.empty()) continue;
     const std::string name = RequestedFault(word).fault;
-    if (const std::string change = ClashingChange(*plan.target, words, word); !change.empty()) {
+    if (FindAction(plan->target->actions, change) != nullptr || name == "upgrade") {
       throw UsageError(Join({change, name}, " cannot be combined with ") +
                        ", because the store may need all of its members for that: make two runs");
     }
+    // Users' commands and stored runs may have the other pairs, so these must still run.
+    const std::string warning =
+        Join({change, name}, " removes members that the store may need to survive ") +
+        ", so even a correct store can fail this run: confirm a finding with one of them alone";
+    if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
+  }
+}
+
+void RequireActions(const Plan& plan) {
+  for (const std::string& word : FaultsToEquip(plan)) {
+    const std::string name = RequestedFault(word).fault;
     if (FindDeclaredAction(name) == nullptr) continue;
     const StoreAction* action = FindAction(plan.target->actions, name);
     if (action == nullptr && name == kMembership) {

@@ -100,7 +100,7 @@ class FirstThird(Pairs):
 
     def test_only_changes_of_members_refuse_another_row(self):
         needy = {"replace", "upgrade", "damage", "disk-lies"}
-        clashes = {"storm:members": needy | {"membership"}, "membership": needy | {"storm"}}
+        clashes = {"storm:members": {"upgrade", "membership"}, "membership": needy | {"storm"}}
         for row in ROWS[self.START:-1:3]:
             with self.subTest(row):
                 self.assertEqual(self.refused_beside(row), clashes.get(row, set()))

@@ -52,14 +52,24 @@ class Rows(Scheduled):
         self.play(0, store("durable", facts=facts), steps)
         self.assertIn('"lost-disk":true', self.stored("facts.jsonl"))
 
-    def test_every_change_of_members_is_refused_beside_the_same_faults(self):
+    def test_a_change_of_members_is_refused_beside_faults_that_need_all(self):
         target = store(**PROBE, **MEMBERS)
-        for fault in ["upgrade", "replace", "damage", "disk-lies"]:
-            for change in ["membership", "storm:members"]:
-                said = self.run_store(254, target, "--nemesis", f"{change},{fault}")
-                self.assertIn(f"{change} cannot be combined with {fault}", said)
-            steps = [step(f"start-{fault}#2"), step("start-storm", shape="members")]
-            self.assertIn("storm:members cannot be combined", self.play(254, target, steps))
+        pairs = [("membership", fault) for fault in ["upgrade", "replace", "damage", "disk-lies"]]
+        for change, fault in [*pairs, ("storm:members", "upgrade")]:
+            said = self.run_store(254, target, "--nemesis", f"{change},{fault}")
+            self.assertIn(f"{change} cannot be combined with {fault}", said)
+        steps = [step("start-upgrade#2"), step("start-storm", shape="members")]
+        self.assertIn("storm:members cannot be combined", self.play(254, target, steps))
+
+    def test_a_storm_of_members_runs_with_a_warning_beside_a_lost_disk(self):
+        faults = ["replace", "damage", "disk-lies"]
+        # The run ends before its first fault, so it is vacuous.
+        said = self.run_store(2, store(**PROBE, **MEMBERS), *LOAD, "--ops", 20, "--nemesis",
+                              ",".join(["storm:members", *faults]), "--nemesis-interval", "10m")
+        for fault in faults:
+            warning = f"storm:members removes members that the store may need to survive {fault}"
+            self.assertIn(warning, said)
+            self.assertIn(warning, self.stored("report.html"))
 
     def test_a_stalled_line_proves_no_order(self):
         facts = [{"log": "in term (?P<term>[0-9]+)", "durable": ["term"], "committed": ["term"]}]
