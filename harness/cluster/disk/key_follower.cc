@@ -2,6 +2,7 @@
 #include "harness/cluster/disk/key_follower.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstring>
 
@@ -42,15 +43,21 @@ std::vector<KeyInBytes> FindFollowedKeys(std::string_view bytes) {
   ForEachPlaceOf(kLead, bytes, [&](std::string_view rest) {
     add(rest.substr(1), rest.substr(0, 1 + kDigitsOfKey));
   });
-  std::string hex;
-  for (const char digit : kLead.substr(1)) hex += {'3', digit};
-  ForEachPlaceOf(hex, bytes, [&](std::string_view rest) {
+  static const std::string kLeadInHex = [] {
+    std::string hex;
+    for (const char digit : kLead.substr(1)) hex += {'3', digit};
+    return hex;
+  }();
+  ForEachPlaceOf(kLeadInHex, bytes, [&](std::string_view rest) {
     rest = rest.substr(0, 2 * kDigitsOfKey);
     add(DigitsInHexadecimal(rest), rest);
   });
   // A key may begin at any of the three bytes of a group.
-  for (size_t skipped = 0; skipped < 3; ++skipped) {
-    ForEachPlaceOf(Base64Encode(kLead.substr(skipped, 3)), bytes, [&](std::string_view rest) {
+  static const std::array kLeadsInBase64 = {Base64Encode(kLead.substr(0, 3)),
+                                            Base64Encode(kLead.substr(1, 3)),
+                                            Base64Encode(kLead.substr(2, 3))};
+  for (size_t skipped = 0; skipped < kLeadsInBase64.size(); ++skipped) {
+    ForEachPlaceOf(kLeadsInBase64[skipped], bytes, [&](std::string_view rest) {
       rest = rest.substr(0, (1 + kDigitsOfKey - skipped + 2) / 3 * 4);
       const std::string key =
           kLead.substr(0, skipped) + Base64Decode(std::string(rest)).value_or(" ");
