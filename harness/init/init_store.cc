@@ -100,6 +100,8 @@ int ProgressOf(const Rehearsal& seen) {
   return seen.apart ? 2 : 3;
 }
 
+bool SurvivedRestart(const Rehearsal& seen) { return seen.restarted && !seen.apart; }
+
 class DraftRehearsals {
  public:
   DraftRehearsals(const std::string& name, const ReadmeCommands& commands,
@@ -111,11 +113,10 @@ class DraftRehearsals {
     Draft draft;
     Rehearsal last = Attempt(layouts.front(), &draft);
     // A script may do something for its server that the watch has not seen.
-    if (layouts.size() > 1 && (!last.restarted || last.apart)) {
+    if (layouts.size() > 1 && !SurvivedRestart(last)) {
       Draft other;
       const Rehearsal seen = Attempt(layouts.back(), &other);
-      if (!last.started || (seen.restarted && !seen.apart))
-        std::tie(draft, last) = std::tie(other, seen);
+      if (!last.started || SurvivedRestart(seen)) std::tie(draft, last) = std::tie(other, seen);
     }
     return Finish(draft, last);
   }
@@ -194,9 +195,8 @@ class DraftRehearsals {
 
   /// Rehearses the file. If a restart fails, it tries other words for the later starts.
   Rehearsal ChooseFirstWords(Draft* draft) {
-    const auto comes_back = [](const Rehearsal& seen) { return seen.restarted && !seen.apart; };
     Rehearsal first = Try(*draft);
-    if (!first.started || comes_back(first)) return first;
+    if (!first.started || SurvivedRestart(first)) return first;
     std::set<Json> tried = {draft->json["start"]};
     StoreLayout layout = layout_;
     for (const auto once :
@@ -207,7 +207,7 @@ class DraftRehearsals {
       if (!tried.insert(other.json["start"]).second) continue;
       std::cout << "Starting it once more, with other options at a restart." << std::endl;
       Rehearsal seen = Try(other);
-      if (!comes_back(seen)) continue;
+      if (!SurvivedRestart(seen)) continue;
       *draft = other;
       return seen;
     }
