@@ -4,7 +4,7 @@
 //   leader    {"node": "n2"}, or null while the store names none
 //   rejoined  {"node": "n1"}: a former leader follows again
 //
-// If the store cannot tell, the watch may guess. No checker reads the event "guessed-leader".
+// If the store cannot tell, the watch may guess. The event "guessed-leader" proves no anomaly.
 #pragma once
 
 #include <functional>

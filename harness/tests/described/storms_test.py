@@ -8,7 +8,7 @@ from scripted_test import run_and_report
 LOAD = ["--nodes", "3", "--concurrency", "3", "--rate", "100"]
 CALM = ["--nemesis", "none", "--concurrency", "3", "--op-timeout", "30s"]
 # The first round of this seed holds every link, and asks the leader to remove members. Other seeds
-# remove one before any packet is held, or none within the time limit.
+# may remove one before any packet is held, or only close to the time limit.
 EARLY_REMOVAL = {"shape": "members", "seed": 49}
 
 
