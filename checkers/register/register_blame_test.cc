@@ -2,7 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <utility>
+
 #include "checkers/register/linearizable.h"
+#include "checkers/testing/random_history.h"
 #include "harness/history/notation.h"
 #include "harness/history/verdict_words.h"
 
@@ -55,6 +58,60 @@ TEST(RegisterBlame, BothAreNamedIfTheWritesMayHaveComeInEitherOrder) {
 TEST(RegisterBlame, ACasBesideAWriteIsNamedWithTheReadOfItsValue) {
   EXPECT_EQ(Accusation("p0: w1 ok | p0: w2 | p1: c1>3 ok | p0: ok | p2: r=3"),
             "stale-read: One of two operations saw a stale value: a cas 1→3 that succeeded");
+}
+
+TEST(RegisterBlame, NoUpdateIsCalledLostIfAStaleReadExplainsIt) {
+  const auto name = [](const std::string& rest) {
+    const History history = ParseNotation("p0: w1 | p1: w2 | p0: ok | p1: ok | " + rest);
+    return CheckLinearizable(history, {}).anomalies.at(0).name;
+  };
+  EXPECT_EQ(name("p2: r=1 | p3: c2>3 ok"), "stale-read");
+  EXPECT_EQ(name("p3: c2>3 ok | p2: r=1"), "stale-read");
+  EXPECT_EQ(name("p2: c1>4 ok | p3: c2>3 ok"), "lost-update");
+}
+
+/// The notation of a history whose writes and cas are atomic, but whose reads may be one behind.
+std::string WithLaggingReads(TestRandom* random) {
+  struct Client {
+    std::string call, from, to, outcome;
+  } clients[4];
+  std::string text, before = "nil", now = "nil";
+  for (int step = 0; step < 60; ++step) {
+    const uint32_t number = random->Below(4);
+    Client& client = clients[number];
+    const std::string process = "p" + std::to_string(number) + ": ";
+    if (client.call.empty()) {
+      client.from = now;
+      client.to = std::to_string(step);
+      const std::string calls[] = {"r", "w" + client.to, "c" + now + ">" + client.to};
+      client.call = calls[random->Below(3)];
+      text += process + client.call + "\n";
+    } else if (!client.outcome.empty()) {
+      text += process + client.outcome + "\n";
+      client = {};
+    } else if (client.call == "r") {
+      client.outcome = "=" + (random->Below(2) == 0 ? before : now);
+    } else if (client.call[0] == 'c' && client.from != now) {
+      client.outcome = "saw=" + now;
+    } else {
+      before = std::exchange(now, client.to);
+      client.outcome = "ok";
+    }
+  }
+  return text;
+}
+
+TEST(RegisterBlame, AStoreWhoseReadsLagHasOnlyStaleReads) {
+  size_t anomalies = 0;
+  for (uint64_t seed = 0; seed < 1000; ++seed) {
+    TestRandom random(seed);
+    const CheckResult result = CheckLinearizable(ParseNotation(WithLaggingReads(&random)), {});
+    for (const Anomaly& anomaly : result.anomalies) {
+      EXPECT_EQ(anomaly.name, "stale-read") << "seed " << seed << ": " << anomaly.explanation;
+    }
+    anomalies += result.anomalies.size();
+  }
+  EXPECT_GT(anomalies, 200U);
 }
 
 // Two writes and a read of each, in every order of their eight events.

@@ -337,6 +337,8 @@ class ZoneExplainer {
              ", then " + words_.Who(late) + " is stale: it was " + words_.Called(late) +
              ", after " + words_.HadReturned(early) + ".";
     };
+    // A stale read alone would explain this, so the history proves no lost update.
+    if (!y.changes()) anomaly_.name = "stale-read";
     NameBoth(y, r);
     anomaly_.explanation +=
         "The history does not show in which order the two values were written. " + stale_if(y, x) +
