@@ -160,7 +160,7 @@ std::span<const FaultInfo> Faults() {
        .only_named = {kForGood},
        .only_by_name = true,
        .one_by_one = true,
-       .traits = kNeedsAllMembers | kLeavesDamage},
+       .traits = kNeedsAllMembers | kFreezesMembers | kLeavesDamage},
       {.name = "delete-pod",
        .package = "process",
        .summary = "deletes the Kubernetes pods of nodes, later waits for their successors",

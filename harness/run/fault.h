@@ -103,6 +103,7 @@ enum FaultTrait : unsigned {
   kLeavesDamage = 1 << 16,       // its effect may outlast its healing
   kForcesElections = 1 << 17,    // it cuts off one node after the other, with calm rounds between
   kHasFallback = 1 << 18,        // it does less if the machine lacks FaultInfo::also_needs
+  kFreezesMembers = 1 << 19,     // in a run with it, the target cannot change its members
 };
 
 /// Which exits of a server a fault excuses: see docs/reference/runs.md.
