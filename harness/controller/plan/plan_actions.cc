@@ -160,7 +160,8 @@ void CheckChangesOfMembers(Plan* plan) {
     const std::string change = ClashingChange(*plan->target, words, word);
     if (change.empty()) continue;
     const std::string name = RequestedFault(word).fault;
-    if (FindAction(plan->target->actions, change) != nullptr || AnyFaultHas({word}, kFreezesMembers)) {
+    const bool is_action = FindAction(plan->target->actions, change) != nullptr;
+    if (is_action || AnyFaultHas({word}, kFreezesMembers)) {
       throw UsageError(Join({change, name}, " cannot be combined with ") +
                        ", because the store may need all of its members for that: make two runs");
     }
