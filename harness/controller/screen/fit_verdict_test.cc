@@ -75,6 +75,20 @@ TEST(LinesForScreen, AFailureHasOneAnomalyAndItsFaultAndATableOnlyOnRequest) {
   EXPECT_THAT(screen(), testing::HasSubstr("cause of"));
 }
 
+TEST(LinesForScreen, AFailureKeepsTheWarningOfInseparableServers) {
+  Judgement judgement{Verdict::kInvalid, {}, "linearizable"};
+  judgement.results.resize(2);
+  CheckResult &failed = judgement.results[0], &servers = judgement.results[1];
+  failed.verdict = Verdict::kInvalid;
+  failed.anomalies = {{"stale-read", "It was stale.", {}, kNoKey, nullptr}};
+  servers.checker = "servers";
+  servers.data["warning"] = "one node has two ports";
+  EXPECT_EQ(FitVerdict(LinesForScreen(judgement, History()), "X", 80, 24),
+            "INVALID (promised: linearizable)\n"
+            "  stale-read: It was stale.\n"
+            "  warning: one node has two ports\n");
+}
+
 TEST(FitVerdict, LaterAnomaliesLoseTheirEvidenceFirst) {
   const std::string first = "INVALID\n    lost: A.\n" + EvidenceLines("a", 8) + "    stale: B.\n";
   EXPECT_EQ(Fitted(first + EvidenceLines("b", 12) + "  stats: valid\n", "X", 80, 24),

@@ -163,6 +163,11 @@ void AddDoubts(const CheckResult& result, size_t indent, SummaryLines* lines) {
   }
 }
 
+void AddWarning(const CheckResult& result, size_t indent, SummaryLines* lines) {
+  const std::string warning = WarningOfCheck(result.data);
+  if (!warning.empty()) AddLines(SummaryLine::kPlain, indent, "warning: " + warning, lines);
+}
+
 /// Only --failovers keeps the faults far enough apart for a table that is worth a screen's room.
 bool AskedForFailovers(const CheckResult& result) {
   return result.checker == "failovers" && result.data.contains("asked");
@@ -178,8 +183,7 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
   SummaryLines lines = {{SummaryLine::kPlain, text}};
   AddDoubts(result, 4, &lines);
-  const std::string warning = WarningOfCheck(result.data);
-  if (!warning.empty()) AddLines(SummaryLine::kPlain, 4, "warning: " + warning, &lines);
+  AddWarning(result, 4, &lines);
   if (on_screen ? AskedForFailovers(result) : result.checker == "failovers") {
     AddFailoverLines(result, &lines);
   }
@@ -248,6 +252,8 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   }
   for (const CheckResult& result : judgement.results) {
     if (&result == failed || result.checker == "responses") AddDoubts(result, 2, &lines);
+    // This warning limits what any verdict on the file means.
+    if (result.checker == "servers") AddWarning(result, 2, &lines);
   }
   AddAdviceOnStaleReads(judgement, history, &lines);
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
