@@ -9,6 +9,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "harness/base/bad_usage.h"
 #include "harness/base/suggest.h"
 #include "harness/base/version.h"
 #include "harness/cli/commands.h"
@@ -27,8 +28,6 @@
 
 namespace cleave {
 namespace {
-
-constexpr int kBadUsage = 254;
 
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
     AddDemo,  AddTest,    AddExplore, AddIsolation, AddReplay,  AddRestart,          AddShrink,

@@ -5,6 +5,7 @@
 
 #include <iostream>
 
+#include "harness/base/bad_usage.h"
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/doctor/rehearsal.h"
@@ -299,13 +300,12 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
   DraftFurtherRequests(commands, &early);
   RequireMachine(rehearsals.PlanOf(early));
   return OnRehearsalStage([&](const std::filesystem::path& folder) {
-    constexpr int kWrongUsage = 254;
     try {
       return rehearsals.Complete(FindLayouts(commands, watched, folder / "watched"), folder);
     } catch (const UsageError& error) {
       remove_all(folder / "watched");
       std::cerr << "cleave: " << error.what() << "\n";
-      return kWrongUsage;
+      return kBadUsage;
     }
   });
 }

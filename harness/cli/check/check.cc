@@ -5,6 +5,7 @@
 
 #include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
+#include "harness/base/bad_usage.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/check/check_notes.h"
@@ -29,7 +30,6 @@
 namespace cleave {
 namespace {
 
-constexpr int kBadUsage = 254;
 constexpr int kUnreadable = 255;
 
 struct CheckArguments {
