@@ -74,6 +74,7 @@ class DataChoices {
       : survey_(survey),
         names_{draft.folder, weakly_canonical(HomeOfUser())},
         sources_(FilesUnderGit(draft.folder)) {
+    sources_.insert(draft.inputs.begin(), draft.inputs.end());
     for (const Json& word : draft.json.at("start").flatten()) {
       std::string text = word.get<std::string>();
       text.erase(0, text.find('=') + 1);
@@ -133,7 +134,7 @@ class DataChoices {
     return std::ranges::any_of(common_, inside);
   }
 
-  /// The user has committed the file or named it in a command, or it is a program.
+  /// The user has committed the file, a start command names or reads it, or it is a program.
   bool IsSource(const fs::path& file) const {
     if (survey_.in_service.contains(file)) return false;
     // A database may leave its main file alone until a checkpoint.

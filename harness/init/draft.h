@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct Draft {
   std::map<std::string, std::string> comments = {};  // by key, or by function of the client
   std::vector<std::string> notes = {};               // for the user, before anything starts
   std::vector<std::string> offers = {};  // lines of comment, with keys that the user may want
+  std::set<std::filesystem::path> inputs = {};  // of the start command; these are no data
 
   /// Ignores a note that it has already.
   void Note(const std::string& note);

@@ -155,6 +155,7 @@ void DraftStart(StoreLayout layout, Draft* draft) {
     starts.push_back(StartOfNode(layout, node, !preparation.empty()));
     draft->ports.push_back(node.port);
   }
+  draft->inputs = layout.inputs;
   json["nodes"] = layout.nodes.size();
   json["ports"]["port"] = draft->ports;
   json["start"] = SharedStart(starts, draft->ports);

@@ -28,6 +28,7 @@ struct StoreLayout {
   std::map<std::string, std::vector<std::string>> files = {};  // their lines, by placeholder
   std::set<std::string> secrets = {};                          // variables that each run needs
   std::set<int> inseparable = {};  // the ports of what may be several servers in one node
+  std::set<std::filesystem::path> inputs = {};  // files that the command reads, and no server
   std::vector<std::string> notes = {};
   bool in_order = false;
   Once once = kFoundingAndJoining;

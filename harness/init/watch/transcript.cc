@@ -30,6 +30,7 @@ class StartTranscript {
     for (const ChosenProgram& node : nodes_) AddNode(node);
     if (words_.needs_dot_env()) layout_.preparation.emplace_back(kLoadDotEnv);
     AddFolders();
+    AddInputs();
     if (setup.empty()) AddCalls();
     for (const std::string& line : setup) AddTypedCall(line);
     if (!layout_.setup.empty() && words_.needs_dot_env())
@@ -150,6 +151,31 @@ class StartTranscript {
       if (!HasPathIn(folders, folder)) line += " " + ShellPath(folder);
     }
     if (!line.empty()) layout_.preparation.push_back("mkdir -p" + line);
+  }
+
+  /// No trial shows that these files are needed, because the nodes start without the command.
+  void AddInputs() {
+    std::set<fs::path> data, others;
+    std::vector<const SeenProgram*> tools;
+    for (int i = 0; i < std::ssize(seen_.programs); ++i) {
+      const SeenProgram& program = seen_.programs[i];
+      others.insert(program.written.begin(), program.written.end());
+      if (InNode(i) || seen_.InServer(i)) {
+        data.insert(program.written.begin(), program.written.end());
+        others.insert(program.opened.begin(), program.opened.end());
+      } else {
+        tools.push_back(&program);
+      }
+    }
+    const auto is_data = [&](const fs::path& file) {
+      std::error_code none;
+      return data.contains(file) && is_regular_file(file, none);
+    };
+    for (const SeenProgram* tool : tools) {
+      if (std::ranges::any_of(tool->opened, is_data)) continue;  // A backup reads old data too.
+      std::ranges::set_difference(tool->opened, others,
+                                  std::inserter(layout_.inputs, layout_.inputs.end()));
+    }
   }
 
   bool CallsServer(const SeenProgram& program) const {

@@ -174,6 +174,12 @@ class Drafts(Project):
         self.assertEqual(self.data_paths("echo >>old/file", "data/journal"), ["data/"])
         self.cleave(0, "test", "kv.json", *FEW)
 
+    def test_a_file_that_only_the_script_reads_stays_and_a_backup_keeps_no_data_visible(self):
+        self.write("data/settings", "needed")
+        self.assertEqual(self.data_paths("cat data/settings", "data/journal"), ["data/journal"])
+        (self.folder / "kv.json").unlink()
+        self.assertEqual(self.data_paths("cp -r data backup", "data/journal"), ["data/"])
+
     def test_a_folder_that_the_server_needs_loses_only_its_data(self):
         self.write("data/settings", "needed")
         server = (self.folder / "journal_store.py").read_text()
