@@ -2,7 +2,6 @@
 #include "harness/init/watch/portable_words.h"
 
 #include <re2/re2.h>
-#include <unistd.h>
 
 #include <algorithm>
 
@@ -11,6 +10,7 @@
 #include "harness/base/read_file.h"
 #include "harness/init/shell_line.h"
 #include "harness/run/logins/secrets.h"
+#include "targets/common/programs.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/common/user/private_fields.h"
 
@@ -19,13 +19,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
-fs::path ProgramInFolders(const std::string& name, const std::string& folders, const fs::path& at) {
-  std::istringstream list(folders);
-  for (std::string folder; std::getline(list, folder, ':');) {
-    fs::path path = (at / folder / name).lexically_normal();
-    if (access(path.c_str(), X_OK) == 0 && !is_directory(path)) return path;
+/// Whether a node runs this file if a command has only the name.
+bool IsFoundByNodes(const std::string& name, const fs::path& file) {
+  for (const fs::path& place : PlacesOfProgram(name, {}, MinimalEnvironment({}).at("PATH"))) {
+    if (std::error_code none; exists(place, none)) return place == file;
   }
-  return {};
+  return false;
 }
 
 }  // namespace
@@ -114,16 +113,8 @@ std::string PortableWords::Path(const fs::path& path) const {
 std::vector<std::string> PortableWords::CommandOf(const SeenProgram& program) const {
   std::vector<std::string> words = program.words;
   std::string& name = words.front();
-  if (name.find('/') != std::string::npos) return words;
-  const std::string usual = MinimalEnvironment({}).at("PATH");
-  const auto own = program.variables.find("PATH");
-  const fs::path found =
-      ProgramInFolders(name, own == program.variables.end() ? usual : own->second, program.folder);
-  if (found.empty()) {
-    name = program.executable;
-  } else if (found != ProgramInFolders(name, usual, program.folder)) {
-    name = found;
-  }
+  if (name.find('/') == std::string::npos && !IsFoundByNodes(name, program.file))
+    name = program.file;
   return words;
 }
 
@@ -149,7 +140,9 @@ std::vector<std::string> PortableWords::VariablesOf(const SeenProgram& program) 
     }
     if (inherited || RE2::FullMatch(name, kOfLauncher)) {
       const bool typed = RE2::PartialMatch(typed_, "\\b" + quoted + "=");
-      if (!typed && !RE2::PartialMatch(sources, R"((["']|env\.))" + quoted + "\\b")) continue;
+      const bool read = program.read_by_shim.contains(name) ||
+                        RE2::PartialMatch(sources, R"((["']|env\.))" + quoted + "\\b");
+      if (!typed && !read) continue;
       if (!typed && inherited && MayBeSecret(value)) secrets_.emplace(value, name);
     }
     variables.push_back(name);

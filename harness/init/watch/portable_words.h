@@ -22,7 +22,7 @@ class PortableWords {
   /// Its words, with a program that a node's PATH finds.
   std::vector<std::string> CommandOf(const SeenProgram& program) const;
   /// NAME=VALUE for what the command has set, and for those variables of the user's that the
-  /// program's sources name.
+  /// program's sources or its shim name.
   std::vector<std::string> VariablesOf(const SeenProgram& program);
   /// Whether VariablesOf has left out a variable because .env has it.
   bool needs_dot_env() const { return needs_dot_env_; }

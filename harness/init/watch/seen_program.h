@@ -27,12 +27,15 @@ struct SeenProgram {
   std::vector<std::string> words = {};
   VariableValues variables = {};
   std::filesystem::path folder = {}, executable = {};
+  std::filesystem::path file = {};  // that execve(2) got, which may be a script or a link
   WatchClock::time_point began = {}, listened = {};
   std::optional<int> status = {};  // of wait(2), once its first process has ended
   std::string input = {};          // the beginning of what it has read from its standard input
   std::set<int> called = {};       // the ports to which it has tried to connect
   std::set<std::filesystem::path> opened = {}, written = {}, made_folders = {};
   std::map<std::filesystem::path, HandedFile> handed = {};
+  bool removes = false;                     // it has tried to remove a file that it has not written
+  std::set<std::string> read_by_shim = {};  // names of variables; see shims.h
 };
 
 struct SeenServer {

@@ -1,7 +1,9 @@
 // A seccomp filter stops a process only at the few calls that matter, so a build stays fast.
 #include "harness/init/watch/traced_shell.h"
 
+#include <elf.h>
 #include <fcntl.h>
+#include <link.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <netinet/in.h>
@@ -25,7 +27,7 @@ namespace fs = std::filesystem;
 constexpr size_t kLongestHandedText = 4096;
 
 struct CallWithPath {
-  enum Effect : uint8_t { kOpens, kWrites, kMakesFolder };
+  enum Effect : uint8_t { kOpens, kWrites, kMakesFolder, kRemoves };
   uint32_t number;
   Effect effect;
   int path;        // which argument it is; the flags of an opening follow it
@@ -36,7 +38,9 @@ constexpr CallWithPath kCallsWithPath[] = {
     {SYS_open, CallWithPath::kOpens, 0, false},
     {SYS_mkdir, CallWithPath::kMakesFolder, 0, false},
     {SYS_rename, CallWithPath::kWrites, 1, false},
+    {SYS_unlink, CallWithPath::kRemoves, 0, false},
 #endif
+    {SYS_unlinkat, CallWithPath::kRemoves, 1, true},
     {SYS_openat, CallWithPath::kOpens, 1, true},
     {SYS_mkdirat, CallWithPath::kMakesFolder, 1, true},
     {SYS_renameat, CallWithPath::kWrites, 3, true},
@@ -98,6 +102,20 @@ std::string BytesOfTracee(pid_t pid, uint64_t address, size_t size) {
   const iovec here = {bytes.data(), size}, there = {reinterpret_cast<void*>(address), size};
   bytes.resize(std::max<ssize_t>(0, process_vm_readv(pid, &here, 1, &there, 1, 0)));
   return bytes;
+}
+
+fs::path PathOfTracee(pid_t pid, uint64_t address) {
+  const std::string bytes = BytesOfTracee(pid, address, PATH_MAX);
+  return bytes.substr(0, bytes.find('\0'));
+}
+
+/// The path that execve(2) got. See getauxval(3).
+fs::path ExecutedByTracee(pid_t pid) {
+  std::ifstream entries("/proc/" + std::to_string(pid) + "/auxv", std::ios::binary);
+  for (ElfW(auxv_t) entry; entries.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
+    if (entry.a_type == AT_EXECFN) return PathOfTracee(pid, entry.a_un.a_val);
+  }
+  return {};
 }
 
 fs::path LinkOfTracee(pid_t pid, const std::string& name) {
@@ -205,6 +223,7 @@ void TracedShell::NoteProgram(pid_t pid) {
   }
   program.folder = LinkOfTracee(pid, "cwd");
   program.executable = LinkOfTracee(pid, "exe");
+  program.file = (program.folder / ExecutedByTracee(pid)).lexically_normal();
   program.began = WatchClock::now();
   threads_[pid] = executed_[pid] = static_cast<int>(programs_.size());
   programs_.push_back(program);
@@ -234,14 +253,15 @@ void TracedShell::NoteCall(pid_t pid) {
   }
   for (const CallWithPath& call : kCallsWithPath) {
     if (call.number != number) continue;
-    const std::string bytes = BytesOfTracee(pid, arguments[call.path], PATH_MAX);
-    fs::path path = bytes.substr(0, bytes.find('\0'));
+    fs::path path = PathOfTracee(pid, arguments[call.path]);
     const int at = call.at_folder ? static_cast<int>(arguments[call.path - 1]) : AT_FDCWD;
     if (path.is_relative())
       path = LinkOfTracee(pid, at == AT_FDCWD ? "cwd" : "fd/" + std::to_string(at)) / path;
     path = (path / "").lexically_normal().parent_path();
     if (call.effect == CallWithPath::kMakesFolder) {
       program.made_folders.insert(path);
+    } else if (call.effect == CallWithPath::kRemoves) {
+      program.removes |= !program.written.contains(path);
     } else {
       const bool may_write = (arguments[call.path + 1] & O_ACCMODE) != O_RDONLY;
       NoteFile(threads_[pid], path, call.effect == CallWithPath::kWrites || may_write);

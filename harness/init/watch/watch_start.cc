@@ -11,6 +11,7 @@
 #include "harness/base/read_file.h"
 #include "harness/cluster/network/local_network.h"
 #include "harness/cluster/view/file_view.h"
+#include "harness/init/watch/shims.h"
 #include "harness/init/watch/traced_shell.h"
 #include "harness/run/nodes/socket_table.h"
 #include "targets/common/user/private_fields.h"
@@ -157,6 +158,7 @@ SeenStart WatchStart(const WatchedLines& watched, const fs::path& scratch) {
   const TracedShell::Place place = {mounts.get(), network.net_namespace(0), output.get(),
                                     files.folder};
   SeenStart seen = StartWatcher(watched, place).Watch();
+  FoldShims(&seen);
   seen.output = ContentOfFile(log);
   fs::remove(log);  // It may hold secrets that nobody knows yet.
   return seen;

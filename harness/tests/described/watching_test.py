@@ -79,6 +79,23 @@ class Scripts(Watched):
         file = self.init(0, "--ports", 9001, "--start", "sh node.sh {data}")
         self.assertEqual(file["start"], ["sh", "node.sh", "{data}"])
 
+    def test_a_shim_is_called_as_the_user_did_unless_it_removes_files(self):
+        self.store("assert os.environ['SHIM_HOOKS'] == 'of 3'; serve()")
+        (self.folder / "shims").mkdir()
+        path = f"{self.folder}/shims:{os.environ['PATH']}"
+        for first, start in [("", ["env", "RELEASE=3", "{dir}/shims/python3"]),
+                             ("rm -f old", ["env", "SHIM_HOOKS=of 3", "/usr/bin/python3"])]:
+            self.write("shims/python3", f"""\
+                #!/usr/bin/env sh
+                {first}
+                SHIM_HOOKS="of $RELEASE" exec /usr/bin/python3 "$@"
+                """)
+            (self.folder / "shims/python3").chmod(0o755)
+            with mock.patch.dict(os.environ, PATH=path, RELEASE="3"):
+                file = self.init(0, "--start", f"{KV} 9001")
+            self.assertEqual(file["start"], [*start, "-S", "kv.py", "9001"])
+            (self.folder / "kv.json").unlink()
+
     def test_the_verdict_names_servers_that_share_a_process(self):
         self.store("serve(); serve(port=9002)")
         self.assertEqual(self.init(0, "--start", f"{KV} bad; {KV} 9001")["nodes"], 1)
