@@ -85,7 +85,8 @@ TEST_F(DraftsTest, NodesWithClientsShareOneRole) {
 }
 
 TEST(LearnedRoles, OnlyANodeOfAnotherKindLosesItsClients) {
-  StoreLayout layout = {.nodes = {{1, {"kv"}}, {2, {"kv"}}, {3, {"kv"}}, {4, {"monitor"}}}};
+  StoreLayout layout = {.nodes = {{1, {"kv"}}, {2, {"kv"}}, {3, {"kv"}}, {4, {"kv"}}}};
+  for (NodeLayout& node : layout.nodes) node.kind.executable = node.port == 4 ? 2 : 1;
   std::vector<ObservedCall> calls;
   const auto add = [&](const char* node, const char* written, int status, const char* body) {
     calls.push_back({node, "k1", written, {}});
@@ -100,6 +101,36 @@ TEST(LearnedRoles, OnlyANodeOfAnotherKindLosesItsClients) {
   LearnRoles(&calls, &layout);
   for (const NodeLayout& node : layout.nodes)
     EXPECT_EQ(node.has_clients, node.port <= 2) << node.port;
+}
+
+TEST_F(DraftsTest, ProgramsDifferByTheirExecutablesAndScriptsAndNotByNames) {
+  for (const auto& [name, text] : TextPairs{{"python", "A"},
+                                            {"copy", "A"},
+                                            {"ruby", "B"},
+                                            {"store", "serve(1)"},
+                                            {"twin.py", "serve(2)"},
+                                            {"monitor", "watch()"},
+                                            {"a.js", "port 9001 a"},
+                                            {"b.js", "port 9001 b"}}) {
+    directory_.Write(name, text);
+  }
+  const auto kind = [this](const std::string& line) {
+    SeenProgram program = {.words = SplitShellLine(line).at(0).words, .folder = draft_.folder};
+    program.file = program.executable = draft_.folder / program.words.front();
+    for (const std::string& word : program.words) program.opened.insert(draft_.folder / word);
+    return KindOfServer(program, {9001});
+  };
+  for (const auto& [one, other] : TextPairs{{"python -S store", "python -S monitor"},
+                                            {"python store", "ruby store"},
+                                            {"python store", "python -m other"}}) {
+    EXPECT_TRUE(AreOtherPrograms(kind(one), kind(other))) << one << " | " << other;
+  }
+  for (const auto& [one, other] : TextPairs{{"python store", "copy twin.py"},
+                                            {"python store a.js", "python store monitor"},
+                                            {"ruby a.js", "ruby b.js"}}) {
+    EXPECT_FALSE(AreOtherPrograms(kind(one), kind(other))) << one << " | " << other;
+  }
+  EXPECT_FALSE(AreOtherPrograms(kind("python store"), {}));
 }
 
 TEST_F(DraftsTest, APortInTheInputGoesToEachNode) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/init/draft.h"
+#include "harness/init/watch/program_kind.h"
 
 namespace cleave {
 
@@ -16,6 +17,7 @@ struct NodeLayout {
   std::set<std::string> preparation = {};   // lines of a shell: place SOURCE FILE
   bool detaches = false;                    // the program ends, and leaves the server behind
   bool has_clients = true;
+  ProgramKind kind = {};
 };
 
 struct StoreLayout {

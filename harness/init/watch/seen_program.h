@@ -36,6 +36,11 @@ struct SeenProgram {
   std::map<std::filesystem::path, HandedFile> handed = {};
   bool removes = false;                     // it has tried to remove a file that it has not written
   std::set<std::string> read_by_shim = {};  // names of variables; see shims.h
+
+  bool RunsAsScript() const {
+    std::error_code none;
+    return file != executable && !equivalent(file, executable, none);
+  }
 };
 
 struct SeenServer {

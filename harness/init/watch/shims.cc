@@ -11,20 +11,13 @@
 namespace cleave {
 namespace {
 
-namespace fs = std::filesystem;
-
-bool RunsAsScript(const SeenProgram& program) {
-  std::error_code none;
-  return program.file != program.executable && !equivalent(program.file, program.executable, none);
-}
-
 /// The program's name and arguments. The kernel puts the interpreter of a script before them.
 std::vector<std::string> CallOf(const SeenProgram& program) {
   const auto is_file = [&](const std::string& word) {
     return (program.folder / word).lexically_normal() == program.file;
   };
   const auto script = std::ranges::find_if(program.words, is_file);
-  const bool skips = script != program.words.end() && RunsAsScript(program);
+  const bool skips = script != program.words.end() && program.RunsAsScript();
   std::vector<std::string> call(skips ? script : program.words.begin(), program.words.end());
   call.front() = program.file.filename();
   return call;
@@ -49,7 +42,7 @@ std::set<std::string> VariablesOfShim(const SeenStart& seen, int shim, int real)
   std::string scripts;
   for (int i = shim; i < real; ++i) {
     const SeenProgram& part = seen.programs[i];
-    if (seen.Descends(i, shim) && RunsAsScript(part)) scripts += ContentOfFile(part.file);
+    if (seen.Descends(i, shim) && part.RunsAsScript()) scripts += ContentOfFile(part.file);
   }
   std::set<std::string> names;
   if (scripts.empty()) return names;

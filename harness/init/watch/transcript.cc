@@ -82,6 +82,13 @@ class StartTranscript {
     if (program.folder != fs::current_path())
       node.folder = words_.Word(words_.Path(program.folder));
     node.detaches = program.status == 0 && seen_.InServer(chosen.program);
+    // The watch may have seen no server. A program that has run no other one is still no wrapper.
+    if (std::ranges::count(seen_.programs, chosen.program, &SeenProgram::parent) == 0)
+      node.kind = KindOfServer(program, {chosen.port});
+    for (const SeenServer& server : seen_.servers) {
+      if (seen_.Descends(server.program, chosen.program))
+        node.kind = KindOfServer(seen_.programs[server.program], server.ports);
+    }
     used_.insert(program.folder);
     for (const auto& word : program.words) used_.insert((program.folder / word).lexically_normal());
     for (int i = chosen.program; i < std::ssize(seen_.programs); ++i) {
