@@ -13,30 +13,18 @@
 namespace cleave {
 namespace {
 
-/// How many words from `at` on found a cluster or join one: 0, 1, or 2 with a value.
-size_t WordsOfFirstStart(const std::vector<std::string>& words, size_t at, bool* joins) {
-  static const RE2 kFounds(R"((?i)--?(raft.?)?bootstrap(=true)?)"),
-      kJoins(R"((?i)--?join(.?addr\w*)?(=.*)?)");
-  const bool has_next = at + 1 < words.size() && words[at].find('=') == std::string::npos;
-  const bool value = has_next && RE2::PartialMatch(words[at + 1], R"(^true$|^[^-]*\d$|^\w.*:\d)") &&
-                     !RE2::PartialMatch(words[at + 1], "^[^:]*/");  // a folder, and no address
-  *joins = RE2::FullMatch(words[at], kJoins);
-  if (!*joins && !RE2::FullMatch(words[at], kFounds)) return 0;
-  *joins = *joins || (value && words[at + 1] != "true");
-  return value ? 2 : 1;
-}
-
-/// How many words from `at` on are an option that another node of the same program lacks.
-size_t WordsOfOwnOption(const StoreLayout& layout, const std::vector<std::string>& words,
-                        size_t at) {
-  const auto name = [](const std::string& word) { return word.substr(0, word.find('=')); };
-  const auto lacks = [&](const NodeLayout& other) {
-    return other.words.front() == words.front() &&
-           std::ranges::count(other.words, name(words[at]), name) == 0;
-  };
-  if (!words[at].starts_with('-') || std::ranges::none_of(layout.nodes, lacks)) return 0;
-  const bool has_next = at + 1 < words.size() && name(words[at]) == words[at];
-  return has_next && RE2::FullMatch(words[at + 1], R"(true|\d+|[^-]?.*:\d+/?)") ? 2 : 1;
+void AddWordsOfStart(const std::vector<std::string>& words, const FirstOptions& once, Json* start) {
+  for (size_t i = 0; i < words.size(); ++i) {
+    const auto option = std::ranges::find(once, NameOfOption(words[i]), &FirstOption::name);
+    if (option == once.end()) {
+      start->push_back(words[i]);
+      continue;
+    }
+    Json& first = start->emplace_back()["first"];
+    first.push_back(words[i]);
+    if (option->has_value && option->name == words[i] && i + 1 < words.size())
+      first.push_back(words[++i]);
+  }
 }
 
 bool PlacesFiles(const StoreLayout& layout) {
@@ -49,22 +37,8 @@ Json StartOfNode(const StoreLayout& layout, const NodeLayout& node, bool prepare
   if (prepares) start.insert(start.end(), {"bash", "{prepare}"});
   if (!node.variables.empty() || !node.folder.empty()) start.push_back("env");
   if (!node.folder.empty()) start.push_back("--chdir=" + node.folder);
-  for (const std::string& one : node.variables) start.push_back(one);
-  const bool drops_own =
-      layout.once == StoreLayout::kAllThatDiffer ||
-      (layout.once == StoreLayout::kOwnOfFirstNode && &node == layout.nodes.data());
-  for (size_t i = 0; i < node.words.size();) {
-    bool joins = false;
-    size_t once = WordsOfFirstStart(node.words, i, &joins);
-    if (joins && layout.once != StoreLayout::kFoundingAndJoining) once = 0;
-    if (once == 0 && drops_own) once = WordsOfOwnOption(layout, node.words, i);
-    if (once == 0) {
-      start.push_back(node.words[i++]);
-      continue;
-    }
-    Json& first = start.emplace_back()["first"];
-    while (first.size() < once) first.push_back(node.words[i++]);
-  }
+  AddWordsOfStart(node.variables, layout.once, &start);
+  AddWordsOfStart(node.words, layout.once, &start);
   return start;
 }
 
@@ -161,10 +135,9 @@ void DraftStart(StoreLayout layout, Draft* draft) {
   json["start"] = SharedStart(starts, draft->ports);
   draft->ports.insert(draft->ports.end(), layout.inseparable.begin(), layout.inseparable.end());
   draft->comments.erase("start");
-  const bool has_first = DumpJson(starts).find(R"({"first":["-)") != std::string::npos;
-  if (has_first)
+  if (!layout.once.empty())
     draft->comments["start"] = R"(The words under "first" are left out when a node starts again.)";
-  if (layout.in_order || has_first) json["start_in_order"] = "3s";
+  if (layout.in_order) json["start_in_order"] = "3s";
   draft->comments["start_in_order"] = "The first node needs a moment to found the cluster.";
   for (const std::string& name : layout.secrets) json["environment"][name]["from"] = name;
 

@@ -58,11 +58,13 @@ TEST_F(DraftsTest, AStartCommandKeepsItsPaths) {
             R"(["env","ID=1","./kv","main.py","--dir=data/1","/var/kv"])");
 }
 
-TEST_F(DraftsTest, FoundingAndJoiningAreForTheFirstStart) {
-  EXPECT_EQ(
-      Start("./kv --bootstrap -join :9001 --bootstrap-expect 3"),
-      R"(["./kv",{"first":["--bootstrap"]},{"first":["-join",":9001"]},"--bootstrap-expect","3"])");
-  EXPECT_TRUE(draft_.json.contains("start_in_order"));
+TEST_F(DraftsTest, OnlyChosenOptionsAreForTheFirstStart) {
+  DraftStart({.nodes = {{9001, {"kv", "--bootstrap", "-j", ":9001", "--new=1", "d"}, {"A=1"}}},
+              .once = {{"-j", true}, {"--new"}, {"A"}}},
+             &draft_);
+  EXPECT_EQ(DumpJson(draft_.json["start"]),
+            R"(["env",{"first":["A=1"]},"kv","--bootstrap",{"first":["-j",":9001"]},)"
+            R"({"first":["--new=1"]},"d"])");
 }
 
 TEST_F(DraftsTest, CommandsThatDifferOnlyInPortAndNumberBecomeOne) {

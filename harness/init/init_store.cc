@@ -15,6 +15,7 @@
 #include "harness/init/draft_file.h"
 #include "harness/init/learn/deletes.h"
 #include "harness/init/learn/experiment.h"
+#include "harness/init/learn/first_options.h"
 #include "harness/init/learn/observed.h"
 #include "harness/init/learn/roles.h"
 #include "harness/init/learn/status_page.h"
@@ -103,6 +104,12 @@ int ProgressOf(const Rehearsal& seen) {
 
 bool SurvivedRestart(const Rehearsal& seen) { return seen.restarted && !seen.apart; }
 
+std::string NamesOfOptions(const FirstOptions& options) {
+  std::vector<std::string> names;
+  for (const FirstOption& option : options) names.push_back(option.name);
+  return Join(names, " and ");
+}
+
 class DraftRehearsals {
  public:
   DraftRehearsals(const std::string& name, const ReadmeCommands& commands,
@@ -154,10 +161,11 @@ class DraftRehearsals {
       if (last.Fits()) last.Add(Rehearsal::kProblem, "client", doubt);
       return last;
     }
+    ChooseFirstOptions(draft);
     if (!stores_data_) OfferTestWithoutKills(draft);
     PrintNotes(draft);
     std::cout << "Starting it again, to rehearse the file." << std::endl;
-    last = ChooseFirstWords(draft);
+    last = Try(*draft);
     if (last.Fits() && !(commands_.remove + commands_.status).empty()) {
       LearnFurtherRequests(draft);
       std::cout << "Starting it again, to rehearse the whole file." << std::endl;
@@ -194,25 +202,26 @@ class DraftRehearsals {
     return FindDataPaths(survey, draft);
   }
 
-  /// Rehearses the file. If a restart fails, it tries other words for the later starts.
-  Rehearsal ChooseFirstWords(Draft* draft) {
-    Rehearsal first = Try(*draft);
-    if (!first.started || SurvivedRestart(first)) return first;
-    std::set<Json> tried = {draft->json["start"]};
-    StoreLayout layout = layout_;
-    for (const auto once :
-         {StoreLayout::kFounding, StoreLayout::kOwnOfFirstNode, StoreLayout::kAllThatDiffer}) {
-      Draft other = *draft;
+  void ChooseFirstOptions(Draft* draft) {
+    const auto trial = [&](const FirstOptions& once, bool without_first) {
+      std::cout << "Starting it again, to try a restart"
+                << (once.empty() ? "" : " without " + NamesOfOptions(once)) << "." << std::endl;
+      StoreLayout layout = layout_;
       layout.once = once;
-      DraftStart(layout, &other);
-      if (!tried.insert(other.json["start"]).second) continue;
-      std::cout << "Starting it once more, with other options at a restart." << std::endl;
-      Rehearsal seen = Try(other);
-      if (!SurvivedRestart(seen)) continue;
-      *draft = other;
+      Draft tried = *draft;
+      DraftStart(layout, &tried);
+      Comeback seen = Comeback::kUntried;
+      Try(tried, [&](const RehearsedStore& stage) {
+        return TryRestarts(stage, stores_data_, without_first, &seen);
+      });
       return seen;
-    }
-    return first;
+    };
+    layout_.once = LearnFirstOptions(layout_.nodes, trial);
+    if (layout_.once.empty()) return;
+    DraftStart(layout_, draft);
+    draft->Note("a restart worked only without " + NamesOfOptions(layout_.once) +
+                R"(, so the file has that under "first". If a restart should work with it, the )"
+                "store has a bug.");
   }
 
   void LearnFurtherRequests(Draft* draft) {

@@ -18,12 +18,20 @@ struct NodeLayout {
   bool detaches = false;                    // the program ends, and leaves the server behind
   bool has_clients = true;
   ProgramKind kind = {};
+  std::set<std::string> paths = {};  // those of its words that name a file or a folder that it uses
 };
 
-struct StoreLayout {
-  /// Which options only a node's first start gets. A trial restart chooses among these.
-  enum Once : uint8_t { kFoundingAndJoining, kFounding, kOwnOfFirstNode, kAllThatDiffer };
+/// An option or a variable that only a node's first start gets.
+struct FirstOption {
+  std::string name;        // up to any =
+  bool has_value = false;  // in the next word
+  bool operator==(const FirstOption&) const = default;
+};
+using FirstOptions = std::vector<FirstOption>;
 
+inline std::string NameOfOption(const std::string& word) { return word.substr(0, word.find('=')); }
+
+struct StoreLayout {
   std::vector<NodeLayout> nodes = {};
   std::vector<std::string> preparation = {};                   // for all nodes, before their own
   std::vector<std::string> setup = {};                         // lines of a shell
@@ -33,7 +41,7 @@ struct StoreLayout {
   std::set<std::filesystem::path> inputs = {};  // files that the command reads, and no server
   std::vector<std::string> notes = {};
   bool in_order = false;
-  Once once = kFoundingAndJoining;
+  FirstOptions once = {};
 };
 
 /// Replaces what the draft says of the nodes.

@@ -242,7 +242,7 @@ asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
 }
 
 asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key) {
-  const Json none, value = 73'401;
+  const Json none, value = kValueOfWriter;
   const std::string name(key);
   const auto end = std::chrono::steady_clock::now() + kFirstElection;
   while (std::chrono::steady_clock::now() < end) {

@@ -15,8 +15,10 @@ asio::awaitable<void> ExperimentWithClients(const RehearsedStore& stage,
 asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
                                         const char* function, std::string key, Json value);
 
-/// Writes the key until some node shows it, and returns that node; nullptr if none does in time.
-/// The file must have the rules of its reads and writes.
+inline constexpr int kValueOfWriter = 73'401;
+
+/// Writes that value to the key until some node shows it, and returns that node; nullptr if none
+/// does in time. The file must have the rules of its reads and writes.
 asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key);
 
 }  // namespace cleave

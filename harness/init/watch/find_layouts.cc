@@ -244,6 +244,7 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
     if (std::ranges::all_of(seen.servers, is_of_line, &SeenServer::program)) return layouts;
   }
   StoreLayout typed = TranscribeStart(seen, of_lines, watched.lines, commands.setup);
+  typed.in_order = watched.lead.count() > 0 || (!seen.servers.empty() && JoinsFirstServer(seen));
   typed.inseparable = InseparablePorts(seen, commands);
   typed.notes.emplace_back(
       "each node runs its command as you gave it, also at a restart. So that command must start "

@@ -95,11 +95,21 @@ class StartTranscript {
       if (!seen_.Descends(i, chosen.program)) continue;
       const SeenProgram& part = seen_.programs[i];
       used_.insert(part.opened.begin(), part.opened.end());
+      NotePaths(program, part, &node);
       for (const auto& [path, file] : part.handed) {
         if (!InNode(file.writer)) AddFile(path, file, &node);
       }
     }
     layout_.nodes.push_back(node);
+  }
+
+  void NotePaths(const SeenProgram& program, const SeenProgram& part, NodeLayout* node) {
+    for (const std::string& word : program.words) {
+      const fs::path named = program.folder / word.substr(word.find('=') + 1);
+      const fs::path path = (named / "").lexically_normal().parent_path();
+      if (HasPathIn(part.opened, path) || HasPathIn(part.made_folders, path))
+        node->paths.insert(words_.Word(word));
+    }
   }
 
   void AddFile(const fs::path& path, const HandedFile& file, NodeLayout* node) {

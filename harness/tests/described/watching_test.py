@@ -137,14 +137,17 @@ class Scripts(Watched):
 
 
 class Trials(Watched):
-    def test_the_order_and_an_option_of_the_first_start_are_observed(self):
+    def test_the_order_and_the_options_of_the_first_start_are_observed_whatever_their_names(self):
         self.store("""
-            if "-n" in sys.argv: os.mkdir("founded")
-            else: assert PORT == 9001 or ask("GET", "/none")[0] == 404
+            assert ("--create" in sys.argv) != os.path.exists(f"made{PORT}")
+            Path(f"made{PORT}").touch()
+            assert "--via" not in sys.argv or ask("GET", "/none")[0] == 404
             serve()""")
-        file = self.init(0, "--start", f"{KV} 9001 -n", "--start", f"{KV} 9002 -b :9001")
+        file = self.init(0, "--start", f"{KV} 9001 --bootstrap --create",
+                         "--start", f"{KV} 9002 --bootstrap --create --via :9001")
         self.assertIn("start_in_order", file)
-        self.assertEqual([start[-1] for start in file["start"]], [{"first": ["-n"]}, ":9001"])
+        self.assertEqual(file["start"][1][-3:],
+                         ["--bootstrap", {"first": ["--create"]}, {"first": ["--via", ":9001"]}])
 
     def test_only_the_router_gets_clients_and_its_deletes_are_learned(self):
         self.store("""
