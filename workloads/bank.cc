@@ -34,7 +34,7 @@ Workload MakeBank(const WorkloadOptions& options) {
   workload.generator = gen::Fn(seed, [](int64_t, Random& random) {
     return random.Chance(0.5) ? Balances() : Transfer(random, kMostMoved);
   });
-  workload.final_generator = gen::EachThread(UntilOkWithin(Balances()));
+  workload.final_generator = gen::EachThread(FinalReadOfNode(options, Balances()));
   AwaitLag(options, Balances(), &workload);
   workload.write_again = [seed](int64_t n) {
     Random random(seed + static_cast<uint64_t>(n));  // an account may be empty

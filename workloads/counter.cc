@@ -19,7 +19,7 @@ Workload MakeCounter(const WorkloadOptions& options) {
   workload.generator = gen::Fn(seed, [](int64_t, Random& random) {
     return random.Chance(0.5) ? MakeOp("read") : MakeOp("add", random.Between(1, kMostAdded));
   });
-  workload.final_generator = gen::EachThread(UntilOkWithin(MakeOp("read")));
+  workload.final_generator = gen::EachThread(FinalReadOfNode(options, MakeOp("read")));
   AwaitLag(options, MakeOp("read"), &workload);
   workload.write_again = [](int64_t) { return std::vector{MakeOp("add", 1)}; };
   workload.checkers = {"counter", "stats", "availability", "vacuous"};

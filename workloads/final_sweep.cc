@@ -118,7 +118,12 @@ void FinalSweep::Update(const GeneratorEvent& event) {
   reader.failed.insert(group);
   reader.due = event.time + kSweepPause;
   if (reader.failing_since < 0) reader.failing_since = event.time;
-  const bool follows = event.type == EventType::kFail && !reader.answered && !read_.empty();
+  // Such a follower stays at hand while keys are unread, because it may become the leader.
+  if (options_.only_leader_serves) {
+    std::erase_if(reader.groups, [this](int64_t one) { return read_.contains(one); });
+  }
+  const bool follows = event.type == EventType::kFail && !reader.answered && !read_.empty() &&
+                       !options_.only_leader_serves;
   reader.gave_up =
       event.time - reader.failing_since >= (follows ? kPatienceWithFollower : kSweepPatience);
   if (reader.gave_up && reader.answered) refused_.merge(reader.failed);

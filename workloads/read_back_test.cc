@@ -76,6 +76,32 @@ TEST(ReadBack, FollowersThatRefuseAreAskedOnlyBriefly) {
   EXPECT_EQ(workload.coverage().read, workload.coverage().used);
 }
 
+TEST(ReadBack, NoWorkloadWaitsForFollowersThatRefuseByDesign) {
+  for (const char* name : {"register", "append", "set", "counter", "bank"}) {
+    const Workload workload =
+        FindWorkload(name)->make({.concurrency = 10, .only_leader_serves = true});
+    Invocations(workload, 200);
+    const auto reads = FinalInvocations(workload, [](const SimulatedEvent& e) {
+      return SimulatedAnswer{e.thread % 5 == 2 ? EventType::kOk : EventType::kFail, kMillisecond};
+    });
+    EXPECT_LT(reads.back().time, kSecond / 2) << name;
+    EXPECT_GT(std::ranges::count(reads, 2, &SimulatedEvent::thread), 0) << name;
+  }
+}
+
+TEST(ReadBack, ANewLeaderReadsWhatTheOldOneHasLeft) {
+  const Workload workload = FindWorkload("register")->make(
+      {.concurrency = 10, .key_count = 1, .ops_per_key = 2, .only_leader_serves = true});
+  Invocations(workload, 200);
+  const auto reads = FinalInvocations(workload, [](const SimulatedEvent& e) {
+    const int leader = e.time < 3 * kSecond / 2 ? 2 : 4;
+    return SimulatedAnswer{e.thread % 5 == leader ? EventType::kOk : EventType::kFail,
+                           50 * kMillisecond};
+  });
+  EXPECT_EQ(workload.coverage().read, workload.coverage().used);
+  EXPECT_LT(reads.back().time, 6 * kSecond);
+}
+
 TEST(ReadBack, OldKeysAreRevisitedAboveAllAfterAFault) {
   for (const bool fault : {false, true}) {
     const Workload workload = FindWorkload("register")->make({.key_count = 1, .ops_per_key = 2});

@@ -31,4 +31,9 @@ GeneratorPtr UntilOkWithin(Op op, int64_t tries) {
   return gen::UntilOk(gen::Limit(tries, gen::Delay(kBetweenTries, gen::Repeat(std::move(op)))));
 }
 
+GeneratorPtr FinalReadOfNode(const WorkloadOptions& options, Op read, int64_t tries) {
+  constexpr int64_t kTriesOfFollower = 2;  // The first may meet a connection that a fault broke.
+  return UntilOkWithin(std::move(read), options.only_leader_serves ? kTriesOfFollower : tries);
+}
+
 }  // namespace cleave

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/generator.h"
+#include "harness/run/workload.h"
 
 namespace cleave {
 
@@ -15,8 +15,13 @@ std::string KeyName(int64_t k);
 /// A generator that calls `make` only when it is asked, i.e. when the final phase begins.
 GeneratorPtr Late(std::function<GeneratorPtr()> make);
 
+inline constexpr int64_t kUsualTries = 100;
+
 /// Repeats `op` every 100 ms until it succeeds, at most `tries` times, so that the run ends even if
 /// a node never recovers.
-GeneratorPtr UntilOkWithin(Op op, int64_t tries = 100);
+GeneratorPtr UntilOkWithin(Op op, int64_t tries = kUsualTries);
+/// The same for a final read that each node gets. It does not wait for followers that refuse by
+/// design.
+GeneratorPtr FinalReadOfNode(const WorkloadOptions& options, Op read, int64_t tries = kUsualTries);
 
 }  // namespace cleave

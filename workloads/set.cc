@@ -23,11 +23,11 @@ constexpr int64_t kTriesOfNode = 8;
 
 /// Threads are assigned to the nodes in turn, so each of the first `nodes` threads has a different
 /// node.
-GeneratorPtr FinalReadsByNode(const Op& read, int nodes) {
+GeneratorPtr FinalReadsByNode(const WorkloadOptions& options, const Op& read, int nodes) {
   std::vector<GeneratorPtr> reads;
   for (int32_t node = 0; node < nodes; ++node) {
     const auto on_node = [node](int32_t thread) { return thread == node; };
-    const GeneratorPtr tries = UntilOkWithin(read, kTriesOfNode);
+    const GeneratorPtr tries = FinalReadOfNode(options, read, kTriesOfNode);
     reads.push_back(gen::TimeLimit(kPatience, gen::OnThreads(on_node, tries)));
   }
   return gen::Sequence(std::move(reads));
@@ -51,7 +51,7 @@ Workload MakeSet(const WorkloadOptions& options) {
   });
   Op read = MakeOp("read");
   read.timeout = kFinalRead;
-  workload.final_generator = FinalReadsByNode(read, nodes);
+  workload.final_generator = FinalReadsByNode(options, read, nodes);
   workload.final_time = nodes * kPatience;
   if (options.reads_may_lag) AddCatchUp(read, &workload);
   workload.write_again = [](int64_t n) { return std::vector{MakeOp("add", n)}; };

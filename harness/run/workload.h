@@ -38,6 +38,8 @@ struct WorkloadOptions {
   /// The flags that were given for this workload: see TargetFlag::workload.
   std::map<std::string, std::string> flags = {};
   bool writes_once = false;  // whether it may add keys that are written only once
+  /// The other nodes refuse by design, and the run repeats the final reads until one has answered.
+  bool only_leader_serves = false;
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }

@@ -121,6 +121,8 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
   }
   source.make = [target, make](const TestOptions& options) {
     WorkloadOptions made = WorkloadOptionsOf(options);
+    made.only_leader_serves =
+        target->traits.leader.serves_alone == true && options.recovery_time > 0;
     made.flags = FlagsOfWorkload(*target, options);
     Workload workload = make(made);
     if (options.max_lag > 0 && !CanConverge(workload)) {

@@ -10,6 +10,7 @@
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
+#include "workloads/types/written_once.h"
 
 namespace cleave {
 namespace {
@@ -193,6 +194,10 @@ void TourNotes::Take(const Event& event, RunPhase phase) {
   if (!call || event.type != EventType::kOk) return;
   const Op& op = call.mapped().op;
   if (!IsRead(op.f, op.value)) return;
+  // Most of these writes were refused by a follower. No other replica must have them.
+  if (event.value.is_null() && op.key.is_string() && IsKeyWrittenOnce(op.key.get<std::string>())) {
+    return;
+  }
   slowest_read_ = std::max(slowest_read_, event.time - call.mapped().time);
   const std::string name = op.f + DumpJson(op.key) + DumpJson(op.value);
   if (!places_.contains(name)) {

@@ -22,7 +22,7 @@ class TourNotes {
  public:
   void Take(const Event& event, RunPhase phase);
 
-  /// The final reads that were answered, each once.
+  /// The final reads that were answered and that can show a loss, each once.
   const std::vector<Op>& reads() const { return reads_; }
   /// The node that has answered the last of them.
   const std::string& leader() const { return leader_; }
