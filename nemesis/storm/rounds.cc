@@ -53,9 +53,11 @@ StormRound::Kind StormRounds::NextKind(Random& random) const {
   const bool flood = random.Chance(2.0 / 3);
   // Without calm rounds, a node that is far behind never catches up, and stops mattering.
   if (plan_.chase) return round_.number % 5 == 0 ? kCalm : kMajority;
+  // After a longer silence, the former leader has voted for itself.
+  if (round_.kind == kSilence && ends_ - round_.began < Timeout() * 8 / 5) return kRivals;
   // What has piled up then arrives all at once.
   if (round_.kind == kSilence && flood) return kCalm;
-  return lot < 12 ? kMajority : lot < 14 ? kHub : lot < 16 ? kCalm : lot < 18 ? kSilence : kRandom;
+  return lot < 12 ? kMajority : lot < 13 ? kHub : lot < 15 ? kCalm : lot < 18 ? kSilence : kRandom;
 }
 
 void StormRounds::OpenLinks(Random& random) {
@@ -66,6 +68,8 @@ void StormRounds::OpenLinks(Random& random) {
   if (random.Chance(2.0 / 3) || plan_.chase) {  // The last is in no majority.
     std::swap(rank[round_.loudest], *std::ranges::max_element(rank));
   }
+  const bool rivals = round_.kind == StormRound::kRivals;
+  if (rivals) std::swap(rank[round_.loudest], *std::ranges::min_element(rank));
   // An even number of nodes also falls into halves, of which neither may decide anything.
   const int side = nodes % 2 == 0 && random.Chance(0.3) ? nodes / 2 : majority;
   int reached = 1;
@@ -73,7 +77,7 @@ void StormRounds::OpenLinks(Random& random) {
     for (int to = 0; to < nodes; ++to) {
       bool open = round_.kind == StormRound::kCalm;
       if (round_.kind == StormRound::kMajority) open = (rank[from] < side) == (rank[to] < side);
-      if (round_.kind == StormRound::kHub) open = rank[from] == 0 || rank[to] == 0;
+      if (round_.kind == StormRound::kHub || rivals) open = rank[from] == 0 || rank[to] == 0;
       if (round_.kind == StormRound::kRandom) open = random.Chance(0.6);
       const int link = from * nodes + to;
       if (open && !round_.open[link]) opened_[link] = round_.began;
@@ -88,6 +92,7 @@ void StormRounds::SetEnd(Random& random, int64_t now) {
   constexpr double kTimeoutsOfRound = 4;
   most_messages_ = static_cast<int64_t>(LogUniform(random, 3, 100));
   longest_burst_ = 0;
+  if (round_.kind == StormRound::kRivals) most_messages_ = 100;  // Each winner must take writes.
   if (plan_.chase && round_.kind == StormRound::kCalm) {
     most_messages_ = INT64_MAX;
   } else if (plan_.chase) {
@@ -114,8 +119,8 @@ void StormRounds::NextRound(int64_t now) {
   if (*loudest > 0) round_.loudest = static_cast<int>(loudest - bytes_.begin());
   round_.messages = messages_;
   if (plan_.timeout > 0 || measured_ >= kSilencesNeeded) round_.timeout = Timeout();
-  round_.began = heard_ = now;
   round_.kind = NextKind(random);
+  round_.began = heard_ = now;
   OpenLinks(random);
   SetEnd(random, now);
   std::ranges::fill(bytes_, 0);

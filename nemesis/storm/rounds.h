@@ -13,7 +13,9 @@
 namespace cleave {
 
 struct StormRound {
-  enum Kind { kMajority, kHub, kCalm, kSilence, kRandom };
+  /// kRivals follows a short silence, and has the former leader as its hub. That node is the last
+  /// to campaign, so it gets the requests of all other candidates at once, often for the same term.
+  enum Kind { kMajority, kHub, kCalm, kSilence, kRandom, kRivals };
 
   int64_t number = 0, began = 0;
   Kind kind = kCalm;

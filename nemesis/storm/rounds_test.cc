@@ -45,6 +45,18 @@ TEST(StormRounds, SomeAreCalmAndManyCutTheLoudestNodeOff) {
   }
 }
 
+TEST(StormRounds, AfterASilenceTheOthersOftenReachOnlyTheFormerLeader) {
+  const std::vector<StormRound> rounds = RoundsOf({.seed = 7});
+  EXPECT_GT(std::ranges::count(rounds, StormRound::kRivals, &StormRound::kind), 15);
+  for (size_t i = 1; i < rounds.size(); ++i) {
+    if (rounds[i].kind != StormRound::kRivals) continue;
+    EXPECT_EQ(rounds[i - 1].kind, StormRound::kSilence);
+    const int hub = rounds[i - 1].loudest, a = (hub + 1) % 3, b = (hub + 2) % 3;
+    EXPECT_TRUE(rounds[i].open[3 * a + hub] && rounds[i].open[3 * b + hub]);
+    EXPECT_FALSE(rounds[i].open[3 * a + b] || rounds[i].open[3 * b + a]);
+  }
+}
+
 TEST(StormRounds, EveryFifthRoundOfAChaseIsCalm) {
   for (const StormRound& round : RoundsOf({.seed = 3, .chase = true})) {
     EXPECT_EQ(round.kind == StormRound::kCalm, round.number % 5 == 0);
