@@ -420,19 +420,29 @@ class StepsOnStore : public AuditSteps {
     co_return dumps;
   }
 
+  /// Each node is asked once, so all of them may refuse during an election.
+  asio::awaitable<Dumps> ReadOnceServed() {
+    for (AuditPace pace;;) {
+      Dumps dumps = co_await ReadAsDumps();
+      const bool answered = !dumps.begin()->second.shards[""].objects.empty();
+      if (answered || stop_() || pace.waited() >= plan_.patience) co_return dumps;
+      co_await pace.Pause();
+    }
+  }
+
   asio::awaitable<void> CompareReadsAcross(AuditPlan::Restart how) {
     if (!memory_.has_reads()) {
       record_.NotOffered("a restart", "there is no dump, and no final read to repeat");
       co_return;
     }
     AuditPace pace;
-    Dumps first = co_await ReadAsDumps();
+    Dumps first = co_await ReadOnceServed();
     if (memory_.drains()) first = co_await ReadAsDumps();  // The last writes have left something.
     while (plan_.reads_may_lag && pace.waited() < kLongestLag && !stop_()) {
       co_await pace.Pause();
       first = co_await ReadAsDumps();
     }
-    dumps_ = co_await ReadAsDumps();
+    dumps_ = co_await ReadOnceServed();
     DumpedObjects& wanted = dumps_.begin()->second.shards[""].objects;
     if (wanted.empty()) {
       record_.Unfinished("a restart", "no final read was answered again");

@@ -152,6 +152,10 @@ class Audit(Case):
         self.assertIn("INVALID: changed-by-restart",
                       self.store(1, "second-restart", None, *kill, nodes=1))
 
+    def test_an_election_before_the_restart_leaves_nothing_unchecked(self):
+        self.assertIn("1 final read gave the same answer",
+                      self.store(0, "electing", {"restart": "stop"}, *CALM, nodes=1))
+
     def test_a_store_that_promises_a_restart_must_come_back(self):
         said = self.store(1, "no-restart", {"restart": "stop"}, *CALM, "--recovery-time", "1s",
                           nodes=1)

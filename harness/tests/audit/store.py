@@ -45,6 +45,10 @@ def client() -> None:
             with open(folder / "set", "a") as file:
                 print(request["value"], file=file)
         value = elements(folders[0]) if request["f"] == "read" else None
+        if mode == "electing" and max(value or [0]) > 30 and count("late-reads") < 3:
+            print(json.dumps({"id": request["id"], "type": "fail", "error": "no-leader"}),
+                  flush=True)
+            continue
         print(json.dumps({"id": request["id"], "type": "ok", "value": value}), flush=True)
 
 
