@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <set>
 
 #include "harness/base/base64.h"
@@ -61,6 +62,43 @@ void DropAccidents(const SeenResponses& refusals, SeenResponses* usual) {
     return rare(statuses[seen.response().status]) || (rare(forms[form]) && refused.contains(form));
   });
   if (2 * kept.size() > usual->size()) *usual = std::move(kept);
+}
+
+/// Whether the status alone says that the store has served the request.
+bool HasStatusOfService(const SeenResponse& seen) {
+  return seen.response().sense <= Response::kNotFound;
+}
+
+/// A partition removes no data, so a node that has shown a key has no reason to miss it then. But
+/// the other side may elect a leader that lacks the key, and a run must find that bug.
+bool IsRefusedInPartition(const SeenResponse& miss, const SeenResponses& values) {
+  const ObservedCall& call = *miss.call;
+  if (call.side == ObservedCall::kNoPartition) return false;
+  if (call.side == ObservedCall::kWithTheRest && HasStatusOfService(miss)) return false;
+  return std::ranges::any_of(values, [&](const SeenResponse& value) {
+    return value.call < &call && value.call->node == call.node && value.call->key == call.key;
+  });
+}
+
+/// A follower may report the leader's "not found" as it reports a timeout. Such a response proves
+/// nothing, so it counts as a miss if another node shows an absent key in a clearer way.
+void DropAmbiguousAbsences(ResponseEvidence* evidence) {
+  SeenResponses& absences = evidence->absences;
+  const auto keep_only = [&](const auto& is_clear) {
+    std::set<std::string> keys, clear_keys;
+    for (const SeenResponse& seen : absences) {
+      keys.insert(seen.call->key);
+      if (is_clear(seen)) clear_keys.insert(seen.call->key);
+    }
+    if (2 * clear_keys.size() < keys.size()) return;  // The other responses were accidents.
+    const auto rest = std::stable_partition(absences.begin(), absences.end(), is_clear);
+    evidence->misses.insert(evidence->misses.end(), rest, absences.end());
+    absences.erase(rest, absences.end());
+  };
+  std::set<std::string> refused;
+  for (const SeenResponse& seen : evidence->refusals) refused.insert(FormOfResponse(seen));
+  keep_only([&](const SeenResponse& seen) { return !refused.contains(FormOfResponse(seen)); });
+  keep_only(HasStatusOfService);
 }
 
 }  // namespace
@@ -131,6 +169,10 @@ ResponseEvidence EvidenceOfCalls(const std::vector<ObservedCall>& calls) {
     (shown_values.contains(write.written) ? shown : evidence.never_seen)
         .push_back(SeenIn(write, write.written));
   }
+  for (const SeenResponse& miss : evidence.misses) {
+    if (IsRefusedInPartition(miss, evidence.values)) evidence.refusals.push_back(miss);
+  }
+  DropAmbiguousAbsences(&evidence);
   DropAccidents(evidence.misses, &evidence.absences);
   DropAccidents(evidence.never_seen, &evidence.stored);
   return evidence;

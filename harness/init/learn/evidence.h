@@ -14,6 +14,8 @@ struct ObservedCall {
   std::string written;  // the value of a write; "": it is a read
   RequestAnswer answer;
   bool calm = true;  // the store had settled, and no fault was active
+  enum Side : uint8_t { kNoPartition, kCutOff, kWithTheRest };
+  Side side = kNoPartition;  // of its node
 };
 
 /// Whether the response has the status of a success, and this number anywhere in it.
@@ -42,6 +44,7 @@ struct ResponseEvidence {
   SeenResponses values;      // reads that showed a value of their key, also an old one
   SeenResponses absences;    // calm reads of a new key, on a node that then showed its first value
   SeenResponses misses;      // reads of a written key without a value: refused, or stale
+  SeenResponses refusals;    // those misses that a partition has caused, and a lag cannot explain
   SeenResponses stored;      // calm writes that showed
   SeenResponses arrived;     // other writes that showed, which they may also do after an error
   SeenResponses never_seen;  // writes that were refused, or lost

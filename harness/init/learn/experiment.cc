@@ -54,6 +54,8 @@ class ClientExperiment {
     const std::string key = PlainText(call.key);
     const bool reads = call.value.is_null();
     calls_.push_back({node, key, reads ? "" : PlainText(call.value), answer, calm_});
+    if (!cut_off_.empty())
+      calls_.back().side = node == cut_off_ ? ObservedCall::kCutOff : ObservedCall::kWithTheRest;
     if (!reads && answer.response.sense <= Response::kUntold)
       answered_.insert(call.value.get<int64_t>());
     for (const Write& write : writes_) {
@@ -186,10 +188,12 @@ class ClientExperiment {
     }
     const size_t first = writes_.size();
     stage_.cluster.network().Cut(links);
+    cut_off_ = struck.name();
     const auto end = Clock::now() + kPatience;
     const NodeWork ask = [&](Node& node) { return AskInTrouble(node, end); };
     co_await ForEachNode(stage_.cluster, ask);
     stage_.cluster.network().Cut({});
+    cut_off_.clear();
     co_await LookForWrites(first);
   }
 
@@ -221,6 +225,7 @@ class ClientExperiment {
   std::vector<Node*> writers_;          // whose writes have shown since the store settled
   std::set<Node*> silent_;              // a call has timed out there, in this phase
   std::string known_key_;               // the first that has shown
+  std::string cut_off_;                 // the name of that node, during the partition
   int keys_ = 0;
   bool calm_ = false;
 };

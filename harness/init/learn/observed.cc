@@ -121,6 +121,18 @@ std::string DoubtAboutRules(const ResponseEvidence& evidence, Draft* draft) {
   for (const SeenResponse& seen : evidence.absences) {
     if (read.Meaning(seen).means != "absent") return read.Ask(seen, of_absent, value, of_written);
   }
+  for (const SeenResponse& seen : evidence.refusals) {
+    if (read.Meaning(seen).means != "absent") continue;
+    return read.Ask(seen, "during a partition, " + of_written, absence, of_absent);
+  }
+  // A store has one status for an absent key. Of two errors, one may be a node's own failure.
+  for (const SeenResponse& seen : evidence.absences) {
+    const Response &one = seen.response(), &other = absence.response();
+    if (one.status == other.status || std::max(one.sense, other.sense) <= Response::kNotFound)
+      continue;
+    const bool is_error = one.sense > Response::kNotFound;
+    return read.Ask(is_error ? seen : absence, of_absent, is_error ? absence : seen, of_absent);
+  }
   // A node that never shows a value may refuse in the words of an absent key, or get no data.
   for (const SeenResponse& seen : evidence.misses) {
     if (!seen.call->calm || readers.contains(seen.call->node)) continue;

@@ -29,13 +29,15 @@ class SpokenDialect {
     }
   }
 
-  /// A call is [node, key, written, calm, status, body, errors]. Returns the doubt.
+  /// A call is [node, key, written, calm, status, body, errors], and perhaps the node's side of a
+  /// partition. Returns the doubt.
   std::string Learn(const Json& calls) {
     std::vector<ObservedCall> seen;
     for (const Json& call : calls) {
       const Response response = ResponseOf({call[4], call[5], call[6]});
       seen.push_back(
           {call[0], call[1], call[2], Interpret({}, RequestFiller({}, {}), response), call[3]});
+      if (call.size() > 7) seen.back().side = call[7].get<ObservedCall::Side>();
     }
     std::string doubt = FillInObserved(seen, &draft_);
     const JsonReader in(draft_.json);
@@ -160,6 +162,58 @@ TEST(LearnedRules, ALostWriteAndAStaleReadTeachNothing) {
   EXPECT_EQ(store.Meaning(false, "k5", {200, cut_off, ""}), "stored");
   EXPECT_EQ(store.Meaning(true, "k5", {200, cut_off, ""}), "absent");
   EXPECT_EQ(store.Meaning(false, "k5", {200, R"({"ok": false})", ""}), "refused");
+}
+
+/// The leader n1 and four followers read a new key, and then its value. The responses are for the
+/// new key, and have a status and a body.
+Json CallsWithFollowers(const Json& of_leader, const Json& of_follower) {
+  Json calls = Json::array();
+  const std::vector<std::string> nodes = {"n1", "n2", "n3", "n4", "n5"};
+  for (const std::string& node : nodes) {
+    const Json& absent = node == "n1" ? of_leader : of_follower;
+    calls.push_back({node, "k1", "", true, absent[0], absent[1], ""});
+  }
+  calls.push_back({"n1", "k1", "73401", true, 200, "OK", ""});
+  for (const std::string& node : nodes) {
+    calls.push_back({node, "k1", "", true, 200, R"({"v": 73401})", ""});
+  }
+  return calls;
+}
+
+TEST(LearnedRules, AFollowersErrorIsNoAbsenceIfTheLeaderHasAnotherForm) {
+  SpokenDialect store("http");
+  ASSERT_EQ(store.Learn(CallsWithFollowers({404, "none"}, {503, "unreachable"})), "");
+  EXPECT_EQ(store.Meaning(true, "k5", {404, "none", ""}), "absent");
+  EXPECT_EQ(store.Meaning(true, "k5", {503, "unreachable", ""}), "refused");
+}
+
+TEST(LearnedRules, WhatANodeSaysWhenItIsCutOffIsNoAbsence) {
+  const std::string none = R"({"e": "none"})", failed = R"({"e": "failed"})";
+  Json calls = CallsWithFollowers({200, none}, {200, failed});
+  calls.push_back({"n2", "k1", "", false, 200, failed, "", ObservedCall::kCutOff});
+  SpokenDialect store("http");
+  ASSERT_EQ(store.Learn(calls), "");
+  EXPECT_EQ(store.Meaning(true, "k5", {200, none, ""}), "absent");
+  EXPECT_EQ(store.Meaning(true, "k5", {200, failed, ""}), "refused");
+}
+
+TEST(LearnedRules, AnOnlyFormOfAbsenceThatAPartitionCausesIsLeftToTheUser) {
+  for (const auto& [status, side, asks] : {std::tuple(404, ObservedCall::kCutOff, true),
+                                           std::tuple(500, ObservedCall::kWithTheRest, true),
+                                           std::tuple(404, ObservedCall::kWithTheRest, false),
+                                           std::tuple(500, ObservedCall::kNoPartition, false)}) {
+    Json calls = CallsWithFollowers({status, "no"}, {status, "no"});
+    calls.push_back({"n2", "k1", "", false, status, "no", "", side});
+    const std::string doubt = SpokenDialect("http").Learn(calls);
+    EXPECT_EQ(doubt.find("during a partition") != doubt.npos, asks) << status << doubt;
+    EXPECT_EQ(doubt.empty(), !asks) << status << doubt;
+  }
+}
+
+TEST(LearnedRules, TwoErrorsForAnAbsentKeyAreLeftToTheUser) {
+  Json calls = CallsWithFollowers({400, "none"}, {503, "unreachable"});
+  calls[1][4] = 400;
+  EXPECT_THAT(SpokenDialect("http").Learn(calls), testing::HasSubstr(R"("means":"?")"));
 }
 
 TEST(LearnedRules, AnErrorWhoseWriteArrivesIsNoSuccess) {
