@@ -19,6 +19,7 @@ struct Draft {
   std::vector<std::string> notes = {};               // for the user, before anything starts
   std::vector<std::string> offers = {};  // lines of comment, with keys that the user may want
   std::set<std::filesystem::path> inputs = {};  // of the start command; these are no data
+  bool has_rules = false;  // an experiment has shown what the responses to reads and writes mean
 
   /// Ignores a note that it has already.
   void Note(const std::string& note);

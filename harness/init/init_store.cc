@@ -251,7 +251,11 @@ class DraftRehearsals {
     draft->offers.emplace_back(R"("avoid": ["kill"],)");
   }
 
-  int Finish(const Draft& draft, const Rehearsal& last) const {
+  int Finish(Draft draft, const Rehearsal& last) const {
+    // Without rules, a run would take any error for a success or for a value.
+    if (!draft.has_rules) {
+      for (Json& request : draft.json["client"]["register"]) request["expect"] = kMeaningToFillIn;
+    }
     SaveDraft(file_, draft, last.Fits());
     std::cout << "\n" << ScreenOf(last) << "\nwrote " << file_ << "\n" << NextStep(draft, last);
     return last.Fits() ? 0 : kEnvironment;
@@ -268,6 +272,11 @@ class DraftRehearsals {
 
   std::string NextStep(const Draft& draft, const Rehearsal& last) const {
     const std::string cleave = "\n  " + CleaveAsCalled();
+    if (!draft.has_rules) {
+      return "Mend the problem, and run `init` again. Or write the rules in place of each \"?\", "
+             "and rehearse them:" +
+             cleave + " doctor " + file_ + "\n";
+    }
     if (!last.Fits())
       return "Mend the problem there, and rehearse it:" + cleave + " doctor " + file_ + "\n";
     // The store's sources may have a folder of that name.

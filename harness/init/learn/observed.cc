@@ -182,6 +182,7 @@ std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
   if (evidence.absences.empty()) return "no node that serves has answered a read of an absent key";
   AddRulesOfRead(evidence, *place, &read);
   AddRulesOfWrite(evidence, *place, &RequestOfDraft(draft, "write"));
+  draft->has_rules = true;
   OfferWeakerModel(evidence, draft);
   return DoubtAboutRules(evidence, draft);
 }

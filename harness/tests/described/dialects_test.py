@@ -112,6 +112,7 @@ class Ordinary(InitCase):
                    "data[client] = number", "return usual(r.path, str(value))")
         write = "curl localhost:9001/{key} -d '[{value},%s]'"
         self.assertIn("{request_number}", self.init(255, START, write % "1,1", READ))
+        self.assertIn("this draft does not fit", self.cleave(254, "test", "kv.json"))
         self.init(0, START, write % "{client_number},{request_number}", READ)
         self.passes()
 

@@ -231,6 +231,10 @@ class RequestReader {
   /// Everything that the request itself sends must have been read.
   void ReadMeanings(const JsonReader& in, const JsonReader& shared) {
     form_.sent = form_.needed;
+    if (At(in.json(), "expect") == kMeaningToFillIn) {
+      in.Fail(R"(`cleave init` could not learn what the responses mean, so this draft does not )"
+              R"(fit: run it again, or say what success looks like in place of the "?")");
+    }
     if (At(in.json(), "expect").is_string()) {
       form_.expect_text = PatternAt(in, "expect");
     } else {
