@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 #include <system_error>
@@ -104,19 +105,27 @@ pid_t StartProgram(char** argv, bool not_root, int report) {
 
 /// Each start has a new pid namespace, which counts from 1 again. Some stores tell the lives of a
 /// server apart by its process id. The steps are wide, so that its children get new ids too, and
-/// so that no process has the id in an old pid file.
-void SkipProcessIds(int earlier_starts) {
-  constexpr int64_t kStep = 997, kIds = 30'011;  // primes; pid_max may be 32,768
-  constexpr int kSmallStep = 40, kSmallSteps = 25;  // if each id costs a fork
-  const std::string last = std::to_string(1 + earlier_starts * kStep % kIds);
+/// so that no process has the id in an old pid file. The nodes differ too, because a server may
+/// seed its election timeouts with its id.
+void SkipProcessIds(int earlier_nodes, int earlier_starts) {
+  constexpr int64_t kStep = 997, kNodeStep = 131, kIds = 30'011;  // primes; pid_max may be 32,768
+  constexpr int kSmallStep = 40, kSmallSteps = 25;                // if each id costs a fork
+  const int64_t skipped = (earlier_starts * kStep + earlier_nodes * kNodeStep) % kIds;
+  if (skipped == 0) return;
+  const std::string last = std::to_string(1 + skipped);
   // The file belongs to the writer's pid namespace. Some kernels and containers do not offer it.
   const ScopedFd file(open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
   if (write(file.get(), last.data(), last.size()) > 0) return;
-  for (int i = 0; i < earlier_starts % kSmallSteps * kSmallStep; ++i) {
+  for (int i = 0; i < earlier_starts % kSmallSteps * kSmallStep + earlier_nodes; ++i) {
     const pid_t pid = fork();
     if (pid == 0) _exit(0);
     if (pid > 0) waitpid(pid, nullptr, 0);
   }
+}
+
+/// 0 for n1, and for a name without a number.
+int NodesBefore(const std::string& hostname) {
+  return std::max(atoi(hostname.c_str() + (hostname.find_last_not_of("0123456789") + 1)), 1) - 1;
 }
 
 void MountOwn(const char* directory, int report) {
@@ -184,7 +193,8 @@ bool HasLivingOrphans() {
           "sethostname (in a container: --security-opt seccomp=unconfined)");
   Require(chdir(directory.c_str()), report, directory.c_str());
   PrepareCrashFiles();
-  if (const char* starts = getenv(kEarlierStarts)) SkipProcessIds(atoi(starts));
+  const char* const starts = getenv(kEarlierStarts);
+  SkipProcessIds(NodesBefore(hostname), starts != nullptr ? atoi(starts) : 0);
   unsetenv(kEarlierStarts);
   const pid_t program = StartProgram(argv + 9, not_root, report);
   Report(report, "started");

@@ -17,7 +17,7 @@ namespace cleave {
 inline constexpr const char* kNodeInitCommand = "internal-node";
 
 /// If a launcher has this variable, its value counts the node's earlier programs. The program then
-/// gets another process id than those had, as on a real machine.
+/// gets another process id than those had, and than other nodes have, as on a real machine.
 inline constexpr const char* kEarlierStarts = "CLEAVE_EARLIER_STARTS";
 
 /// If a launcher has this variable, its value is a descriptor of the mount namespace of the node's

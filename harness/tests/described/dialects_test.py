@@ -91,6 +91,21 @@ class Ordinary(InitCase):
     def passes(self, *options):
         self.cleave(0, "test", "kv.json", *CALM, "--ops", 100, *options)
 
+    def test_the_servers_of_different_nodes_have_different_process_ids(self):
+        self.serve("return usual(r.path, r.body)")
+        # The nodes share no data, so either verdict may come.
+        self.run_store((0, 1), {
+            "name": "kv", "nodes": 3, "localhost": True, "ports": {"port": [9001, 9002, 9003]},
+            "start": ["sh", "-c", "echo pid=$$; exec python3 -S {dir}/kv.py {port}"],
+            "ready": "tcp://{ip}:{port}",
+            "client": {"register": {
+                "write": {"url": "http://{ip}:{port}/{key}", "body": "{value}"},
+                "read": {"url": "http://{ip}:{port}/{key}",
+                         "answers": [{"status": 404, "means": "absent"}]}}}},
+            *CALM, "--ops", 30)
+        logs = [self.stored(f"nodes/n{n}/server.log") for n in (1, 2, 3)]
+        self.assertEqual(len({log.split("pid=")[-1].split()[0] for log in logs}), 3, logs)
+
     def test_a_late_shard_teaches_nothing_and_large_values_fit(self):
         self.serve('if r.path[-1] in "02" and time.time() < born + 2: return 503, "no leader"',
                    "return usual(r.path, r.body)")
