@@ -10,6 +10,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/init/watch/build_advice.h"
 #include "harness/init/watch/transcript.h"
 #include "harness/run/logins/secrets.h"
 
@@ -152,25 +153,6 @@ std::string WhatIsMissing(const SeenStart& seen, const WatchedLines& watched) {
   return "";
 }
 
-/// The server whose program only the watched command had; nullptr if there is none.
-const SeenProgram* TemporaryServer(const SeenStart& seen) {
-  for (const SeenServer& server : seen.servers) {
-    const SeenProgram& program = seen.programs[server.program];
-    const bool cached = program.executable.native().find("/go-build/") != std::string::npos;
-    if (std::error_code none; cached || !exists(program.executable, none)) return &program;
-  }
-  return nullptr;
-}
-
-std::string HowToBuild(const SeenProgram& server) {
-  const std::string name = server.executable.filename();
-  const std::string start = "the command builds the server " + name + ", but Cleave keeps no file ";
-  if (server.executable.native().find("/go-build") == std::string::npos)
-    return start + "that it writes. Build " + server.executable.string() + " yourself first";
-  return start + "that it writes. Build it with `go build -o " + name + "`, and put ./" + name +
-         " in place of `go run`";
-}
-
 }  // namespace
 
 WatchedLines LinesToWatch(const ReadmeCommands& commands) {
@@ -230,7 +212,7 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
   };
   const SeenProgram* const temporary = TemporaryServer(seen);
   if (temporary != nullptr && (of_lines.empty() || is_of_line(temporary->parent)))
-    throw UsageError(HowToBuild(*temporary));
+    throw UsageError(HowToBuild(seen, commands.starts, std::filesystem::current_path()));
   if (seen.servers.empty()) {
     std::string named = seen.output;
     for (const SeenProgram& program : seen.programs) named += " " + program.words.front();
