@@ -39,8 +39,8 @@ void RequireCommands(const ReadmeCommands& commands) {
   }
   if (!commands.remove.empty() && lacks(commands.remove, "{key"))
     throw UsageError("--delete must be a command with {key}");
-  if (lacks(commands.read, "{key")) {
-    throw UsageError("--read must be a command with {key}, such as 'curl localhost:9001/kv/{key}'");
+  if (commands.read.empty()) {
+    throw UsageError("--read must be a command such as 'curl localhost:9001/kv/{key}'");
   }
 }
 
@@ -67,8 +67,10 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands,
   // A read has no value to send, so this one is the store's own word, as in GraphQL.
   std::string read = commands.read;
   if (read.find("{{value}}") == read.npos) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
-  const Json requests = {{"write", DraftRequest(commands.write, &draft)},
-                         {"read", DraftRequest(read, &draft)}};
+  Json requests = {{"write", DraftRequest(commands.write, &draft)},
+                   {"read", DraftRequest(read, &draft)}};
+  // Such a read returns all keys. The experiment finds the true path.
+  if (read.find("{key") == read.npos) requests["read"]["value"] = "$.{key}";
   draft.json["client"]["register"] = requests;
   draft.comments["write"] =
       R"(After any other response, the outcome is unknown. "answers" can name definite errors.)";

@@ -177,6 +177,10 @@ std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
   const std::optional<SeenPlace> place = PlaceOfValues(evidence);
   if (!place || evidence.stored.empty()) return WhyNothingIsLearned(evidence, draft);
   read["value"] = place->InFile();
+  if (DumpJson(read).find("{key") == std::string::npos) {
+    return "--read has no {key}, and no field of its response is named after the key. Put {key} "
+           "into the command";
+  }
   // A damaged value teaches no rule, and a run will not drop it.
   std::erase_if(evidence.values, [&](const SeenResponse& seen) { return !place->Finds(seen); });
   if (evidence.absences.empty()) return "no node that serves has answered a read of an absent key";

@@ -61,6 +61,7 @@ class SpokenDialect {
     return done.value.is_null() ? "absent" : PlainText(done.value);
   }
 
+  Json& Request(const char* function) { return draft_.json["client"]["register"][function]; }
   std::string Rules() const { return DumpJson(draft_.json["client"].front()); }
 
  private:
@@ -223,6 +224,13 @@ TEST(LearnedRules, AnErrorWhoseWriteArrivesIsNoSuccess) {
   SpokenDialect store("http");
   ASSERT_EQ(store.Learn(calls), "");
   EXPECT_EQ(store.Meaning(false, "k5", {200, error, ""}), "refused");
+}
+
+TEST(LearnedRules, AReadWithoutAKeyNeedsAFieldThatIsNamedAfterIt) {
+  SpokenDialect store("http");
+  store.Request("read")["url"] = "http://{ip}/all";
+  EXPECT_THAT(store.Learn(CallsOfOneKey("OK", R"({"last": 73401})", "{}", "busy")),
+              testing::HasSubstr("--read has no {key}"));
 }
 
 TEST(LearnedRules, AnotherKeysResponseHasAValue) {

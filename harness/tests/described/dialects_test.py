@@ -120,6 +120,13 @@ class Ordinary(InitCase):
         self.assertIn("written key on n2 got status 404: no a read of an absent key on n1", said)
         self.assertIn('in place of the "?"', self.cleave(254, "test", "kv.json"))
 
+    def test_a_read_may_return_all_keys(self):
+        self.serve("if r.body: return usual(r.path[1:], r.body)",
+                   'return 200, json.dumps({"kv": data})')
+        self.init(0, START, WRITE, "curl localhost:9001/all")
+        self.assertIn('"value": "$.kv.{key}"', (self.folder / "kv.json").read_text())
+        self.passes()
+
     def test_fixed_ids_are_named_and_their_placeholders_work(self):
         self.serve("if not r.body: return usual(r.path)",
                    "value, client, number = json.loads(r.body)",
