@@ -3,9 +3,11 @@
 #include "harness/cluster/view/view_mounts.h"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 
@@ -191,12 +193,23 @@ class ViewMounter {
     }
   }
 
-  /// A read-only mount would still let a program connect.
+  /// A read-only mount would still let a program connect. The kernel's own file systems have no
+  /// sockets, and fail to list a process that has ended.
   void CoverSockets(const fs::path& folder) {
-    constexpr auto kOptions = fs::directory_options::skip_permission_denied;
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder, kOptions)) {
-      if (!entry.is_symlink() && entry.is_other()) trees_[entry] = CloneOfTree("/dev/null");
+    struct statfs system = {};
+    const bool known = statfs(folder.c_str(), &system) == 0;
+    if (known && (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC)) return;
+    std::error_code error;
+    for (fs::directory_iterator at(folder, fs::directory_options::skip_permission_denied, error),
+         end;
+         !error && at != end; at.increment(error)) {
+      std::error_code gone;
+      const fs::file_status status = at->symlink_status(gone);
+      if (is_directory(status)) CoverSockets(at->path());
+      if (is_other(status)) trees_[at->path()] = CloneOfTree("/dev/null");
     }
+    if (error && error != std::errc::no_such_file_or_directory)
+      throw std::system_error(error, "looking for sockets in " + folder.string());
   }
 
   const ViewPlan& plan_;

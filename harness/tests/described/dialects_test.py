@@ -5,8 +5,9 @@ CLEAVE_DIALECTS="FIRST COUNT" chooses other dialects.
 import itertools
 import os
 import shutil
+import sys
 
-from described_test import CALM, HERE, Case
+from described_test import CALM, CLEAVE, HERE, Case
 from testdata.dialects import Dialect
 
 from scripted_test import needs_namespaces, run, run_and_report
@@ -105,6 +106,17 @@ class Ordinary(InitCase):
             *CALM, "--ops", 30)
         logs = [self.stored(f"nodes/n{n}/server.log") for n in (1, 2, 3)]
         self.assertEqual(len({log.split("pid=")[-1].split()[0] for log in logs}), 3, logs)
+
+    def test_a_mounted_proc_with_an_ended_process_does_not_stop_the_private_files(self):
+        self.serve("return usual(r.path, r.body)")
+        (self.folder / "chroot/proc").mkdir(parents=True)
+        with_zombie = ("import os, subprocess, sys; os.fork() or os._exit(0); "
+                       "sys.exit(subprocess.call(sys.argv[1:]))")
+        done = run("unshare", "-rmpf", "--mount-proc", "sh", "-c",
+                   'mount -t proc proc chroot/proc && exec "$@"', "sh", sys.executable, "-c",
+                   with_zombie, CLEAVE, "init", "kv", "--ports", "9001", "--start", START,
+                   "--write", WRITE, "--read", READ, cwd=self.folder)
+        self.assertEqual(done.returncode, 0, done)
 
     def test_a_late_shard_teaches_nothing_and_large_values_fit(self):
         self.serve('if r.path[-1] in "02" and time.time() < born + 2: return 503, "no leader"',
