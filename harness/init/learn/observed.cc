@@ -54,6 +54,19 @@ void JoinLinesOfReads(std::vector<ObservedCall>* calls, Json* read) {
   }
 }
 
+/// A shell may have removed quotes from the body, and the response seldom shows that.
+std::string WhatAWriteSent(const std::vector<ObservedCall>& calls, const Json& request) {
+  const auto write = std::ranges::find_if(calls, [](auto& call) { return !call.written.empty(); });
+  for (const char* part : {"body", "send", "input"}) {
+    if (write == calls.end() || !request.contains(part)) continue;
+    std::string text = PlainText(request.at(part));
+    RE2::GlobalReplace(&text, R"(\{key\})", write->key);
+    RE2::GlobalReplace(&text, R"(\{value\})", write->written);
+    return ". The first write sent `" + Redact(WithoutLastBlanks(text)) + "`";
+  }
+  return "";
+}
+
 std::string WhyNothingIsLearned(const ResponseEvidence& evidence, Draft* draft) {
   if (!evidence.values.empty() && evidence.stored.empty()) {
     return "only the first writes have shown. If the store skips a request whose id it has seen, "
@@ -175,7 +188,10 @@ std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
   if (read.contains("send")) JoinLinesOfReads(&calls, &read);
   ResponseEvidence evidence = EvidenceOfCalls(calls);
   const std::optional<SeenPlace> place = PlaceOfValues(evidence);
-  if (!place || evidence.stored.empty()) return WhyNothingIsLearned(evidence, draft);
+  if (!place || evidence.stored.empty()) {
+    return WhyNothingIsLearned(evidence, draft) +
+           (evidence.values.empty() ? WhatAWriteSent(calls, RequestOfDraft(draft, "write")) : "");
+  }
   read["value"] = place->InFile();
   if (DumpJson(read).find("{key") == std::string::npos) {
     return "--read has no {key}, and no field of its response is named after the key. Put {key} "

@@ -233,6 +233,26 @@ TEST(LearnedRules, AReadWithoutAKeyNeedsAFieldThatIsNamedAfterIt) {
               testing::HasSubstr("--read has no {key}"));
 }
 
+TEST(LearnedRules, AWriteThatNeverShowsIsQuoted) {
+  SpokenDialect store("http");
+  store.Request("write")["body"] = "{v:{value}}";
+  EXPECT_THAT(store.Learn(CallsOfOneKey("bad json", "none", "none", "none")),
+              testing::HasSubstr("sent `{v:73401}`"));
+}
+
+TEST(LearnedRules, HaveNoColourCodes) {
+  const auto green = [](const std::string& text) { return "\x1b[1;32m" + text + "\x1b[0m"; };
+  SpokenDialect store("lines");
+  ASSERT_EQ(store.Learn(CallsOfOneKey(green("stored"), "is " + green("73401"), green("none"),
+                                      green("busy"))),
+            "");
+  EXPECT_THAT(store.Rules(), testing::Not(testing::HasSubstr("u001b")));
+  EXPECT_EQ(store.Meaning(true, "k5", {0, "is " + green("71"), ""}), "71");
+  EXPECT_EQ(store.Meaning(true, "k5", {0, green("none"), ""}), "absent");
+  EXPECT_EQ(store.Meaning(false, "k5", {0, green("stored"), ""}), "stored");
+  EXPECT_EQ(store.Meaning(false, "k5", {0, green("busy"), ""}), "refused");
+}
+
 TEST(LearnedRules, AnotherKeysResponseHasAValue) {
   SpokenDialect store("lines");
   ASSERT_EQ(store.Learn(CallsOfOneKey("OK", "VALUE k1 73401", "NONE", "ERROR")), "");

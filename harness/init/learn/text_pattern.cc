@@ -25,6 +25,8 @@ std::string PatternOfLiteral(std::string text) {
 
 PatternPiece PieceOfToken(const std::string& token, NumbersAs numbers) {
   static const RE2 kDigits(R"(\d+)"), kLetter(R"(\pL)"), kBlanks(R"(\s+)");
+  // Any colour fits, and the file gets no control character.
+  if (token.size() > 1 && token.front() == '\x1b') return {R"(\W\[[\d;]*m)"};
   if (token.find(kEncodedDataMark) != token.npos) return {R"(\S+)"};
   if (token.find(kDataMark) != token.npos) return {kAnythingWithADigit};
   if (RE2::FullMatch(token, kBlanks)) return {R"(\s+)"};
@@ -36,8 +38,10 @@ PatternPiece PieceOfToken(const std::string& token, NumbersAs numbers) {
 }
 
 PatternPieces PiecesOfText(const std::string& text, NumbersAs numbers) {
-  // An address, a time or an id is one token. Some scripts have no blanks before a number.
-  static const RE2 kToken(R"((?s)((?:\w+-)*[\wµ]*[\d\x01\x02][\wµ\x01\x02]*(?:[.-][\wµ]+|:\d\w*)*)"
+  // A colour, an address, a time or an id is one token.
+  // Some scripts have no blanks before a number.
+  static const RE2 kToken(R"((?s)(\x1b\[[\d;]*m|)"
+                          R"((?:\w+-)*[\wµ]*[\d\x01\x02][\wµ\x01\x02]*(?:[.-][\wµ]+|:\d\w*)*)"
                           R"(|\w+|[^\x00-\x7f]+|\s+|.))");
   PatternPieces pieces;
   re2::StringPiece rest(text);

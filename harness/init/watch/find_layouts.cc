@@ -235,8 +235,13 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
   if (!layouts.empty()) return layouts;
   constexpr size_t kShownOutput = 1500;
   const std::string output = Redact(WithoutSecrets(seen.output));
-  throw UsageError("after the start command, " + missing +
-                   ". It runs without the internet, so build the store first. " +
+  std::set<int> listening;
+  for (const SeenServer& server : seen.servers)
+    listening.insert(server.ports.begin(), server.ports.end());
+  const std::string advice = listening.empty()
+                                 ? "It runs without the internet, so build the store first"
+                                 : "Its servers listen on the ports " + DumpJson(listening);
+  throw UsageError("after the start command, " + missing + ". " + advice + ". " +
                    (output.empty() ? "It has printed nothing." : "Its output ends with:\n") +
                    output.substr(output.size() - std::min(output.size(), kShownOutput)));
 }

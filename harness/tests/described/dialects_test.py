@@ -132,6 +132,11 @@ class Ordinary(InitCase):
         self.assertIn("written key on n2 got status 404: no a read of an absent key on n1", said)
         self.assertIn('in place of the "?"', self.cleave(254, "test", "kv.json"))
 
+    def test_a_wrong_port_gets_the_ports_that_listen(self):
+        self.serve("return usual(r.path, r.body)")
+        said = self.init(254, "python3 kv.py 9005", WRITE, READ, "9001,9002")
+        self.assertIn("listen on the ports [9005]", said)
+
     def test_a_read_may_return_all_keys(self):
         self.serve("if r.body: return usual(r.path[1:], r.body)",
                    'return 200, json.dumps({"kv": data})')
