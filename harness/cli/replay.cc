@@ -13,6 +13,7 @@
 #include "harness/shrink/fix_verdict.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/night_builds.h"
+#include "harness/suite/results/findings.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -77,10 +78,10 @@ class Replays {
   using Say = std::function<void(const std::string& line)>;
 
   /// The runs lie in `folder` of the output, which is "" or ends with a slash.
-  Replays(const Rerun& rerun, const TestRequest& request, const Scenario& scenario,
+  Replays(const Rerun& rerun, const ChildTrialOptions& options, const Scenario& scenario,
           const std::string& folder, const Say& say)
       : directory_(folder.empty() ? rerun.output : (rerun.output / folder).parent_path()),
-        trials_(OptionsOf(rerun.trials, request, folder, say), directory_) {
+        trials_(OptionsOf(options, folder, say), directory_) {
     all.directory = rerun.output;
     trials_.Publish(scenario);
   }
@@ -92,15 +93,16 @@ class Replays {
   CommandEnd all;
   std::string example;  // the report of a run with the recorded failure
   std::set<std::string> fingerprints;
+  std::vector<SeenAnomaly> anomalies;  // of all runs
 
  private:
-  ChildTrialOptions OptionsOf(ChildTrialOptions options, const TestRequest& request,
-                              const std::string& folder, const Say& say) {
-    options.request = request;
+  ChildTrialOptions OptionsOf(ChildTrialOptions options, const std::string& folder,
+                              const Say& say) {
     options.keep_all = true;
     options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
       ++ends[end];
       all.Add(attempt);
+      anomalies.insert(anomalies.end(), attempt.anomalies.begin(), attempt.anomalies.end());
       const Json target = TargetOfRun(directory_.path() / attempt.directory);
       if (!attempt.verdict.empty()) fingerprints.insert(TextAt(At(target, "build"), "fingerprint"));
       const std::filesystem::path report = directory_.path() / attempt.directory / "report.html";
@@ -127,7 +129,7 @@ int EndByEnvironment(const std::runtime_error& error, CommandEnd all, const Plan
 int CountFailures(const Original& original, const Rerun& rerun, SuiteConsole& console,
                   const Replays::Say& say) {
   const size_t planned = rerun.limits.fresh_runs;
-  Replays replays(rerun, original.request, original.replay, "", say);
+  Replays replays(rerun, rerun.trials, original.replay, "", say);
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
       CountOf(planned, "time") + ": " + SizeInWords(original.replay) + ".");
   try {
@@ -172,16 +174,42 @@ void RefuseSameBuild(const Replays& old_build, const Replays& new_build) {
   }
 }
 
+/// "" if the new build has shown nothing, or something that the old one has shown too.
+std::string OtherFailureInWords(const Original& original, const Replays& old_build,
+                                const Replays& new_build) {
+  std::vector<SeenAnomaly> known = original.result.anomalies;
+  known.insert(known.end(), old_build.anomalies.begin(), old_build.anomalies.end());
+  const auto is_known = [&known](const SeenAnomaly& seen) {
+    return std::ranges::any_of(known, [&seen](const SeenAnomaly& old) {
+      return RepeatsFailure(old, seen) && TextAt(old.needs, "fate") == TextAt(seen.needs, "fate");
+    });
+  };
+  if (new_build.anomalies.empty() || std::ranges::any_of(new_build.anomalies, is_known)) return "";
+  const SeenAnomaly& first = new_build.anomalies[0];
+  return "The new build fails in another way:\n    " +
+         Printable(first.name + ": " + SentenceOf(first)) + "\n";
+}
+
 /// The builds take turns, so that a change in the machine's load meets both.
-int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& console,
-                  const Replays::Say& say) {
-  const size_t planned = rerun.limits.fresh_runs;
-  Replays old_build(rerun, rerun.old_build, original.replay, "old/", say);
-  Replays new_build(rerun, original.request, original.replay, "new/", say);
+int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear,
+                  SuiteConsole& console, const Replays::Say& say) {
+  ChildTrialOptions options = rerun.trials;
+  options.ends_at_anomaly = true;
+  options.replaced_files = rerun.builds.new_files;
+  Replays new_build(rerun, options, original.replay, "new/", say);
+  options.request = rerun.old_build;
+  options.replaced_files = rerun.builds.old_files;
+  Replays old_build(rerun, options, original.replay, "old/", say);
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
-      CountOf(planned, "time") + " on each build: " + SizeInWords(original.replay) + ".");
+      (until_clear ? "on each build until the answer is clear"
+                   : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +
+      ": " + SizeInWords(original.replay) + ".");
+  const auto judge = [&] {
+    return (until_clear ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
+  };
   ShrinkOptions turn = rerun.limits;
-  for (size_t done = 0; done < planned; done += turn.fresh_runs) {
+  size_t planned = until_clear ? kFailuresThatSettle : rerun.limits.fresh_runs;
+  for (size_t done = 0; done < planned;) {
     turn.fresh_runs = std::min(planned - done, turn.jobs);
     for (Replays* build : {&old_build, &new_build}) {
       try {
@@ -190,10 +218,16 @@ int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& co
         return EndByEnvironment(error, build->all, rerun.plan);
       }
     }
-    if (rerun.same_options) RefuseSameBuild(old_build, new_build);
+    if (rerun.builds.may_be_same) RefuseSameBuild(old_build, new_build);
+    done += turn.fresh_runs;
+    if (!until_clear) continue;
+    const bool open = judge().runs_needed > 0 && new_build.trials().runs() == done;
+    // While the old build fails every time, no run beyond the fifth is needed.
+    if (!open || old_build.ends[TrialEnd::kFailed] < done) planned = done + (open ? turn.jobs : 0);
   }
 
-  const FixVerdict verdict = JudgeFix(old_build.ends, new_build.ends);
+  const FixVerdict verdict = judge();
+  console.Print(OtherFailureInWords(original, old_build, new_build));
   const std::string advice =
       verdict.runs_needed == 0 ? "" : ": --runs " + std::to_string(verdict.runs_needed);
   console.Print("old build: " + ReplayEnding(old_build.ends, old_build.trials().runs(), planned) +
@@ -215,8 +249,33 @@ int CompareBuilds(const Original& original, const Rerun& rerun, SuiteConsole& co
   return SuiteConsole::Finish(all.exit_code);
 }
 
-int ReplayRun(const RerunArguments& arguments) {
+/// The shrunk test fails sooner and more often. It counts only if it has tested the same store.
+void PreferShrunkTest(bool quiet, Original* original) {
+  const std::filesystem::path folder = ShrunkFolderOf(original->directory);
+  if (folder.empty()) return;
+  const Original shrunk = ReadOriginal(folder / "run", "");
+  const auto fixed = [](const Original& run) {
+    const auto stays = [](const GivenOption& given) {
+      return !given.option->Is(TestOption::kEachRun);
+    };
+    std::vector<std::string> words = ParseTestWords(run.words).Edited(stays).Words();
+    std::ranges::sort(words);
+    return words;
+  };
+  if (fixed(shrunk) != fixed(*original)) return;
+  original->replay = shrunk.replay;
+  original->as_run = shrunk.as_run;
+  std::vector<SeenAnomaly>& wanted = original->result.anomalies;
+  wanted.insert(wanted.end(), shrunk.result.anomalies.begin(), shrunk.result.anomalies.end());
+  if (!quiet) std::cerr << "cleave: note: using the shrunk test in " << folder.string() << "\n";
+}
+
+int ReplayRun(RerunArguments arguments) {
+  constexpr char kBudgetOfComparison[] = "10m";
+  const bool until_clear = arguments.compare && !arguments.runs_given;
+  if (until_clear && arguments.budget.empty()) arguments.budget = kBudgetOfComparison;
   Original original = ReadOriginal(arguments.run, "");
+  if (arguments.compare) PreferShrunkTest(arguments.quiet, &original);
   if (arguments.compare && arguments.on_failure == "hold") {
     throw UsageError("--compare counts failures, and cannot hold one: leave out --on-failure");
   }
@@ -227,7 +286,7 @@ int ReplayRun(const RerunArguments& arguments) {
   const Replays::Say say = [&](const std::string& line) {
     if (!arguments.quiet) console.Print(Printable(line) + "\n");
   };
-  if (arguments.compare) return CompareBuilds(original, rerun, console, say);
+  if (arguments.compare) return CompareBuilds(original, rerun, until_clear, console, say);
   return CountFailures(original, rerun, console, say);
 }
 
@@ -245,8 +304,9 @@ void AddReplay(CLI::App& app, Action* action) {
                    "until Enter is pressed")
       ->check(CLI::IsMember({"heal", "hold"}));
   command->add_flag("--compare", arguments->compare,
-                    "run the recorded build and the one after -- in turns, --runs times each, and "
-                    "say \"fixed\" (exit 0), \"still fails\" (1) or \"cannot tell\" (2)");
+                    "run the recorded build and today's, or the one after --, in turns, and say "
+                    "\"fixed\" (exit 0), \"still fails\" (1) or \"cannot tell\" (2); without --runs "
+                    "until that is clear, or --budget (10m) ends");
   command->footer(
       R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.
@@ -254,9 +314,12 @@ void AddReplay(CLI::App& app, Action* action) {
 Examples:
   cleave replay store/latest
   cleave replay store/latest --on-failure hold
+  cleave replay store/latest --compare
   cleave replay store/latest --compare --runs 30 -- --bin /opt/fixed/bin)");
-  command->callback(
-      [action, arguments] { *action = [arguments] { return ReplayRun(*arguments); }; });
+  command->callback([action, arguments, command] {
+    arguments->runs_given = command->count("--runs") > 0;
+    *action = [arguments] { return ReplayRun(*arguments); };
+  });
 }
 
 }  // namespace cleave

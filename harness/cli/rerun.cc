@@ -8,20 +8,16 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/duration.h"
-#include "harness/base/json_at.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
-#include "harness/base/system_files.h"
 #include "harness/base/write_file.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/fingerprint/file_hash.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
-#include "harness/suite/night_builds.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "targets/common/described_targets.h"
@@ -105,50 +101,6 @@ TestRequest RequestOfOldBuild(const Original& original, const TestRequest& recor
   return request;
 }
 
-/// All that chooses the store's behaviour, apart from its programs. Defaults are left out.
-Json OptionsOfStore(const Plan& plan) {
-  const TestOptions& options = plan.options;
-  std::map<std::string, std::string> flags = options.target_flags;
-  for (const TargetFlag& flag : plan.target->flags) {
-    const auto given = flags.find(flag.name);
-    if (given == flags.end()) continue;
-    const bool of_programs = flag.values.empty() && (flag.name == "bin" || flag.name == "release");
-    if (of_programs || (!flag.values.empty() && given->second == flag.values[0])) {
-      flags.erase(given);
-    }
-  }
-  return Json::array({options.target, options.bug, options.nodes, flags, options.upgrade_flags});
-}
-
-/// Returns whether only the programs can make a difference.
-bool RequireTwoBuilds(const Original& original, const Plan& before, const Plan& after) {
-  const auto programs = [](const Plan& plan) {
-    const TargetOptions given = {.bug = "", .flags = plan.options.target_flags, .interface = ""};
-    return std::pair(given.Flag("bin", ""), given.Flag("release", ""));
-  };
-  const bool same_options = OptionsOfStore(before) == OptionsOfStore(after);
-  if (same_options && programs(before) == programs(after)) {
-    throw UsageError(
-        "--compare needs a new build beside the recorded one. Name it at the end: -- --bin DIR");
-  }
-
-  // The system's programs and Cleave's own may have been updated, which is no fix of the store.
-  const Json build = At(TargetOfRun(original.directory), "build");
-  const Json& files = At(build, "files");
-  for (const auto& file : files.items()) {
-    const std::string now = Sha256OfFile(file.key());
-    if (now.empty() || file.value() == now) continue;
-    const std::string change = file.key() + " has changed since the run";
-    if (IsFileOfSystem(file.key()) || fs::path(file.key()).filename() == "cleave-node") {
-      std::cerr << "cleave: note: " << change << "\n";
-      continue;
-    }
-    throw UsageError("the old build was overwritten: " + change +
-                     ". Restore it, and put the new build into another folder");
-  }
-  return same_options;
-}
-
 std::string HelpOfChanges() {
   std::vector<std::string> own;
   for (const TestOption& row : TestOptionTable()) {
@@ -166,7 +118,9 @@ size_t RerunJobs(const RerunArguments& arguments, bool shared) {
   }
   if (shared) return 1;
   if (arguments.jobs > 0) return arguments.jobs;
-  return std::thread::hardware_concurrency() > 1 ? 4 : 2;
+  // Shrinking decides between its batches, so larger ones would mostly be wasted.
+  const size_t most = arguments.compare ? 32 : 4;
+  return std::clamp<size_t>(size_t{2} * std::thread::hardware_concurrency(), 2, most);
 }
 
 }  // namespace
@@ -182,7 +136,8 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
       ->capture_default_str();
   command
       ->add_option("-j,--jobs", a->jobs,
-                   "runs at once (default: 4; always 1 with --connect or --cluster)")
+                   "runs at once (default: 4, or two for each core with --compare; always 1 with "
+                   "--connect or --cluster)")
       ->check(CLI::Range(1, 256));
   command
       ->add_option(
@@ -229,7 +184,10 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
     rerun.old_build = old.request;
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
-  if (old_plan) rerun.same_options = RequireTwoBuilds(*original, *old_plan, plan);
+  if (old_plan) rerun.builds = RequireTwoBuilds(original->directory, *old_plan, plan);
+  for (const std::string& note : rerun.builds.notes) {
+    std::cerr << "cleave: note: " << Printable(note) << "\n";
+  }
   plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
   plan.options.on_failure = arguments.on_failure;
   const TestOptions& options = plan.options;

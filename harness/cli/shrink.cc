@@ -54,6 +54,7 @@ int ShrinkRun(const RerunArguments& arguments) {
   const ScriptPlayer player = {RequestOfScripts, PlayScripts};
   if (const auto code = ShrinkToScript(original, rerun, arguments, player)) return *code;
   rerun.trials.wanted.resize(1);
+  rerun.trials.ends_at_anomaly = true;
   const NightDirectory directory(rerun.output);
   NightOptions unused;
   SuiteConsole console(true, &unused);

@@ -29,6 +29,8 @@ struct FromSuite {
   std::string store;
   double search_seconds = -1;  // that are left of the budget; negative: this is no search
   bool accepts_failures = false;
+  std::vector<std::string> ends_at;
+  std::string replaced_files = "{}";  // JSON
 };
 
 /// The run stays invalid.
@@ -56,6 +58,8 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
     plan.search_ends = began + std::chrono::milliseconds(std::llround(1000 * suite.search_seconds));
   }
   plan.accepts_failures = suite.accepts_failures;
+  plan.ends_at = suite.ends_at;
+  ParseJson(suite.replaced_files).get_to(plan.replaced_files);
   PlanOutcome outcome;
   try {
     outcome = RunPlan(plan);
@@ -86,6 +90,8 @@ void AddTest(CLI::App& app, Action* action) {
   command->add_option("--suite-haste", HasteOfAudits())->group("");
   command->add_option("--suite-search", suite->search_seconds)->group("");
   command->add_flag("--suite-accepts", suite->accepts_failures)->group("");
+  command->add_option("--suite-ends-at", suite->ends_at)->allow_extra_args(false)->group("");
+  command->add_option("--suite-files", suite->replaced_files)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "
       "checks\n"

@@ -17,7 +17,9 @@
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
+#include "harness/cluster/view/replaced_files.h"
 #include "harness/controller/doctor/mechanisms.h"
+#include "harness/controller/fingerprint/kept_files.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/controller_faults.h"
@@ -87,6 +89,7 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
                                       std::unique_ptr<RemoteCluster> remote) {
   if (remote) return remote;
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
+  ReplaceFiles(plan.replaced_files);
   LocalClusterOptions nodes = ClusterFor(FaultsToEquip(plan), plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
@@ -135,7 +138,8 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& ca
                   .roles = RolesOfNodes(plan.target->roles, plan.options.nodes),
                   .excuse = plan.way_back.excuse,
                   .search_ends = plan.search_ends,
-                  .accepts_failures = plan.accepts_failures};
+                  .accepts_failures = plan.accepts_failures,
+                  .ends_at = plan.ends_at};
   if (plan.target->start_timeout > 0) setup.setup_time = plan.target->start_timeout;
   const LiveRun run = {plan, io, caller.outside, remote, nemesis, actions, cues, setup};
   for (SetUpPart* set_up : kParts) set_up(run);
@@ -188,6 +192,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const Judgement judgement = Judge(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
   SettleSavedData(directory, judgement.verdict == Verdict::kInvalid);
+  if (judgement.verdict == Verdict::kInvalid) KeepFilesOfRun(directory);
   // If the store never came up, its error has said everything.
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&

@@ -120,7 +120,12 @@ void RunningTest::Observe(const Event& event) {
   if (setup_.online.found) outcome_.early = setup_.online.found();
   Log("violation: " + outcome_.violation);
   Violated("the first violation: " + outcome_.violation);
-  if (Convicted()) StopSoon(kMain);  // Final reads go on: they show what became of everything.
+  // Final reads go on: they show what became of everything.
+  if (EndsAt(outcome_.early.name)) StopSoon(kMain);
+}
+
+bool RunningTest::EndsAt(const std::string& anomaly) const {
+  return !setup_.options.keep_going || std::ranges::count(setup_.ends_at, anomaly) > 0;
 }
 
 void RunningTest::Violated(const std::string& what) {
@@ -209,7 +214,7 @@ void RunningTest::Mark(const std::string& what, Json value) {
   for (const auto& part : parts_) part->TakeMark(event);
   if (what != kViolationMark) return;
   Violated("the first violation: " + event.value.value("what", ""));
-  if (!setup_.options.keep_going) StopSoon(kMain);
+  if (EndsAt(event.value.value("anomaly", ""))) StopSoon(kMain);
 }
 
 void RunningTest::Failed(const std::string& why, const char* cause) {

@@ -15,6 +15,18 @@
 #include "harness/suite/run_files.h"
 
 namespace cleave {
+namespace {
+
+/// Nothing if the run has not recorded it.
+std::optional<double> SecondsOfMainPhase(const std::filesystem::path& run) {
+  const Json results = TryReadResults(run);
+  const Json& ms = At(At(results, "pace"), "ms");
+  if (!ms.is_object()) return std::nullopt;
+  return static_cast<double>(CountAt(ms, "faults") + CountAt(ms, "outage") + CountAt(ms, "calm")) /
+         1000;
+}
+
+}  // namespace
 
 ChildTrials::ChildTrials(ChildTrialOptions options, const NightDirectory& directory)
     : options_(std::move(options)),
@@ -66,7 +78,8 @@ void ChildTrials::Publish(const Scenario& scenario) {
 
 double ChildTrials::Now() const { return options_.should_stop() ? HUGE_VAL : age_.seconds(); }
 
-std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch, double deadline) {
+std::vector<TrialResult> ChildTrials::Run(const std::vector<const Scenario*>& batch,
+                                          double deadline) {
   // All are planned first: that adds secrets to a list which the threads read.
   std::vector<ChildRun> runs;
   for (const Scenario* scenario : batch) {
@@ -74,6 +87,9 @@ std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch
     runs.push_back({suite.tests.data(), scenario->seed.value_or(seeds_.Below(1'000'000'000)),
                     "runs/" + std::to_string(++started_), suite.redact});
     runs.back().haste = haste_;
+    runs.back().replaced_files = options_.replaced_files;
+    if (!options_.ends_at_anomaly) continue;
+    for (const SeenAnomaly& wanted : options_.wanted) runs.back().ends_at.push_back(wanted.name);
   }
   std::atomic<bool> stop = false;
   std::vector<std::future<std::optional<RunAttempt>>> jobs;
@@ -88,12 +104,15 @@ std::vector<TrialEnd> ChildTrials::Run(const std::vector<const Scenario*>& batch
   }
   std::error_code not_empty;
   std::filesystem::remove(directory_.path() / "running", not_empty);
-  std::vector<TrialEnd> ends;
+  std::vector<TrialResult> results(jobs.size());
   for (size_t i = 0; i < jobs.size(); ++i) {
     const std::optional<RunAttempt> attempt = jobs[i].get();
-    ends.push_back(attempt ? Collect(*batch[i], *attempt) : TrialEnd::kStopped);
+    if (!attempt) continue;
+    results[i].seconds = SecondsOfMainPhase(directory_.path() / attempt->directory)
+                             .value_or(static_cast<double>(batch[i]->time) / 1e9);
+    results[i].end = Collect(*batch[i], *attempt);
   }
-  return ends;
+  return results;
 }
 
 TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {

@@ -19,6 +19,8 @@ struct ChildTrialOptions {
   bool consent = false;
   bool keep_all = false;  // otherwise only one run that shows each thing stays
   std::function<void(TrialEnd, const RunAttempt&)> on_result;
+  std::map<std::string, std::string> replaced_files = {};  // see Plan
+  bool ends_at_anomaly = false;  // a wanted one ends a run even with --keep-going
 };
 
 class ChildTrials : public Trials {
@@ -28,7 +30,7 @@ class ChildTrials : public Trials {
 
   bool Possible(const Scenario& scenario) override;
   /// Throws if the environment has failed in several runs, and in all so far.
-  std::vector<TrialEnd> Run(const std::vector<const Scenario*>& batch, double deadline) override;
+  std::vector<TrialResult> Run(const std::vector<const Scenario*>& batch, double deadline) override;
   double Now() const override;
 
   /// Until Publish, the audits wait only a few times as long as the replicas have needed so far,

@@ -6,6 +6,13 @@
 
 namespace cleave {
 
+void FailureTally::Add(const TrialResult& result) {
+  if (result.end == TrialEnd::kStopped) return;
+  ++runs;
+  failed += result.end == TrialEnd::kFailed;
+  seconds += result.seconds;
+}
+
 double Hurdle::Score(const FailureTally& tally) const {
   return tally.failed * std::log(good / bad) +
          (tally.runs - tally.failed) * std::log((1 - good) / (1 - bad));
@@ -13,6 +20,7 @@ double Hurdle::Score(const FailureTally& tally) const {
 
 bool Hurdle::Rejects(const FailureTally& tally) const {
   constexpr int kMostRuns = 32;
+  if (tally.runs < least_runs) return false;
   return Score(tally) <= -doubt || (tally.runs >= kMostRuns && Score(tally) < evidence);
 }
 
@@ -44,19 +52,14 @@ void Contest::DropLate(double deadline, std::vector<Entry*>* entries) {
 
 void Contest::RunBatch(const std::vector<Entry*>& batch, double deadline) {
   std::vector<const Scenario*> scenarios;
-  double longest = 0;
-  for (const Entry* entry : batch) {
-    scenarios.push_back(&entry->scenario);
-    longest = std::max(longest, static_cast<double>(entry->scenario.time) / 1e9);
-  }
+  scenarios.reserve(batch.size());
+  for (const Entry* entry : batch) scenarios.push_back(&entry->scenario);
   const double begin = trials_.Now();
-  const std::vector<TrialEnd> ends = trials_.Run(scenarios, deadline);
+  const std::vector<TrialResult> results = trials_.Run(scenarios, deadline);
+  const double longest = std::ranges::max(results, {}, &TrialResult::seconds).seconds;
   const double overhead = std::max(0.0, trials_.Now() - begin - longest);
   overheads_.insert(std::ranges::lower_bound(overheads_, overhead), overhead);
-  for (size_t i = 0; i < batch.size(); ++i) {
-    batch[i]->tally.runs += ends[i] != TrialEnd::kStopped;
-    batch[i]->tally.failed += ends[i] == TrialEnd::kFailed;
-  }
+  for (size_t i = 0; i < batch.size(); ++i) batch[i]->tally.Add(results[i]);
 }
 
 std::optional<Scenario> Contest::Winner(const std::vector<Scenario>& candidates,
@@ -68,7 +71,9 @@ std::optional<Scenario> Contest::Winner(const std::vector<Scenario>& candidates,
     std::erase_if(open, [&](const Entry* entry) { return hurdle.Rejects(entry->tally); });
     DropLate(deadline, &open);
     if (open.empty()) return std::nullopt;
-    // Most candidates are out after one run, so only promising ones get several jobs.
+    // Most candidates that have missed will miss again, so they come last, and get one job.
+    std::ranges::stable_partition(
+        open, [](const Entry* entry) { return entry->tally.runs != 1 || entry->tally.failed > 0; });
     std::vector<Entry*> batch;
     for (Entry* entry : open) {
       batch.insert(batch.end(), hurdle.Score(entry->tally) > 0 ? jobs_ : 1, entry);
@@ -76,6 +81,36 @@ std::optional<Scenario> Contest::Winner(const std::vector<Scenario>& candidates,
     batch.resize(jobs_, open[0]);
     RunBatch(batch, deadline);
   }
+}
+
+std::optional<Scenario> Contest::Fastest(const std::vector<Scenario>& candidates, double deadline) {
+  constexpr int kRuns = 3;
+  const std::vector<Entry*> all = Admit(candidates);
+  const auto time = [](const Entry* entry) {
+    return entry->tally.failed > 1 ? entry->tally.TimeToFail() : HUGE_VAL;
+  };
+  for (std::vector<Entry*> open = all; !open.empty();) {
+    const double record = time(std::ranges::min(all, {}, time));
+    // At best, each of its further runs fails after a second.
+    std::erase_if(open, [record](const Entry* entry) {
+      const FailureTally& tally = entry->tally;
+      const int left = kRuns - tally.runs;
+      return left <= 0 || (tally.seconds + left) / (tally.failed + left) > record;
+    });
+    DropLate(deadline, &open);
+    std::ranges::stable_sort(open, {}, [](const Entry* entry) {
+      return std::pair(entry->tally.runs > 0, entry->tally.TimeToFail());
+    });
+    std::vector<Entry*> batch;
+    for (Entry* entry : open) {
+      batch.insert(batch.end(), entry->tally.runs == 0 ? 1 : kRuns - entry->tally.runs, entry);
+    }
+    batch.resize(std::min(batch.size(), jobs_));
+    if (!batch.empty()) RunBatch(batch, deadline);
+  }
+  if (all.empty()) return std::nullopt;
+  const Entry* const fastest = std::ranges::min(all, {}, time);
+  return fastest->tally.failed > 1 ? std::optional(fastest->scenario) : std::nullopt;
 }
 
 void Contest::Sample(const std::vector<Scenario>& candidates, double deadline) {

@@ -3,6 +3,7 @@
 // were made.
 #pragma once
 
+#include <cmath>
 #include <map>
 
 #include "harness/shrink/tolerance.h"
@@ -12,14 +13,21 @@ namespace cleave {
 
 struct FailureTally {
   int failed = 0, runs = 0;
+  double seconds = 0;  // see TrialResult
+
   /// Cautious: 1 of 1 is less than 7 of 10.
   double rate() const { return failed / (runs + 1.0); }
+  /// For how long the scenario must run to fail once, on average.
+  double TimeToFail() const { return failed > 0 ? seconds / failed : HUGE_VAL; }
+  void Add(const TrialResult& result);
 };
 
 /// Tells a failure rate of `good` from one of `bad`. `evidence` is the natural logarithm of the
 /// likelihood ratio at which a scenario passes, and `doubt` that at which it is out.
 struct Hurdle {
   double good = 0, bad = 0, evidence = 0, doubt = 0;
+  int least_runs = 2;  // before it is out, because even a good scenario misses now and then
+
   double Score(const FailureTally& tally) const;
   bool Rejects(const FailureTally& tally) const;
 };
@@ -38,6 +46,9 @@ class Contest {
   /// Returns a candidate that passes, and prefers early ones. Nothing if none does in time.
   std::optional<Scenario> Winner(const std::vector<Scenario>& candidates, const Hurdle& hurdle,
                                  double deadline);
+  /// Gives three runs to each candidate that can still win, and returns the one with the most
+  /// failures per second. It must have failed twice.
+  std::optional<Scenario> Fastest(const std::vector<Scenario>& candidates, double deadline);
   /// Gives each candidate one more run.
   void Sample(const std::vector<Scenario>& candidates, double deadline);
 

@@ -54,14 +54,8 @@ FixVerdict TooRare(size_t failures, size_t runs) {
           needed};
 }
 
-}  // namespace
-
-std::string FixVerdict::Word() const {
-  if (answer == kFixed) return "fixed";
-  return answer == kStillFails ? "still fails" : "cannot tell";
-}
-
-FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build) {
+/// `luck` is the chance that all failures fall on the old build.
+FixVerdict JudgeFixBy(double luck, ReplayEnds old_build, ReplayEnds new_build) {
   using enum TrialEnd;
   if (new_build[kFailed] > 0) {
     return {FixVerdict::kStillFails,
@@ -78,10 +72,28 @@ FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build) {
     return {FixVerdict::kCannotTell,
             CountOf(open, "run") + " of the new build had no verdict, which may hide the failure"};
   }
-  const double luck = ChanceOfLuck(old_build[kFailed], old_runs, new_runs);
   if (luck > kMostLuck * (1 + 1e-9)) return TooRare(old_build[kFailed], old_runs);
   return {FixVerdict::kFixed,
           "without a fix, the chance of such a difference would be " + ChanceInWords(luck)};
+}
+
+}  // namespace
+
+std::string FixVerdict::Word() const {
+  if (answer == kFixed) return "fixed";
+  return answer == kStillFails ? "still fails" : "cannot tell";
+}
+
+FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build) {
+  const size_t failures = old_build[TrialEnd::kFailed];
+  const double luck = ChanceOfLuck(failures, RunsIn(old_build), RunsIn(new_build));
+  return JudgeFixBy(luck, std::move(old_build), std::move(new_build));
+}
+
+FixVerdict JudgeFixSoFar(ReplayEnds old_build, ReplayEnds new_build) {
+  const bool even = RunsIn(new_build) >= RunsIn(old_build);
+  const double luck = even ? std::pow(0.5, old_build[TrialEnd::kFailed]) : 1;
+  return JudgeFixBy(luck, std::move(old_build), std::move(new_build));
 }
 
 }  // namespace cleave

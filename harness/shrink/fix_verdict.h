@@ -27,4 +27,10 @@ struct FixVerdict {
 /// chance of at most 5 %, by Fisher's exact test.
 FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build);
 
+/// The same for a caller that asks after each turn, and stops once `runs_needed` is 0. If the
+/// builds are equal and run equally often, each failure falls on the old one with a chance of a
+/// half at most. So the first five do in at most one of 32 comparisons, however long these go on.
+FixVerdict JudgeFixSoFar(ReplayEnds old_build, ReplayEnds new_build);
+inline constexpr size_t kFailuresThatSettle = 5;
+
 }  // namespace cleave

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/base/random.h"
+
 namespace cleave {
 namespace {
 
@@ -32,6 +34,42 @@ TEST(JudgeFix, ARareFailureNeedsMoreRuns) {
 TEST(JudgeFix, TooFewRunsAreNotCalledARareFailure) {
   EXPECT_THAT(JudgeFix(Failing(3, 3), Failing(0, 2)).reason, testing::HasSubstr("too few runs"));
   EXPECT_THAT(JudgeFix(Failing(2, 10), Failing(0, 10)).reason, testing::HasSubstr("too rarely"));
+}
+
+/// The share of comparisons that end with "fixed", if each stops as soon as it can.
+double ShareCalledFixed(double old_rate, double new_rate, size_t jobs) {
+  constexpr int kComparisons = 2000;
+  Random random(jobs);
+  int fixed = 0;
+  for (int i = 0; i < kComparisons; ++i) {
+    ReplayEnds old_build, new_build;
+    FixVerdict verdict = {.reason = "", .runs_needed = 1};
+    while (verdict.runs_needed > 0) {
+      for (size_t run = 0; run < jobs; ++run) {
+        ++old_build[random.Chance(old_rate) ? kFailed : kValid];
+        ++new_build[random.Chance(new_rate) ? kFailed : kValid];
+      }
+      verdict = JudgeFixSoFar(old_build, new_build);
+    }
+    fixed += verdict.answer == FixVerdict::kFixed;
+  }
+  return static_cast<double>(fixed) / kComparisons;
+}
+
+TEST(JudgeFix, StoppingEarlyHardlyEverCallsAnUnchangedBuildFixed) {
+  double most = 0;
+  for (const double rate : {0.05, 0.1, 0.2, 0.5, 0.9}) {
+    for (const size_t jobs : {1, 4}) most = std::max(most, ShareCalledFixed(rate, rate, jobs));
+  }
+  RecordProperty("most", std::to_string(most));
+  EXPECT_LE(most, 0.05);
+  EXPECT_EQ(ShareCalledFixed(0.2, 0, 4), 1);
+}
+
+TEST(JudgeFix, ATurnThatOnlyTheOldBuildHasFinishedSettlesNothing) {
+  EXPECT_EQ(JudgeFixSoFar(Failing(5, 5), Failing(0, 5)).Word(), "fixed");
+  EXPECT_EQ(JudgeFixSoFar(Failing(8, 8), Failing(0, 4)).Word(), "cannot tell");
+  EXPECT_EQ(JudgeFixSoFar(Failing(4, 4), Failing(0, 4)).Word(), "cannot tell");
 }
 
 TEST(JudgeFix, OneFailureOfTheNewBuildIsEnough) {

@@ -39,6 +39,17 @@ bool IsSmaller(const Scenario& result, const Scenario& original) {
          result.least_load || result.ops < original.ops || result.time < original.time * 9 / 10;
 }
 
+std::string TimeToFailInWords(const FailureTally& result, double original) {
+  if (result.failed == 0 || original <= 0) return "";
+  const auto words = [](double seconds) {
+    return Duration(std::llround(seconds * 10) * kSecond / 10);
+  };
+  const std::string own = " It fails after " + words(result.TimeToFail()) + " on average";
+  return result.TimeToFail() < 0.9 * original
+             ? own + ", and the original after " + words(original) + "."
+             : own + ", which is no sooner than the original (" + words(original) + ").";
+}
+
 std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const std::string anomaly = "\"" + outcome.original.result.anomalies[0].name + "\"";
   const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
@@ -64,7 +75,8 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
                                  : "Nothing could be removed. " + anomaly + " came back with ";
   return result + SizeInWords(last.scenario) + ": failed " + std::to_string(tally.failed) + " of " +
          CountOf(tally.runs, fresh ? "fresh run" : "run") +
-         (fresh ? "." : " of the search, without fresh runs.") + cut;
+         (fresh ? "." : " of the search, without fresh runs.") +
+         TimeToFailInWords(tally, outcome.trail.original_time_to_fail) + cut;
 }
 
 std::string ShownWords(const ShrinkOutcome& outcome, const std::string& schedule_file) {
@@ -114,6 +126,8 @@ Json ShrinkJson(const ShrinkOutcome& outcome) {
   const Scenario& result = steps.back().scenario;
   json["after"] = SizeJson(result);
   json["fresh"] = {{"failed", outcome.fresh.failed}, {"runs", outcome.fresh.runs}};
+  json["before"]["seconds-to-fail"] = outcome.trail.original_time_to_fail;
+  if (outcome.fresh.failed > 0) json["after"]["seconds-to-fail"] = outcome.fresh.TimeToFail();
   json["steps"] = StepsInWords(result);
   json["command"] = CleaveAsCalled() + " test " +
                     ShownWords(outcome, outcome.directory / "schedule.json") +

@@ -18,6 +18,8 @@ Json ResultWithFreshRuns(int failed, int runs, int nodes_before = 5) {
   step.tally.runs = 3;
   outcome.fresh.failed = failed;
   outcome.fresh.runs = runs;
+  outcome.fresh.seconds = 2 * runs;
+  outcome.trail.original_time_to_fail = 4;
   outcome.runs = 3 + runs;
   outcome.names = {"stale", "incomparable-reads"};
   return ShrinkJson(outcome);
@@ -37,6 +39,13 @@ TEST(ShrinkOutcome, OnlyASmallerResultIsCalledShrunk) {
               testing::StartsWith("Shrunk \"stale\" to no faults, 3 nodes"));
   EXPECT_THAT(ResultWithFreshRuns(2, 2, 3)["summary"].get<std::string>(),
               testing::StartsWith("Nothing could be removed. \"stale\" came back with"));
+}
+
+TEST(ShrinkOutcome, ItSaysWhetherTheResultFailsSooner) {
+  EXPECT_THAT(ResultWithFreshRuns(2, 2)["summary"].get<std::string>(),
+              testing::EndsWith("It fails after 2 s on average, and the original after 4 s."));
+  EXPECT_THAT(ResultWithFreshRuns(1, 2)["summary"].get<std::string>(),
+              testing::EndsWith("4 s on average, which is no sooner than the original (4 s)."));
 }
 
 TEST(ShrinkOutcome, ItsRowExpectsEveryNameThatTheFailureHad) {

@@ -4,6 +4,7 @@
 #include "harness/controller/plan/plan.h"
 #include "harness/shrink/child_trials.h"
 #include "harness/shrink/search.h"
+#include "harness/shrink/two_builds.h"
 
 namespace cleave {
 
@@ -12,6 +13,7 @@ struct RerunArguments {
   std::vector<std::string> changes;  // options of `cleave test`
   size_t jobs = 0, runs = 10;
   bool quiet = false, yes = false, compare = false;
+  bool runs_given = false;
   int parent = 0;  // the process with which this one dies
 };
 
@@ -22,7 +24,7 @@ struct Rerun {
   Redactor redact;
   Plan plan;              // of the original
   TestRequest old_build;  // with --compare: the original's request without the changes
-  bool same_options = false;  // with --compare: the two stores differ in their programs at most
+  TwoBuilds builds;       // with --compare
 };
 
 }  // namespace cleave

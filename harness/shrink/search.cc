@@ -30,6 +30,9 @@ Scenarios Joined(Scenarios first, const Scenarios& second) {
   return first;
 }
 
+/// The times of a few runs differ by chance, and a schedule's first fault comes after a second.
+bool IsClearlySlower(double seconds, double other) { return seconds > 1.25 * other + 1; }
+
 Tolerance ToleranceOf(const Original& original) {
   Tolerance tolerance;
   for (const Scenario& whole : WholeRuns(original)) tolerance.Include(whole);
@@ -40,19 +43,21 @@ class ShrinkSearch {
  public:
   ShrinkSearch(const Original& original, Trials& trials, const ShrinkOptions& options)
       : original_(original),
+        whole_(WholeRuns(original)[0]),
         options_(options),
         contest_(trials, ToleranceOf(original), options.jobs) {}
 
   ShrinkTrail Run() {
     if (options_.only_if_frequent && !FailsSoon()) return {{}, contest_.hurried()};
     NarrowStalls();
-    const bool frequent = MakeFrequent();
+    const bool frequent = ShortenStorm(original_.recorded) || MakeFrequent();
     if (!frequent && !contest_.Failing().empty()) Take(contest_.Failing()[0]);
     if (!steps_.empty()) {
       Reduce(frequent);
       Confirm();
+      UndoSlowSteps();
     }
-    return {steps_, contest_.hurried()};
+    return {steps_, contest_.hurried(), TimeOfOriginal()};
   }
 
  private:
@@ -66,13 +71,49 @@ class ShrinkSearch {
     return true;
   }
 
+  /// The run itself counts as one failure, beside the repetitions of all of its faults.
+  double TimeOfOriginal() {
+    const FailureTally again = contest_.TallyOf(whole_);
+    const double own = static_cast<double>(std::ranges::max(original_.accused)) / 1e9;
+    return (own + again.seconds) / (1 + again.failed);
+  }
+
+  double TimeOf(const Scenario& scenario) { return contest_.TallyOf(scenario).TimeToFail(); }
+
+  /// A storm fails the more surely the longer it is, so its shorter forms compete by their failures
+  /// per second. Confirm makes the winner reliable, by repeating it.
+  bool ShortenStorm(const Scenario& scenario) {
+    const Scenarios candidates =
+        Joined(LastRounds(original_, scenario), Handovers(original_, scenario));
+    const std::optional<Scenario> fastest = contest_.Fastest(candidates, EndOfAmplifying());
+    if (!fastest) return false;
+    return (steps_.empty() || TimeOf(*fastest) < TimeOf(best())) && Take(fastest);
+  }
+
+  /// The original may have failed early by luck, so it gets more runs before it wins.
+  void UndoSlowSteps() {
+    if (!IsClearlySlower(TimeOf(best()), TimeOfOriginal())) return;
+    contest_.Fastest({whole_}, DeadlineBefore(options_.fresh_runs, 0.3));
+    Scenarios earlier = {whole_};
+    for (const ShrinkStep& step : steps_) earlier.push_back(step.scenario);
+    const auto last = std::find_if(earlier.rbegin(), earlier.rend(), [this](const Scenario& one) {
+      return !IsClearlySlower(TimeOf(one), TimeOfOriginal());
+    });
+    if (last == earlier.rend()) return;
+    last->change = "back to what fails sooner";
+    Take(*last);
+  }
+
   /// Until the failure has come back, there is nothing else to spend the budget on.
   double EndOfAmplifying() const {
     return (contest_.Failing().empty() ? 0.8 : 0.55) * options_.budget;
   }
 
+  /// A candidate that misses here gets its second run when Reduce proposes it again.
   bool TryFrequent(const Scenarios& candidates) {
-    return Take(contest_.Winner(candidates, kFrequent, EndOfAmplifying()));
+    Hurdle hasty = kFrequent;
+    hasty.least_runs = 1;
+    return Take(contest_.Winner(candidates, hasty, EndOfAmplifying()));
   }
 
   /// Climbs from the smallest scenario that has failed, and from the most frequent one.
@@ -135,7 +176,7 @@ class ShrinkSearch {
   bool MakeFrequent() {
     constexpr size_t kFewFaults = 3;
     Scenarios small, pressed, large = WholeRuns(original_);
-    for (const Scenario& excerpt : Joined(Excerpts(original_), LastRounds(original_))) {
+    for (const Scenario& excerpt : Excerpts(original_)) {
       const size_t faults = FaultCount(excerpt);
       (faults <= kFewFaults ? small : large).push_back(excerpt);
       if (faults <= kFewFaults) pressed.push_back(Pressed(original_, excerpt));
@@ -166,6 +207,7 @@ class ShrinkSearch {
     for (size_t before = 0; before < steps_.size();) {
       before = steps_.size();
       for (const ShrinkPass& pass : kShrinkPasses) {
+        const size_t faults = FaultCount(best());
         const Hurdle& hurdle = !frequent ? rare : pass.major ? kFrequent : kAsFrequent;
         for (bool gained = true; gained;) {
           seen.insert(ScenarioKey(best()));
@@ -174,8 +216,11 @@ class ShrinkSearch {
                         [&](const Scenario& s) { return seen.contains(ScenarioKey(s)); });
           const double deadline =
               DeadlineBefore(options_.fresh_runs + 2 * kRunsToConfirm, pass.major ? 0.3 : 0.5);
-          gained = Take(contest_.Winner(candidates, hurdle, deadline));
+          const std::optional<Scenario> next = contest_.Winner(candidates, hurdle, deadline);
+          gained = next && (pass.major || !IsClearlySlower(TimeOf(*next), TimeOf(best()))) &&
+                   Take(next);
         }
+        if (pass.propose == FewerFaults && FaultCount(best()) < faults) ShortenStorm(best());
       }
     }
   }
@@ -196,17 +241,19 @@ class ShrinkSearch {
       candidates.insert(best().schedule.repeat ? candidates.begin() : candidates.end(), longer);
       const double deadline = DeadlineBefore(3 * options_.fresh_runs, 0.3);
       std::optional<Scenario> next = contest_.Winner(candidates, kReliable, deadline);
-      if (!next && best().schedule.repeat && contest_.TallyOf(longer).failed > 0) next = longer;
-      if (!next) {
+      if (!next && !best().schedule.repeat) {
         next = std::ranges::max(candidates, {},
                                 [this](const Scenario& s) { return contest_.TallyOf(s).rate(); });
       }
+      if (!next || ScenarioKey(*next) == ScenarioKey(best())) next = longer;
+      if (contest_.TallyOf(*next).failed == 0) return;
       next->change = "more reliable";
       Take(next);
     }
   }
 
   Original original_;
+  const Scenario whole_;
   const ShrinkOptions& options_;
   Contest contest_;
   std::vector<ShrinkStep> steps_;
@@ -222,11 +269,10 @@ FailureTally MeasureFresh(const Scenario& scenario, Trials& trials, const Shrink
   FailureTally tally;
   for (size_t left = options.fresh_runs; left > 0 && trials.Now() < options.budget;) {
     const std::vector<const Scenario*> batch(std::min(left, options.jobs), &scenario);
-    const std::vector<TrialEnd> ends = trials.Run(batch, options.budget);
-    if (std::ranges::count(ends, TrialEnd::kStopped) > 0) break;
+    const std::vector<TrialResult> results = trials.Run(batch, options.budget);
+    if (std::ranges::count(results, TrialEnd::kStopped, &TrialResult::end) > 0) break;
     left -= batch.size();
-    tally.runs += static_cast<int>(batch.size());
-    tally.failed += static_cast<int>(std::ranges::count(ends, TrialEnd::kFailed));
+    for (const TrialResult& result : results) tally.Add(result);
   }
   return tally;
 }

@@ -26,6 +26,7 @@ struct ShrinkOptions {
 struct ShrinkTrail {
   std::vector<ShrinkStep> steps;  // the last is the result; empty: the failure never came back
   bool out_of_budget = false;
+  double original_time_to_fail = 0;  // see FailureTally
 };
 
 ShrinkTrail Shrink(const Original& original, Trials& trials, const ShrinkOptions& options);

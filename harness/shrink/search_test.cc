@@ -24,16 +24,16 @@ class ModelTrials : public Trials {
       return false;
     }
   }
-  std::vector<TrialEnd> Run(const std::vector<const Scenario*>& batch, double deadline) override {
-    std::vector<TrialEnd> ends;
+  std::vector<TrialResult> Run(const std::vector<const Scenario*>& batch,
+                               double deadline) override {
+    std::vector<TrialResult> ends;
     const double begin = now_;
     for (const Scenario* scenario : batch) {
       const double end = begin + 1 + static_cast<double>(scenario->time) / 1e9;
       now_ = std::min(deadline, std::max(now_, end));
       const bool failed = random_.Chance(chance_(*scenario));
-      ends.push_back(end > deadline ? TrialEnd::kStopped
-                     : failed       ? TrialEnd::kFailed
-                                    : TrialEnd::kValid);
+      const TrialEnd in_time = failed ? TrialEnd::kFailed : TrialEnd::kValid;
+      ends.push_back({end > deadline ? TrialEnd::kStopped : in_time, end - begin - 1});
     }
     return ends;
   }
@@ -144,12 +144,42 @@ TEST(ShrinkSearch, ARaceKeepsBothOfItsLogLines) {
 }
 
 TEST(ShrinkSearch, AStormKeepsTheRoundsBeforeTheAnomaly) {
-  const Scenario last = LastRounds(StormyRun("rounds")).at(0);
+  const Original run = StormyRun("rounds");
+  const Scenario last = LastRounds(run, run.recorded).at(0);
   EXPECT_EQ(last.schedule.faults[0].value["seed"], 1120);
   EXPECT_EQ(last.time, 5 * kSecond);
   ModelTrials trials(1, HasStorm);
   EXPECT_EQ(StepsInWords(Shrink(StormyRun("chase"), trials, {4}).steps.back().scenario),
             (std::vector<std::string>{"at 1 s: storm rounds", "at 2 s: end storm"}));
+}
+
+TEST(ShrinkSearch, AShortStormThatMissesOnceIsStillTaken) {
+  int short_runs = 0;
+  ModelTrials trials(1, [&](const Scenario& s) {
+    return HasStorm(s) && s.time >= 5 * kSecond && (s.time > 5 * kSecond || ++short_runs > 1);
+  });
+  EXPECT_EQ(Shrink(StormyRun("chase"), trials, {4}).steps.at(0).scenario.time, 5 * kSecond);
+}
+
+TEST(ShrinkSearch, TwoChangesOfLeaderReplaceAStormThatFailsOnlyIfItIsLong) {
+  ModelTrials trials(1, [](const Scenario& s) {
+    return HasStorm(s) ? s.time > 20 * kSecond : !StartsOf(s, "hold").empty() && FaultCount(s) > 1;
+  });
+  const ShrinkTrail trail = Shrink(StormyRun("chase"), trials, {4});
+  const std::vector<std::string> steps = StepsInWords(trail.steps.back().scenario);
+  EXPECT_EQ(steps.at(0), "after 20 ok operations: partition leader");
+  EXPECT_EQ(steps.at(1), "0.03 s after another node leads: hold leader");
+  EXPECT_EQ(FaultCount(trail.steps.back().scenario), 2u);
+  EXPECT_EQ(trail.original_time_to_fail, 15);
+}
+
+TEST(ShrinkSearch, FewerFaultsAreNoGainIfTheyTakeLongerToFail) {
+  Original run = RunWith({"kill", "pause"});
+  run.accused = {4 * kSecond};
+  ModelTrials trials(1, [](const Scenario& s) {
+    return (FaultCount(s) == 2 && s.time == 8 * kSecond) || s.time >= 12 * kSecond;
+  });
+  EXPECT_EQ(Shrink(run, trials, {4}).steps.back().scenario.time, 8 * kSecond);
 }
 
 TEST(ShrinkSearch, AStormBecomesOnlyAFaultThatItContains) {

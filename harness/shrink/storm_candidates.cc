@@ -43,8 +43,9 @@ std::vector<std::string> SuspectLines(const Original& original, const Scenario& 
   return lines;
 }
 
-/// Cuts all faults to the time from `begin` to `end`.
-Scenario Window(const Original& original, int64_t begin, int64_t end) {
+/// Keeps the faults of these kinds, and cuts them to the time from `begin` to `end`.
+Scenario Window(const Original& original, const std::set<std::string>& kinds, int64_t begin,
+                int64_t end) {
   Scenario scenario = original.recorded;
   std::vector<ScheduledFault>& faults = scenario.schedule.faults;
   const std::vector<Episode> episodes = Episodes(scenario.schedule);
@@ -53,6 +54,7 @@ Scenario Window(const Original& original, int64_t begin, int64_t end) {
     ScheduledFault& start = faults[episodes[i].start];
     if (start.at >= end || faults[episodes[i].stop.value_or(episodes[i].start)].at <= begin)
       continue;
+    if (!kinds.contains(InfoOf(start).name)) continue;
     kept.insert(i);
     if (!StartsStorm(start)) continue;
     const auto skipped = [&](int64_t round) { return round >= start.at && round < begin; };
@@ -104,13 +106,61 @@ Scenarios FewerLines(const Original& original, const Scenario& scenario) {
   return list;
 }
 
-Scenarios LastRounds(const Original& original) {
+Scenarios LastRounds(const Original& original, const Scenario& scenario) {
   Scenarios list;
-  if (original.rounds.empty() || HasLastingFault(original.recorded)) return list;
+  if (original.rounds.empty() || !HasStorm(scenario) || HasLastingFault(original.recorded)) {
+    return list;
+  }
+  std::set<std::string> all;
+  for (const ScheduledFault& fault : scenario.schedule.faults) all.insert(InfoOf(fault).name);
   const int64_t moment = std::min(std::ranges::max(original.accused), original.rounds.back());
   for (const int64_t length : {2 * kSecond, 5 * kSecond}) {
-    Scenario last = Window(original, std::max<int64_t>(0, moment - length), moment + kSecond);
-    if (last.time < original.recorded.time) list.push_back(std::move(last));
+    for (const std::set<std::string>& faults : {std::set<std::string>{kStorm}, all}) {
+      const int64_t begin = std::max<int64_t>(0, moment - length);
+      Scenario last = Window(original, faults, begin, moment + kSecond);
+      if (last.time < scenario.time) list.push_back(std::move(last));
+    }
+  }
+  return list;
+}
+
+// A link can be held only once, so cuts that overlap are partitions and holds in turn.
+Scenarios Handovers(const Original& original, const Scenario& scenario) {
+  constexpr int64_t kTime = 5 * kSecond;
+  constexpr double kLeastRate = 100;  // A leader must take some writes in 30 ms.
+  constexpr std::string_view kSchedules[] = {
+      R"([{"after": {"ok": 20}, "f": "start-partition", "value": {"shape": "leader"}},
+          {"after": {"leader": "new", "ms": 300}, "f": "stop-partition"}])",
+      R"([{"after": {"ok": 20}, "f": "start-partition", "value": {"shape": "leader"}},
+          {"after": {"leader": "new", "ms": 30}, "f": "start-hold", "value": {"shape": "leader"}},
+          {"after": {"ms": 0}, "f": "stop-partition"},
+          {"after": {"leader": "new", "ms": 300}, "f": "stop-hold"}])",
+      R"([{"after": {"ok": 20}, "f": "start-partition",
+           "value": {"groups": [["follower"], ["others"]]}},
+          {"after": {"ok": 20}, "f": "stop-partition"},
+          {"after": {"ms": 0}, "f": "start-partition", "value": {"shape": "leader"}},
+          {"after": {"leader": "new", "ms": 300}, "f": "stop-partition"}])",
+      R"([{"after": {"ok": 20}, "f": "start-partition", "value": {"shape": "leader"}},
+          {"after": {"leader": "new", "ms": 30}, "f": "start-hold", "value": {"shape": "leader"}},
+          {"after": {"ms": 0}, "f": "stop-partition"},
+          {"after": {"leader": "new", "ms": 30}, "f": "start-partition",
+           "value": {"shape": "leader"}},
+          {"after": {"ms": 0}, "f": "stop-hold"},
+          {"after": {"leader": "new", "ms": 300}, "f": "stop-partition"}])"};
+  Scenarios list;
+  if (!HasStorm(scenario) || scenario.ends_itself || original.has_roles || original.about_time) {
+    return list;
+  }
+  for (const std::string_view faults : kSchedules) {
+    Scenario& next = list.emplace_back(scenario);
+    next.schedule = ParseSchedule(R"({"repeat": true, "faults": )" + std::string(faults) + "}", "");
+    next.schedule.nodes = scenario.schedule.nodes;
+    int64_t at = 0;
+    for (ScheduledFault& fault : next.schedule.faults) fault.at = at += fault.after->delay;
+    next.time = kTime;
+    if (next.rate > 0) next.rate = std::max(next.rate, kLeastRate);
+    next.clients = std::max(next.clients, 2 * next.schedule.nodes);
+    next.change = "changes of leader in place of the storm";
   }
   return list;
 }

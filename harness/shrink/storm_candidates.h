@@ -15,8 +15,11 @@ std::vector<std::string> StalledLines(const Scenario& scenario);
 Scenarios SingleLines(const Original& original);
 Scenarios FewerLines(const Original& original, const Scenario& scenario);
 
-/// Only the rounds of a storm that came just before the anomaly.
-Scenarios LastRounds(const Original& original);
+/// Only the rounds of a storm that came just before the anomaly: alone, and beside the other kinds
+/// of fault that the scenario has.
+Scenarios LastRounds(const Original& original, const Scenario& scenario);
+/// One to three changes of leader in place of all faults. They wait for events, and repeat.
+Scenarios Handovers(const Original& original, const Scenario& scenario);
 /// A partition or a kill of the leader in place of each storm.
 Scenarios WithoutStorms(const Original& original, const Scenario& scenario);
 /// Storms without their bursts, crashes and changes of members.

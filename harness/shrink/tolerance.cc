@@ -29,7 +29,7 @@ std::set<std::string> NodesTakenAway(const Schedule& schedule, size_t start) {
 }
 
 /// By the name of the fault; "" stands for all faults at once.
-std::map<std::string, int> HarmOf(const Schedule& schedule) {
+std::map<std::string, int> HarmOf(const Schedule& schedule, bool without_links) {
   constexpr int64_t kToRejoin = 500 * kMillisecond;
   std::map<std::string, int> harm;
   const auto note = [&](const std::string& fault, size_t taken) {
@@ -42,6 +42,7 @@ std::map<std::string, int> HarmOf(const Schedule& schedule) {
   std::map<std::string, int64_t> away_until;
   for (const Episode& episode : Episodes(schedule)) {
     const ScheduledFault& start = schedule.faults[episode.start];
+    if (without_links && InfoOf(start).strikes == Strikes::kLinks) continue;
     const int64_t back = episode.stop ? schedule.faults[*episode.stop].at + kToRejoin : INT64_MAX;
     std::erase_if(away_until, [&](const auto& away) { return away.second <= start.at; });
     const std::set<std::string> nodes = NodesTakenAway(schedule, episode.start);
@@ -55,23 +56,23 @@ std::map<std::string, int> HarmOf(const Schedule& schedule) {
 }  // namespace
 
 void Tolerance::Include(const Scenario& original) {
-  for (const auto& [fault, harm] : HarmOf(original.schedule)) {
+  for (const auto& [fault, harm] : HarmOf(original.schedule, false)) {
     harm_[fault] = std::max(harm_[fault], harm);
   }
-  // A storm cuts single nodes off all the time, and some storms kill them.
+  // A storm cuts any links, and some storms kill single nodes.
   const auto allow_minority = [this](const char* fault) {
     harm_[fault] = std::max(harm_[fault], 1);
   };
   for (const ScheduledFault& fault : original.schedule.faults) {
     if (!InfoOf(fault).Has(kForcesElections)) continue;
     allow_minority("");
-    allow_minority("partition");
+    cuts_all_links_ = true;
     if (InfoOf(fault).Has(kKillsServers)) allow_minority("kill");
   }
 }
 
 bool Tolerance::Allows(const Scenario& scenario) const {
-  return std::ranges::all_of(HarmOf(scenario.schedule), [this](const auto& harm) {
+  return std::ranges::all_of(HarmOf(scenario.schedule, cuts_all_links_), [this](const auto& harm) {
     return harm_.contains(harm.first) && harm.second <= harm_.at(harm.first);
   });
 }

@@ -18,6 +18,7 @@ class Tolerance {
 
  private:
   std::map<std::string, int> harm_;
+  bool cuts_all_links_ = false;
 };
 
 }  // namespace cleave

@@ -17,13 +17,19 @@ enum class TrialEnd : uint8_t {
   kStopped,    // by the budget or a signal
 };
 
+struct TrialResult {
+  TrialEnd end = TrialEnd::kStopped;
+  double seconds = 0;  // of the main phase, which ends at the anomaly if the run sees it coming
+};
+
 class Trials {
  public:
   virtual ~Trials() = default;
   /// Whether `cleave test` accepts the scenario.
   virtual bool Possible(const Scenario& scenario) = 0;
   /// Runs all of them at once, and stops those that last until `deadline`.
-  virtual std::vector<TrialEnd> Run(const std::vector<const Scenario*>& batch, double deadline) = 0;
+  virtual std::vector<TrialResult> Run(const std::vector<const Scenario*>& batch,
+                                       double deadline) = 0;
   /// Seconds since the beginning; infinite after a signal.
   virtual double Now() const = 0;
 };

@@ -209,6 +209,10 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
     if (!run.test->expectation.known.empty()) words.emplace_back("--suite-accepts");
   }
   if (run.haste > 0) words.insert(words.end(), {"--suite-haste", std::to_string(run.haste)});
+  for (const std::string& name : run.ends_at) words.insert(words.end(), {"--suite-ends-at", name});
+  if (!run.replaced_files.empty()) {
+    words.insert(words.end(), {"--suite-files", DumpJson(Json(run.replaced_files))});
+  }
   if (run.test->agreed) words.emplace_back("--yes");
   // A run that upgrades to the release of its search begins with another one.
   const TestRequest fixed = run.test->request.Edited([&run](const GivenOption& given) {

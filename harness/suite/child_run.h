@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -24,6 +25,8 @@ struct ChildRun {
   std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
   size_t number = 0;                          // of `anomaly`: see SeenAnomaly
   int64_t haste = 0;                          // see HasteOfAudits; 0: none
+  std::vector<std::string> ends_at = {};      // see Plan, also for the next one
+  std::map<std::string, std::string> replaced_files = {};
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

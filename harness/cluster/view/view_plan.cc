@@ -7,6 +7,7 @@
 
 #include "harness/base/folders.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/view/replaced_files.h"
 
 namespace cleave {
 namespace {
@@ -62,6 +63,7 @@ class ViewPlanner {
     plan_.needed.insert(data_parents_.begin(), data_parents_.end());
     std::erase_if(plan_.needed, [](auto& path) { return LiesInAny(path, kSystemFolders); });
     std::erase_if(mounts_, [&](const fs::path& mount) { return LiesInAny(mount, runs_); });
+    for (const fs::path& file : ReplacedFiles()) mounts_.erase(file);
   }
 
   ViewPlan Plan() && {
@@ -69,6 +71,9 @@ class ViewPlanner {
     for (const fs::path& run : runs_) {
       if (plan_.Overlays(run)) plan_.ways[run] = ViewPlan::kRunLink;
       plan_.ways.emplace(run, ViewPlan::kShared);
+    }
+    for (const fs::path& file : ReplacedFiles()) {
+      if (plan_.Overlays(file) && !LiesInAny(file, hidden_)) plan_.ways[file] = ViewPlan::kReadOnly;
     }
     for (const fs::path& path : hidden_) {
       if (plan_.Overlays(path)) plan_.ways[path] = ViewPlan::kHidden;

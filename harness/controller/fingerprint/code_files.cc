@@ -18,16 +18,25 @@ bool IsLibraryOfSystem(const std::string& path) {
 
 }  // namespace
 
-bool IsCodeFile(const fs::path& file) {
+bool IsBinaryProgram(const fs::path& file) {
+  std::string magic(4, '\0');
+  std::ifstream(file, std::ios::binary).read(magic.data(), std::ssize(magic));
+  return magic == "\177ELF";
+}
+
+bool HasEndingOfCode(const fs::path& file) {
   constexpr std::string_view kEndings[] = {".beam", ".cjs", ".class", ".dll", ".exs", ".jar",
                                            ".js",   ".lua", ".mjs",   ".php", ".pl",  ".py",
                                            ".rb",   ".sh",  ".so",    ".ts",  ".wasm"};
+  return std::ranges::count(kEndings, file.extension().string()) > 0 ||
+         file.filename().string().find(".so.") != std::string::npos;
+}
+
+bool IsCodeFile(const fs::path& file) {
   std::error_code gone;
   const fs::file_status status = fs::status(file, gone);
   if (!is_regular_file(status)) return false;
-  return (status.permissions() & fs::perms::owner_exec) != fs::perms::none ||
-         std::ranges::count(kEndings, file.extension().string()) > 0 ||
-         file.filename().string().find(".so.") != std::string::npos;
+  return (status.permissions() & fs::perms::owner_exec) != fs::perms::none || HasEndingOfCode(file);
 }
 
 CodeFiles CodeOfProcess(int pid, const CodeFiles& build) {

@@ -13,6 +13,9 @@ using CodeFiles = std::set<std::filesystem::path>;
 
 /// Whether it is a program, a script or a library. Data and logs are no part of a build.
 bool IsCodeFile(const std::filesystem::path& file);
+bool HasEndingOfCode(const std::filesystem::path& file);
+/// Whether it is a program or a library in ELF.
+bool IsBinaryProgram(const std::filesystem::path& file);
 
 /// The script and the jars that a process of this machine runs, and those of its libraries that are
 /// not the system's. Its program is not among them. A file of the `build` that its arguments name

@@ -20,9 +20,14 @@ bool HoldsResults(const fs::path& folder) {
   return exists(folder / "harness.log", absent) || exists(folder / "night.json", absent);
 }
 
+bool HoldsPackages(const fs::path& folder) {
+  std::error_code absent;
+  return folder.filename() == "node_modules" || exists(folder / "pyvenv.cfg", absent);
+}
+
 }  // namespace
 
-FolderWatch::FolderWatch(const fs::path& folder)
+FolderWatch::FolderWatch(const fs::path& folder, bool only_own)
     : events_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
   for (std::deque<fs::path> open = {folder}; !open.empty() && complete_; open.pop_front()) {
     Add(open.front());
@@ -32,7 +37,7 @@ FolderWatch::FolderWatch(const fs::path& folder)
       if (entry.is_symlink(unreadable)) {
         if (entry.is_regular_file(unreadable)) Add(entry.path());
       } else if (entry.is_directory(unreadable) && !hidden && !HoldsResults(entry.path())) {
-        open.push_back(entry.path());
+        if (!only_own || !HoldsPackages(entry.path())) open.push_back(entry.path());
       }
     }
   }

@@ -13,7 +13,8 @@ namespace cleave {
 class FolderWatch {
  public:
   /// Also watches the folders below, and the files that their links lead to.
-  explicit FolderWatch(const std::filesystem::path& folder);
+  /// With `only_own`, it leaves out the packages that npm and pip have installed.
+  explicit FolderWatch(const std::filesystem::path& folder, bool only_own = false);
 
   /// The files that were opened or executed since the last call.
   std::set<std::filesystem::path> TakeOpened();

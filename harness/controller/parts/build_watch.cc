@@ -5,6 +5,8 @@
 // "files" are what the servers execute, the scripts that "start" names, and what the run uses from
 // --bin. The fingerprint is a hash of their hashes, without those of the system's programs that
 // only start a server. "inputs" are the target file and the other files that its commands name.
+// "own" are those of the files that are the user's own, and the modules that were opened in the
+// target file's folder: see kept_files.h.
 //
 // It also ends a run that uses nothing from --bin.
 #include <fcntl.h>
@@ -20,6 +22,7 @@
 #include "harness/controller/fingerprint/code_files.h"
 #include "harness/controller/fingerprint/file_hash.h"
 #include "harness/controller/fingerprint/folder_watch.h"
+#include "harness/controller/fingerprint/kept_files.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
@@ -85,12 +88,18 @@ class BuildWatch : public RecordPart {
     for (const fs::path& file : FilesOfField("start")) {
       if (IsCodeFile(file)) Note(file, &files_);
     }
+    // No watch of the folder hears of a file that is mounted over one of its own.
+    for (const auto& [file, other] : plan.replaced_files) {
+      if (!bin_.empty() && LiesBelow(file, bin_)) from_bin_.insert(file);
+    }
     if (file_.empty()) return;
     Note(file_, &inputs_);
     for (const fs::path& file : FilesOfField("version")) Note(file, &inputs_);
     for (const fs::path& file : FilesNamedBy(description_, file_.parent_path())) {
       if (IsCodeFile(file) && !files_.contains(file)) Note(file, &inputs_);
     }
+    // Last, because the lines above open files too.
+    if (!LiesBelow(file_, TargetsFolder())) project_.emplace(file_.parent_path(), true);
   }
 
   asio::awaitable<void> BeforeClients() override {
@@ -132,10 +141,39 @@ class BuildWatch : public RecordPart {
     for (const auto& [path, hash] : executed_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : inputs_) build["inputs"][Redact(path)] = hash;
+    for (const auto& [path, hash] : OwnFiles()) build[kOwnFilesKey][Redact(path)] = hash;
+    if (const std::string gap = WhyModulesAreMissed(); !gap.empty()) build[kOwnFilesGapKey] = gap;
     for (const std::string& warning : Warnings()) (*test)["warnings"].push_back(Redact(warning));
   }
 
  private:
+  bool IsInProject(const fs::path& file) const {
+    return project_ && LiesBelow(file, file_.parent_path());
+  }
+
+  FileHashes OwnFiles() const {
+    FileHashes own = files_;
+    own.insert(executed_.begin(), executed_.end());
+    const auto is_near = [this](const auto& file) {
+      return IsInProject(file.first) || (!bin_.empty() && BelongsToBin(file.first, bin_));
+    };
+    // A program elsewhere is an interpreter, unless it is all that the servers run.
+    if (!project_ || std::ranges::any_of(own, is_near)) std::erase_if(own, std::not_fn(is_near));
+    own.insert(modules_.begin(), modules_.end());
+    std::erase_if(own, [](const auto& file) { return IsFileOfSystem(file.first); });
+    return own;
+  }
+
+  /// Older kernels do not tell of a file that is opened through an overlay.
+  std::string WhyModulesAreMissed() const {
+    for (const auto& [path, hash] : executed_) {
+      if (!IsInProject(path) || IsBinaryProgram(path)) continue;
+      if (!project_->complete()) return "there were too many folders or files to watch";
+      if (modules_.empty()) return "the kernel did not tell which modules the servers opened";
+    }
+    return "";
+  }
+
   CodeFiles FilesOfField(const char* field) const {
     return FilesNamedBy(At(description_, field), file_.parent_path());
   }
@@ -156,6 +194,11 @@ class BuildWatch : public RecordPart {
         if (!of_cleave && LiesBelow(file, bin_)) from_bin_.insert(file);
         if (IsCodeFile(file)) Note(file, &files_);
       }
+    }
+    if (!project_) return;
+    for (const fs::path& opened : project_->TakeOpened()) {
+      const fs::path file = SourceOfOpened(opened);
+      if (file != file_ && IsCodeFile(file)) Note(file, &modules_);
     }
   }
 
@@ -235,8 +278,9 @@ class BuildWatch : public RecordPart {
   const Json description_;
   const fs::path file_, bin_;  // empty if there is no target file, or no --bin
   const fs::path run_ = weakly_canonical(setup_.directory.path());
-  std::vector<FolderWatch> folders_;  // that of --bin first
-  FileHashes files_, inputs_;
+  std::vector<FolderWatch> folders_;    // that of --bin first
+  std::optional<FolderWatch> project_;  // the folder of the target file, unless that is shipped
+  FileHashes files_, inputs_, modules_;
   FileHashes executed_;      // by the servers' processes
   CodeFiles last_executed_;  // at the last look that found any
   CodeFiles from_bin_;

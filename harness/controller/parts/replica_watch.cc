@@ -279,7 +279,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     file_.flush();
     if (std::exchange(violated_, true)) return;
     const std::string& text = anomaly.explanation;
-    setup_.mark(kViolationMark, {{"what", anomaly.name + ": " + text.substr(0, text.find(".\n"))}});
+    setup_.mark(kViolationMark, {{"what", anomaly.name + ": " + text.substr(0, text.find(".\n"))},
+                                 {"anomaly", anomaly.name}});
   }
 
   const TestSetup& setup_;

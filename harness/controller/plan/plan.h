@@ -44,6 +44,9 @@ struct Plan {
   bool promise_named = false;  // by --consistency, and not by the target
   std::optional<std::chrono::steady_clock::time_point> search_ends = {};  // see TestSetup
   bool accepts_failures = false;                                          // see TestSetup
+  std::vector<std::string> ends_at = {};                                  // see TestSetup
+  /// In a local run, each of these paths shows the other file: see ReplaceFiles.
+  std::map<std::string, std::string> replaced_files = {};
 };
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).

@@ -88,7 +88,7 @@ TrialEnd ListTrials::Play(const std::vector<ApiRequests>& lists, const RequestCa
   played_ = Write(lists, way, true);
   if (!runs_->Possible(way.scenario)) return TrialEnd::kUndecided;
   const double begin = runs_->Now();
-  const TrialEnd end = runs_->Run({&way.scenario}, Deadline())[0];
+  const TrialEnd end = runs_->Run({&way.scenario}, Deadline())[0].end;
   out_of_budget_ = out_of_budget_ || end == TrialEnd::kStopped;
   if (end == TrialEnd::kFailed) failing_run_ = runs_->Now() - begin;
   if (end == TrialEnd::kOther) Say("a run showed another anomaly");

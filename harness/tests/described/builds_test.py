@@ -2,8 +2,11 @@
 import fcntl
 import hashlib
 import json
+import os
+import shutil
 import sys
 from pathlib import Path
+from unittest import mock
 
 from described_test import Case
 
@@ -26,6 +29,7 @@ CALM = ["--nemesis", "none", "--ops", "40", "--concurrency", "1", "--op-timeout"
 class BuildCase(Case):
     def setUp(self):
         super().setUp()
+        self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.folder / "cache")))
         self.write("client.py", CLIENT)
         self.describe("kvd")
 
@@ -123,7 +127,58 @@ class Builds(BuildCase):
         self.assertIn("the same programs", self.cleave(254, *compare, "--", "--bin", "copy"))
         self.assertIn("cannot tell", self.cleave(2, *compare, "--", "--bin", "new"))
         self.build("old", "fixed")
+        self.assertIn("old build: failed 1 of 1", self.cleave(2, *compare, "--", "--bin", "new"))
+        shutil.rmtree(self.folder / "cache/cleave/builds")
         self.assertIn("was overwritten", self.cleave(254, *compare, "--", "--bin", "new"))
+
+
+class Fixes(BuildCase):
+    def failed_run(self):
+        self.run_kv(1)
+        return ["replay", (self.folder / "store/latest").resolve(), "--compare"]
+
+    def test_a_module_that_was_mended_in_place_is_fixed(self):
+        self.write("server.py", "import sys, time, kind\n"
+                                "print(kind.KIND, file=open(sys.argv[1], 'w'), flush=True)\n"
+                                "time.sleep(999)\n")
+        for view in (False, True):
+            self.write("kind.py", "KIND = 'broken'\n")
+            self.describe("", start=[sys.executable, "{dir}/server.py", "{data}/build"],
+                          private_files=view)
+            compare = self.failed_run()
+            self.write("kind.py", "KIND = 'mended'  # now\n")
+            self.assertIn("old build: failed 5 of 5\nnew build: failed 0 of 5\nfixed: ",
+                          self.cleave(0, *compare))
+            self.assertIn("mended", (self.folder / "kind.py").read_text())
+
+    def test_bin_replaces_a_program_that_the_file_names_by_its_path(self):
+        self.build(".", "broken")
+        self.describe("./kvd")
+        compare = self.failed_run()
+        self.build("new", "fixed")
+        self.assertIn("fixed: ", self.cleave(0, *compare, "--runs", "3", "--", "--bin", "new"))
+
+    def test_another_failure_is_named_first(self):
+        program = self.build(".", "broken")
+        self.describe("./kvd")
+        compare = self.failed_run()
+        program.write_text(SERVER.format("fixed").replace("exec sleep 999", (
+            "until [ -e asked ]; do sleep 0.01; done; rm asked; kill -SEGV $$")))
+        self.write("client.py", "import sys; open(sys.argv[1] + '/asked', 'w')" + CLIENT)
+        said = self.cleave(1, *compare, "--quiet", "--jobs", "1", "--", "--recovery-time", "1s")
+        self.assertRegex(said, r"^The new build fails in another way:\n    crashed: ")
+
+    def test_only_code_without_secrets_is_kept(self):
+        self.write(".env", "TOKEN=abc\n")
+        (self.folder / ".env").chmod(0o755)
+        self.write("key.sh", "# -----BEGIN PRIVATE KEY-----\n")
+        program = self.build(".", "broken")
+        program.write_text(program.read_text().replace(
+            "echo", '. "${0%/*}/.env"; . "${0%/*}/key.sh"; echo'))
+        self.describe("{dir}/kvd")
+        self.run_kv(1)
+        kept = {copy.read_text() for copy in (self.folder / "cache/cleave/builds").iterdir()}
+        self.assertEqual(kept, {program.read_text(), CLIENT})
 
 
 class SuiteBuilds(BuildCase):

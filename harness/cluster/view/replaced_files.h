@@ -1,0 +1,19 @@
+// Lets a run see other files at some paths, such as the programs of an earlier build. The files on
+// the machine stay as they are.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+
+namespace cleave {
+
+/// Mounts the second file of each pair over the first, read-only. Call it inside
+/// EnterPrivateNamespaces, before the cluster is made. Throws std::system_error.
+void ReplaceFiles(const std::map<std::string, std::string>& files);
+
+/// Those of this process, without symbolic links. An overlay does not show their mounts by itself.
+const std::set<std::filesystem::path>& ReplacedFiles();
+
+}  // namespace cleave

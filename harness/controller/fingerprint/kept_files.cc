@@ -1,0 +1,102 @@
+// See kept_files.h. A copy gets its name only once it is whole, so runs need no lock.
+#include "harness/controller/fingerprint/kept_files.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+#include <map>
+#include <random>
+
+#include "harness/base/json_at.h"
+#include "harness/base/read_file.h"
+#include "harness/controller/fingerprint/code_files.h"
+#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/run/logins/secrets.h"
+#include "targets/common/cache.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path FolderOfKeptFiles() { return CachePath("builds"); }
+
+/// Some file systems call every file executable, also a key or `.env`.
+bool MayBeKept(const fs::path& file) {
+  if (IsBinaryProgram(file)) return true;
+  const std::string text = ContentOfFile(file);
+  if (!text.starts_with("#!") && !HasEndingOfCode(file)) return false;
+  return Redact(text) == text && text.find("PRIVATE KEY-----") == std::string::npos;
+}
+
+/// The time of access says when a run has last needed the copy. The time of modification follows
+/// from the content, or Python might take the other build's bytecode for that of this source.
+void StampKeptFile(const fs::path& copy, const std::string& hash) {
+  const std::array<timespec, 2> times = {timespec{0, UTIME_NOW},
+                                         timespec{std::stol(hash.substr(0, 7), nullptr, 16), 0}};
+  utimensat(AT_FDCWD, copy.c_str(), times.data(), 0);
+}
+
+void CopyIfUnchanged(const fs::path& file, const std::string& hash, const fs::path& folder) {
+  const fs::path part = folder / (hash + "." + std::to_string(std::random_device()()));
+  std::error_code failed;
+  fs::copy_file(file, part, failed);
+  if (!failed && Sha256OfFile(part) == hash) {
+    fs::permissions(part, fs::perms::owner_read | fs::perms::owner_exec, failed);
+    fs::rename(part, folder / hash, failed);
+  }
+  fs::remove(part, failed);
+}
+
+void RemoveOldestKeptFiles(const fs::path& folder, uintmax_t room) {
+  std::multimap<std::pair<time_t, int64_t>, std::pair<fs::path, uintmax_t>, std::greater<>> by_age;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
+    struct stat file = {};
+    if (stat(entry.path().c_str(), &file) != 0) continue;
+    by_age.emplace(std::pair(file.st_atim.tv_sec, file.st_atim.tv_nsec),
+                   std::pair(entry.path(), file.st_size));
+  }
+  uintmax_t used = 0;
+  for (const auto& [age, copy] : by_age) {
+    used += copy.second;
+    if (used > room) fs::remove(copy.first);
+  }
+}
+
+}  // namespace
+
+void KeepFiles(const Json& files, const KeptFilesLimits& limits) try {
+  const fs::path folder = FolderOfKeptFiles();
+  if (folder.empty() || !files.is_object() || files.empty()) return;
+  fs::create_directories(folder);
+  fs::permissions(folder, fs::perms::owner_all);
+  uintmax_t used = 0;
+  for (const auto& entry : files.items()) {
+    const std::string hash = entry.value();
+    std::error_code gone;
+    const uintmax_t size = fs::file_size(entry.key(), gone);
+    if (gone || used + size > limits.of_run) continue;
+    if (KeptFile(hash).empty() && MayBeKept(entry.key())) CopyIfUnchanged(entry.key(), hash, folder);
+    if (KeptFile(hash).empty()) continue;
+    used += size;
+    StampKeptFile(folder / hash, hash);
+  }
+  RemoveOldestKeptFiles(folder, limits.in_all);
+} catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the comparison says what it lacks
+}
+
+void KeepFilesOfRun(const fs::path& run) {
+  const Json test = TryParseJson(ContentOfFile(run / "test.json"));
+  KeepFiles(At(At(At(test, "target"), "build"), kOwnFilesKey));
+}
+
+fs::path KeptFile(const std::string& hash) {
+  const fs::path folder = FolderOfKeptFiles();
+  const bool is_hash = hash.find_first_not_of("0123456789abcdef") == std::string::npos;
+  std::error_code none;
+  return !folder.empty() && is_hash && is_regular_file(folder / hash, none) ? folder / hash : "";
+}
+
+}  // namespace cleave

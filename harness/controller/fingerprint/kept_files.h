@@ -1,0 +1,33 @@
+// Copies of the user's own programs and scripts, by which `cleave replay --compare` runs a build
+// that has been overwritten. Each is named after its SHA-256, so all runs share it.
+//
+// They lie in the user's cache, and not in the run. People pass runs on, and a run should neither
+// give its author's sources away nor bring code that its reader executes.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+/// Keys of "build" in test.json: the user's own code that the run has used, with the SHA-256 of
+/// each path, and why that list may lack some.
+inline constexpr char kOwnFilesKey[] = "own", kOwnFilesGapKey[] = "own-incomplete";
+
+struct KeptFilesLimits {
+  uintmax_t of_run = uintmax_t{256} << 20, in_all = uintmax_t{1} << 30;  // bytes
+};
+
+/// `files` has a hash for each path. Leaves out what has changed since, what is no code, and a
+/// script with a secret. The copies that were needed longest ago make room. Never throws.
+void KeepFiles(const Json& files, const KeptFilesLimits& limits = {});
+/// The same for the own files in the run's test.json.
+void KeepFilesOfRun(const std::filesystem::path& run);
+
+/// Empty if there is no such copy.
+std::filesystem::path KeptFile(const std::string& hash);
+
+}  // namespace cleave

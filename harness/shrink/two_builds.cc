@@ -1,0 +1,120 @@
+// See two_builds.h.
+#include "harness/shrink/two_builds.h"
+
+#include "harness/base/folders.h"
+#include "harness/base/json_at.h"
+#include "harness/base/read_file.h"
+#include "harness/base/suggest.h"
+#include "harness/base/system_files.h"
+#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/fingerprint/kept_files.h"
+#include "harness/suite/night_builds.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// All that chooses the store's behaviour, apart from its programs. Defaults are left out.
+Json OptionsOfStore(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  std::map<std::string, std::string> flags = options.target_flags;
+  for (const TargetFlag& flag : plan.target->flags) {
+    const auto given = flags.find(flag.name);
+    if (given == flags.end()) continue;
+    const bool of_programs = flag.values.empty() && (flag.name == "bin" || flag.name == "release");
+    if (of_programs || (!flag.values.empty() && given->second == flag.values[0])) {
+      flags.erase(given);
+    }
+  }
+  return Json::array({options.target, options.bug, options.nodes, flags, options.upgrade_flags});
+}
+
+std::string FlagOfPlan(const Plan& plan, const std::string& name) {
+  const std::map<std::string, std::string>& flags = plan.options.target_flags;
+  return flags.contains(name) ? flags.at(name) : "";
+}
+
+/// The system's programs and Cleave's own may have been updated, which is no fix of the store.
+void RestoreOldBuild(const Json& build, TwoBuilds* builds) {
+  const Json& own = At(build, kOwnFilesKey);
+  Json files = own.is_object() ? own : Json::object();
+  if (At(build, "files").is_object()) files.update(At(build, "files"));
+  for (const auto& file : files.items()) {
+    const std::string& path = file.key();
+    const std::string now = Sha256OfFile(path);
+    if (now.empty() && own.contains(path)) {
+      builds->notes.push_back("the old build lacks " + path + ", which has been removed");
+    }
+    if (now.empty() || file.value() == now) continue;
+    const std::string change = path + " has changed since the run";
+    const fs::path copy = KeptFile(TextAt(files, path));
+    if (IsFileOfSystem(path) || fs::path(path).filename() == "cleave-node") {
+      builds->notes.push_back(change);
+    } else if (!copy.empty()) {
+      builds->old_files[path] = copy;
+    } else if (!At(build, "files").contains(path)) {
+      builds->notes.push_back(change + ", and has no copy, so the old build gets today's");
+    } else {
+      throw UsageError("the old build was overwritten: " + change + ", and this machine has no " +
+                       "copy. Restore it, and put the new build into another folder");
+    }
+  }
+  if (const std::string gap = TextAt(build, kOwnFilesGapKey); !gap.empty()) {
+    builds->notes.push_back("the copy of the old build may lack modules, because " + gap);
+  }
+}
+
+/// PATH cannot lead to a program that the target file names by its path, as in `./server`.
+void TakeProgramsFrom(const fs::path& bin, const Json& build, const fs::path& project,
+                      TwoBuilds* builds) {
+  for (const auto& file : At(build, "files").items()) {
+    const fs::path path = file.key(), other = fs::absolute(bin) / path.filename();
+    std::error_code none;
+    if (!LiesIn(path, project.native()) || !is_regular_file(path, none)) continue;
+    if (is_regular_file(other, none) && !equivalent(path, other, none)) {
+      builds->new_files[path] = other;
+    }
+  }
+}
+
+}  // namespace
+
+TwoBuilds RequireTwoBuilds(const fs::path& run, const Plan& before, const Plan& after) {
+  const Json build = At(TargetOfRun(run), "build");
+  const std::string old_bin = FlagOfPlan(before, "bin"), new_bin = FlagOfPlan(after, "bin");
+  TwoBuilds builds;
+  RestoreOldBuild(build, &builds);
+  if (old_bin.empty() && !new_bin.empty() && !after.target->file.empty()) {
+    TakeProgramsFrom(new_bin, build, after.target->file.parent_path(), &builds);
+  }
+  builds.may_be_same = builds.old_files.empty() && OptionsOfStore(before) == OptionsOfStore(after);
+  if (builds.may_be_same && old_bin == new_bin &&
+      FlagOfPlan(before, "release") == FlagOfPlan(after, "release")) {
+    throw UsageError(
+        "--compare needs a new build beside the recorded one, but no program of the run has "
+        "changed. Build the store again, or name the new build at the end: -- --bin DIR");
+  }
+  return builds;
+}
+
+fs::path ShrunkFolderOf(const fs::path& run) {
+  const fs::path of_search = run.string() + kShrunkSuffix;
+  std::vector<fs::path> folders = {of_search};
+  std::error_code none;
+  for (const char* parent : {"store/shrink", "."}) {
+    for (const auto& entry : fs::directory_iterator(parent, none)) folders.push_back(entry.path());
+  }
+  std::erase_if(folders, [&](const fs::path& folder) {
+    const Json result = TryParseJson(ContentOfFile(folder / "shrink.json"));
+    return At(result, "confirmed") != true || !exists(folder / "run/test.json", none) ||
+           (folder != of_search && TextAt(result, "original") != run.string());
+  });
+  if (folders.empty()) return {};
+  const auto age = [&none](const fs::path& folder) {
+    return last_write_time(folder / "shrink.json", none);
+  };
+  return std::ranges::max(folders, {}, age).lexically_normal();
+}
+
+}  // namespace cleave
