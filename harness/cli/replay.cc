@@ -194,12 +194,12 @@ std::string OtherFailureInWords(const Original& original, const Replays& old_bui
 int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear,
                   SuiteConsole& console, const Replays::Say& say) {
   ChildTrialOptions options = rerun.trials;
-  options.ends_at_anomaly = true;
   options.replaced_files = rerun.builds.new_files;
   Replays new_build(rerun, options, original.replay, "new/", say);
   options.request = rerun.old_build;
   options.replaced_files = rerun.builds.old_files;
   Replays old_build(rerun, options, original.replay, "old/", say);
+  old_build.trials().EndRunsEarly();
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
       (until_clear ? "on each build until the answer is clear"
                    : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +

@@ -118,9 +118,10 @@ size_t RerunJobs(const RerunArguments& arguments, bool shared) {
   }
   if (shared) return 1;
   if (arguments.jobs > 0) return arguments.jobs;
-  // Shrinking decides between its batches, so larger ones would mostly be wasted.
-  const size_t most = arguments.compare ? 32 : 4;
-  return std::clamp<size_t>(size_t{2} * std::thread::hardware_concurrency(), 2, most);
+  constexpr size_t kMostOfComparison = 32;
+  const size_t cores = std::thread::hardware_concurrency();
+  if (arguments.compare) return std::min(2 * cores + 1, kMostOfComparison);
+  return cores > 1 ? 4 : 2;  // Shrinking decides between its batches, so larger ones are wasted.
 }
 
 }  // namespace
@@ -136,8 +137,8 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
       ->capture_default_str();
   command
       ->add_option("-j,--jobs", a->jobs,
-                   "runs at once (default: 4, or two for each core with --compare; always 1 with "
-                   "--connect or --cluster)")
+                   "runs at once (default: 4, or about two for each core with --compare; always 1 "
+                   "with --connect or --cluster)")
       ->check(CLI::Range(1, 256));
   command
       ->add_option(

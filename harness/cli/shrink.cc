@@ -54,7 +54,6 @@ int ShrinkRun(const RerunArguments& arguments) {
   const ScriptPlayer player = {RequestOfScripts, PlayScripts};
   if (const auto code = ShrinkToScript(original, rerun, arguments, player)) return *code;
   rerun.trials.wanted.resize(1);
-  rerun.trials.ends_at_anomaly = true;
   const NightDirectory directory(rerun.output);
   NightOptions unused;
   SuiteConsole console(true, &unused);
@@ -66,6 +65,7 @@ int ShrinkRun(const RerunArguments& arguments) {
   if (!arguments.quiet) ShowShrinking(original, arguments.budget, &rerun);
   rerun.limits.only_if_frequent = arguments.parent != 0;  // A search has better uses for the time.
   ChildTrials trials(rerun.trials, directory);
+  trials.EndRunsEarly();
   if (original.result.anomalies[0].name == "diverged") {
     rerun.limits.fresh_wait = trials.Hurry(original.directory);
   }

@@ -120,12 +120,13 @@ void RunningTest::Observe(const Event& event) {
   if (setup_.online.found) outcome_.early = setup_.online.found();
   Log("violation: " + outcome_.violation);
   Violated("the first violation: " + outcome_.violation);
-  // Final reads go on: they show what became of everything.
-  if (EndsAt(outcome_.early.name)) StopSoon(kMain);
+  StopFor(outcome_.early.name);
 }
 
-bool RunningTest::EndsAt(const std::string& anomaly) const {
-  return !setup_.options.keep_going || std::ranges::count(setup_.ends_at, anomaly) > 0;
+void RunningTest::StopFor(const std::string& anomaly) {
+  const bool wanted = std::ranges::count(setup_.ends_at, anomaly) > 0 && Phase() == kMain;
+  hurry_ = hurry_ || wanted;  // Otherwise final reads go on: they show what became of everything.
+  if (wanted || !setup_.options.keep_going) StopSoon(kMain);
 }
 
 void RunningTest::Violated(const std::string& what) {
@@ -214,7 +215,7 @@ void RunningTest::Mark(const std::string& what, Json value) {
   for (const auto& part : parts_) part->TakeMark(event);
   if (what != kViolationMark) return;
   Violated("the first violation: " + event.value.value("what", ""));
-  if (EndsAt(event.value.value("anomaly", ""))) StopSoon(kMain);
+  StopFor(event.value.value("anomaly", ""));
 }
 
 void RunningTest::Failed(const std::string& why, const char* cause) {

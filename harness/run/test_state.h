@@ -28,7 +28,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   void Observe(const Event& event);
   /// Every violation comes here, whichever check has found it.
   void Violated(const std::string& what);
-  bool EndsAt(const std::string& anomaly) const;
+  void StopFor(const std::string& anomaly);
   void ObserveClient(const Event& event);
   /// Not at once, because the runner is recording an event now.
   void StopSoon(RunPhase phase);

@@ -17,13 +17,16 @@
 namespace cleave {
 namespace {
 
-/// Nothing if the run has not recorded it.
-std::optional<double> SecondsOfMainPhase(const std::filesystem::path& run) {
-  const Json results = TryReadResults(run);
-  const Json& ms = At(At(results, "pace"), "ms");
-  if (!ms.is_object()) return std::nullopt;
-  return static_cast<double>(CountAt(ms, "faults") + CountAt(ms, "outage") + CountAt(ms, "calm")) /
-         1000;
+/// Measured as for the original. Nothing if the run has no wanted anomaly, or cannot be read.
+std::optional<int64_t> TimeToAnomaly(const std::filesystem::path& run, const RunAttempt& attempt,
+                                     const std::vector<SeenAnomaly>& wanted) try {
+  for (const SeenAnomaly& seen : attempt.anomalies) {
+    if (wanted.empty() || !RepeatsFailure(wanted[0], seen)) continue;
+    return std::ranges::max(ReadOriginal(run, seen.name).accused);
+  }
+  return std::nullopt;
+} catch (const std::exception&) {
+  return std::nullopt;
 }
 
 }  // namespace
@@ -71,6 +74,7 @@ double ChildTrials::Hurry(const std::filesystem::path& run) {
 
 void ChildTrials::Publish(const Scenario& scenario) {
   haste_ = 0;
+  ends_early_ = false;
   published_ = ScenarioKey(scenario);
   suites_.erase(published_);
   SuiteOf(scenario);
@@ -88,7 +92,7 @@ std::vector<TrialResult> ChildTrials::Run(const std::vector<const Scenario*>& ba
                     "runs/" + std::to_string(++started_), suite.redact});
     runs.back().haste = haste_;
     runs.back().replaced_files = options_.replaced_files;
-    if (!options_.ends_at_anomaly) continue;
+    if (!ends_early_) continue;
     for (const SeenAnomaly& wanted : options_.wanted) runs.back().ends_at.push_back(wanted.name);
   }
   std::atomic<bool> stop = false;
@@ -108,8 +112,9 @@ std::vector<TrialResult> ChildTrials::Run(const std::vector<const Scenario*>& ba
   for (size_t i = 0; i < jobs.size(); ++i) {
     const std::optional<RunAttempt> attempt = jobs[i].get();
     if (!attempt) continue;
-    results[i].seconds = SecondsOfMainPhase(directory_.path() / attempt->directory)
-                             .value_or(static_cast<double>(batch[i]->time) / 1e9);
+    const std::filesystem::path run = directory_.path() / attempt->directory;
+    const int64_t time = TimeToAnomaly(run, *attempt, options_.wanted).value_or(batch[i]->time);
+    results[i].seconds = static_cast<double>(time) / 1e9;
     results[i].end = Collect(*batch[i], *attempt);
   }
   return results;

@@ -20,7 +20,6 @@ struct ChildTrialOptions {
   bool keep_all = false;  // otherwise only one run that shows each thing stays
   std::function<void(TrialEnd, const RunAttempt&)> on_result;
   std::map<std::string, std::string> replaced_files = {};  // see Plan
-  bool ends_at_anomaly = false;  // a wanted one ends a run even with --keep-going
 };
 
 class ChildTrials : public Trials {
@@ -36,6 +35,8 @@ class ChildTrials : public Trials {
   /// Until Publish, the audits wait only a few times as long as the replicas have needed so far,
   /// beginning with this run. Returns the seconds that a run with a divergence saves by that.
   double Hurry(const std::filesystem::path& run);
+  /// Until the next Publish, a wanted anomaly ends its run at once, even with --keep-going.
+  void EndRunsEarly() { ends_early_ = true; }
   /// Writes the scenario to schedule.json, which its runs use from now on.
   void Publish(const Scenario& scenario);
   /// Moves the last run in which the scenario failed to run/, and removes those of the others.
@@ -62,6 +63,7 @@ class ChildTrials : public Trials {
   std::map<std::string, std::string> others_;
   std::set<std::string> names_;
   int64_t haste_ = 0;  // see ChildRun
+  bool ends_early_ = false;
   size_t files_ = 0, started_ = 0, runs_ = 0, errors_ = 0;
 };
 

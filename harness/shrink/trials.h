@@ -19,7 +19,7 @@ enum class TrialEnd : uint8_t {
 
 struct TrialResult {
   TrialEnd end = TrialEnd::kStopped;
-  double seconds = 0;  // of the main phase, which ends at the anomaly if the run sees it coming
+  double seconds = 0;  // of the main phase until the anomaly, or else of all of it
 };
 
 class Trials {
