@@ -60,6 +60,16 @@ TEST(RegisterBlame, ACasBesideAWriteIsNamedWithTheReadOfItsValue) {
             "stale-read: One of two operations saw a stale value: a cas 1→3 that succeeded");
 }
 
+TEST(RegisterBlame, ALaterProofWithOneCulpritReplacesTwoSuspects) {
+  const std::string doubt = "p0: w1 ok | p0: w2 | p1: c1>3 ok | p0: ok | p2: r=3 | ";
+  const Anomaly clear =
+      CheckLinearizable(ParseNotation(doubt + "p0: w4 ok | p2: r=3"), {}).anomalies.at(0);
+  EXPECT_THAT(WhatHappened(clear.explanation),
+              testing::MatchesRegex("A read returned 3, .* a write of 4 had been acknowledged."));
+  EXPECT_EQ(clear.detail["accused"], Json::array({10}));
+  EXPECT_THAT(Accusation(doubt + "p0: w4 | p2: r=3 | p0: ok"), testing::HasSubstr("One of two"));
+}
+
 TEST(RegisterBlame, NoUpdateIsCalledLostIfAStaleReadExplainsIt) {
   const auto name = [](const std::string& rest) {
     const History history = ParseNotation("p0: w1 | p1: w2 | p0: ok | p1: ok | " + rest);

@@ -2,11 +2,13 @@
 #include "checkers/register/register_words.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "checkers/no_index.h"
 #include "checkers/object/partial_orders.h"
 #include "checkers/words.h"
+#include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -351,17 +353,44 @@ class ZoneExplainer {
   const bool either_;
   const Words words_;
   std::set<uint32_t> evidence_;
-  std::vector<uint32_t> failed_;  // operations of the history that are not among key.ops
+  std::vector<uint32_t> failed_;   // operations of the history that are not among key.ops
   std::vector<Position> accused_;  // the calls of the operations that the first line blames
   Anomaly anomaly_;
 };
+
+/// A proof that leaves no doubt: a read still returned the suspect's value after a write that had
+/// begun when that value was there already. The order of the key's operations is that of the calls.
+std::optional<ZoneViolation> ClearlyStaleRead(const RegisterKey& key, const RegisterOp& suspect) {
+  const auto makes = [&](const RegisterOp& op) { return op.changes() && op.b == suspect.a; };
+  if (suspect.a == RegisterKey::kInitial || std::ranges::count_if(key.ops, makes) != 1)
+    return std::nullopt;
+  const auto maker = static_cast<uint32_t>(std::ranges::find_if(key.ops, makes) - key.ops.begin());
+  uint32_t write = kNone;  // the first to return
+  for (uint32_t i = maker + 1; i < key.ops.size(); ++i) {
+    const RegisterOp& op = key.ops[i];
+    const Position replaced = write == kNone ? kNever : key.ops[write].ret;
+    if (op.kind == Kind::kRead && op.a == suspect.a && op.call > replaced)
+      return ZoneViolation{Violation::kOverwritten, {maker, write, write, i}};
+    if (op.kind == Kind::kWrite && op.call > key.ops[maker].ret && op.ret < replaced) write = i;
+  }
+  return std::nullopt;
+}
 
 }  // namespace
 
 Anomaly ExplainZones(const History& history, const RegisterKey& key,
                      const ZoneViolation& violation) {
   const ZoneBlame first = AccuseFirstWrong(key, violation);
-  return ZoneExplainer(history, key, first).Explain();
+  Anomaly anomaly = ZoneExplainer(history, key, first).Explain();
+  const Json& accused = ListAt(anomaly.detail, "accused");
+  if (anomaly.name != "stale-read" || accused.size() < 2) return anomaly;
+  // A later proof with one culprit reads more easily than the first one with two suspects.
+  for (const Json& call : accused) {
+    const auto suspect = std::ranges::find(key.ops, call.get<Position>(), &RegisterOp::call);
+    if (const auto clear = ClearlyStaleRead(key, *suspect))
+      return ZoneExplainer(history, key, {*clear}).Explain();
+  }
+  return anomaly;
 }
 
 namespace {

@@ -163,6 +163,20 @@ std::string ProofOf(const Json& anomaly) {
          (words == why ? "" : "<pre tabindex=\"0\">" + Escape(WhyItIsWrong(why)) + "</pre>");
 }
 
+/// A table with nodes and times, which stands in for the proof; "" if the anomaly has none.
+std::string StoryOfAnomaly(const History& history, const Json& anomaly) {
+  constexpr size_t kMostRowsOfStory = 8;
+  const Json& detail = At(anomaly, "detail");
+  if (detail.contains("story")) return StoryOfWrite(history, detail);
+  const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
+  const auto has_node_and_time = [&](uint32_t i) {
+    return history.nodes()[i] != 0 && history.times()[i].call >= 0 && history.times()[i].ret >= 0;
+  };
+  const bool fits =
+      operations.size() <= kMostRowsOfStory && std::ranges::all_of(operations, has_node_and_time);
+  return detail.contains("accused") && fits ? StoryOfOperations(history, operations, detail) : "";
+}
+
 }  // namespace
 
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
@@ -189,9 +203,8 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
   // The sentences below a graph are the proof.
   if (!graph.empty()) return graph + ResponsesOfAnomaly(detail);
   // The proof speaks of events and processes, so it follows among the particulars.
-  if (detail.contains("story"))
-    return DiagramOf(history, operations, detail) + StoryOfWrite(history, detail) +
-           ResponsesOfAnomaly(detail);
+  if (const std::string story = StoryOfAnomaly(history, anomaly); !story.empty())
+    return DiagramOf(history, operations, detail) + story + ResponsesOfAnomaly(detail);
   return (operations.empty() ? "" : DiagramOf(history, operations, detail)) + ProofOf(anomaly) +
          ResponsesOfAnomaly(detail);
 }
@@ -202,7 +215,7 @@ std::string ParticularsOfAnomaly(const History& history, const std::string& chec
   const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
   if (operations.empty() || checker == "audit") return OtherDetails(detail);
   const bool has_graph = !ListAt(detail, "edges").empty();
-  const bool has_story = detail.contains("story");
+  const bool has_story = !StoryOfAnomaly(history, anomaly).empty();
   return (has_graph ? DiagramOf(history, operations, detail) : "") +
          (has_story ? ProofOf(anomaly) : "") + SqlOfAnomaly(detail) +
          (operations.size() > kSelfEvident ? PartialOrders(detail, history) : "") +

@@ -45,6 +45,20 @@ TEST(FirstScreen, TheRedLineIsOfTheFirstAnomalyEvenIfTheRunStoppedAtAnother) {
               HasSubstr("<b>n3 answered <code>read = 7"));
 }
 
+TEST(FirstScreen, TellsTwoSuspectsInNodesAndTimesAndFoldsTheNumbersOfEvents) {
+  const Json results = ParseJson(R"({"checkers": [{"anomalies": [{"name": "stale-read",
+      "explanation": "One of two.\nIt was called at event 4.", "detail": {"accused": [2, 4]},
+      "operations": [{"index": 0}, {"index": 2}, {"index": 4}]}]}]})");
+  const History history = ParseNotation("p0@n1: w1 ok | p1@n2: r=1 | p2@n3: r=2");
+  const std::string html = RenderFirstViolation({"", history, TestRecord(), nullptr, results});
+  const size_t fold = html.find("The whole evidence");
+  EXPECT_THAT(html.substr(0, fold), HasSubstr("Either marked result may be right, but not both"));
+  EXPECT_THAT(html.substr(0, fold),
+              HasSubstr("n3 got <code>read = 2</code>, and answered after 1"));
+  EXPECT_THAT(html.substr(0, fold), Not(HasSubstr("at event 4")));
+  EXPECT_THAT(html.substr(fold), HasSubstr("at event 4"));
+}
+
 TEST(FirstScreen, TheLogsOfALossOpenAtTheWriteAndNotAtTheFinalRead) {
   const Json results = ParseJson(R"({"checkers": [{"anomalies": [
       {"name": "lost-write", "operations": [{"index": 0}, {"index": 3}]}]}]})");

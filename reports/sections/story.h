@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/base/json_at.h"
 #include "harness/history/history.h"
@@ -16,5 +17,10 @@ inline std::string HeadlineOfStory(const Json& detail) {
 
 /// A row for each step, with a lane for each node.
 std::string StoryOfWrite(const History& history, const Json& detail);
+
+/// The same table for a proof that blames operations but has no story: when each of `operations`
+/// was sent, and when which node answered it.
+std::string StoryOfOperations(const History& history, const std::vector<uint32_t>& operations,
+                              const Json& detail);
 
 }  // namespace cleave
