@@ -106,6 +106,21 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
   }
 }
 
+/// `timed` is the longest outage that a row shows. The words must explain a figure that no row has,
+/// and one that exceeds the downtime, which any success ends.
+std::string OutageWords(const Failover& longest, std::optional<int64_t> timed) {
+  std::string words = "; writes were down for up to ";
+  if (timed && *timed < longest.writes.length) {
+    words += Duration(*timed) + " in the failovers that could be timed, and for " +
+             Duration(longest.writes.length) + " from " + Duration(longest.writes.begin) + " on";
+  } else {
+    words += Duration(longest.writes.length);
+    if (!timed) words += ", from " + Duration(longest.writes.begin) + " on";
+  }
+  const bool reads_went_on = longest.reads.length < longest.writes.length / 10 * 9;
+  return words + (reads_went_on ? ", while some reads succeeded" : "");
+}
+
 /// Not set if the run knows no leader, and nothing else is worth a row.
 std::optional<CheckResult> ResultOfFailovers(const History& history, const TestRecord& test,
                                              bool nothing_lost) {
@@ -118,15 +133,20 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   CheckResult result;
   result.checker = "failovers";
   Json rows = Json::array();
-  int64_t longest = 0, failovers = 0;
+  int64_t failovers = 0;
   uint64_t lost = 0;
   bool counted = true;
   const std::vector<Failover> all = FindFailovers(history, leaders, nothing_lost);
   const bool any_lost = std::ranges::any_of(all, [](const Failover& one) { return one.lost > 0U; });
-  int64_t longest_of_run = 0;
+  const Failover none;
+  const Failover *longest = &none, *longest_of_run = &none;
+  const auto keep_longer = [](const Failover& one, const Failover** kept) {
+    if (one.writes.length > (*kept)->writes.length) *kept = &one;
+  };
+  std::optional<int64_t> timed;
   bool recovered = false;
   for (const Failover& failover : all) {
-    longest_of_run = std::max(longest_of_run, failover.writes.length);
+    keep_longer(failover, &longest_of_run);
     recovered = recovered || (!failover.writes.unfinished && !failover.unexplained);
   }
   for (const Failover& failover : all) {
@@ -139,7 +159,8 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
       continue;
     }
     failovers += !failover.to.empty() && !failover.writes.unfinished;
-    longest = std::max(longest, failover.isolated ? failover.writes.length : longest_of_run);
+    keep_longer(failover.isolated ? failover : *longest_of_run, &longest);
+    if (failover.isolated) timed = std::max(timed.value_or(0), failover.writes.length);
     lost += failover.lost.value_or(0);
     counted = counted && failover.lost;
     if (rows.size() < kMostFailoverRows) rows.push_back(FailoverJson(failover, any_lost));
@@ -158,9 +179,9 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   if (options.failovers > 0) result.data["asked"] = options.failovers;
   result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;
   if (options.max_rto > 0) longest = longest_of_run;
-  if (!rows.empty() || longest > 0) {
-    result.reason += "; writes were down for up to " + Duration(longest);
-    result.data["writes-down-ms"] = static_cast<double>(longest) / 1e6;
+  if (!rows.empty() || longest->writes.length > 0) {
+    result.reason += OutageWords(*longest, timed);
+    result.data["writes-down-ms"] = static_cast<double>(longest->writes.length) / 1e6;
   }
   if (!rows.empty()) {
     const std::vector<std::string> timers = ChangedTimers(options);

@@ -1,6 +1,7 @@
 // What --max-rpo and --max-rto accept, and with which timers a failover is measured.
 #include "harness/controller/judge/judge_failovers.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/history/notation.h"
@@ -75,6 +76,33 @@ TEST(DowntimeLimit, NeedsAFaultButNoChangeOfLeader) {
   EXPECT_EQ(ResultOfLines({"p0@n1: a1 ok"}, options).verdict, Verdict::kVacuous);
   options.max_rto = 1'000'000'000;
   EXPECT_EQ(ResultOfLines(restart, options).verdict, Verdict::kInvalid);
+}
+
+/// n1 is killed, and n2 takes writes after `meanwhile`.
+std::string ReasonAfterFailover(const std::string& meanwhile, const std::string& later) {
+  return ResultOfLines({R"(nemesis: info leader {"node":"n1"} | p0@n1: w1 ok)",
+                        R"(nemesis: invoke start-kill {} | nemesis: info start-kill {})", meanwhile,
+                        R"(nemesis: info leader {"node":"n2"} | p0@n2: w2 ok)",
+                        R"(nemesis: invoke stop-kill {} | nemesis: info stop-kill {})",
+                        "p0@n2: w3 ok", later},
+                       TestOptions())
+      .reason;
+}
+
+TEST(LongestOutage, SaysWhyItExceedsTheDowntime) {
+  EXPECT_TRUE(ReasonAfterFailover("+300ms", "p0@n2: w4 ok").ends_with(" ms"));
+  EXPECT_TRUE(ReasonAfterFailover("+150ms | p1@n2: r=1 | +150ms", "p0@n2: w4 ok")
+                  .ends_with(" ms, while some reads succeeded"));
+}
+
+TEST(LongestOutage, IsToldApartFromThoseThatTheTableShows) {
+  const std::string reason = ReasonAfterFailover("+300ms", R"(
+      nemesis: invoke start-pause {} | nemesis: info start-pause {} | +2000ms
+      nemesis: invoke stop-pause {} | nemesis: info stop-pause {}
+      nemesis: invoke start-kill {} | nemesis: info start-kill {}
+      nemesis: info leader {"node":"n3"} | p0@n3: w4 ok | p0@n3: w5 ok)");
+  EXPECT_THAT(reason, testing::ContainsRegex("up to 30. ms in the failovers that could be timed, "
+                                             "and for 2[.0-9]* s from 3.. ms on$"));
 }
 
 TEST(UnchangedLeader, IsNotClaimedAfterAFaultHasHitIt) {
