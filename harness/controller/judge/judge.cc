@@ -18,6 +18,7 @@
 #include "harness/controller/guess/guess_model.h"
 #include "harness/controller/guess/read_independent.h"
 #include "harness/controller/judge/excused_exits.h"
+#include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/judge/write_story.h"
@@ -277,11 +278,12 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
     PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
   }
-  AddChecksOfRun(run, judges, &judgement);
+  const KeysOnDisks disks(run);
+  AddChecksOfRun(run, judges, &judgement, &disks);
   if (run.test) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, &judgement.results);
-    AddStoriesOfWrites(run, &judgement.results);
+    AddStoriesOfWrites(run.history, disks, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);

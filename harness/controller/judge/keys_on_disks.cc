@@ -9,9 +9,15 @@
 namespace cleave {
 namespace {
 
-/// The acknowledged writes that the disks look for, by the numbers of their keys.
-std::map<int64_t, uint32_t> FollowedWrites(const History& history) {
-  std::map<int64_t, uint32_t> writes;
+std::string NameOfFollowedNode(int id) { return "n" + std::to_string(id); }
+
+std::filesystem::path FileOfKeys(const std::filesystem::path& directory, int id) {
+  return directory / "nodes" / NameOfFollowedNode(id) / kFollowedKeysFile;
+}
+
+/// The acknowledged writes that the disks look for.
+FollowedWrites WritesToFollow(const History& history) {
+  FollowedWrites writes;
   const auto ops = history.operations();
   for (uint32_t i = 0; i < ops.size(); ++i) {
     if (ops[i].function != kWrite || ops[i].outcome != Outcome::kOk || ops[i].key == kNoKey)
@@ -19,52 +25,64 @@ std::map<int64_t, uint32_t> FollowedWrites(const History& history) {
     const Json key = history.values().ToJson(history.keys()[ops[i].key]);
     if (!key.is_string() || !IsKeyWrittenOnce(key.get<std::string>())) continue;
     const int64_t number = std::stoll(key.get<std::string>().substr(1));
-    if (number - kFirstKeyWrittenOnce < kMostFollowedKeys) writes.emplace(number, i);
+    if (number - kFirstKeyWrittenOnce < kMostFollowedKeys)
+      writes.emplace(number, FollowedWrite{i, history.times()[i].ret});
   }
   return writes;
 }
 
 }  // namespace
 
-KeysOnDisks::KeysOnDisks(const RecordedRun& run) : run_(run) {
-  constexpr size_t kFewestWrites = 5, kLeastPercentSeen = 90;
+KeysOnDisks::KeysOnDisks(const RecordedRun& run) {
   if (!run.test || run.test->origin == 0 || run.directory.empty()) return;
-  std::map<int64_t, uint32_t> writes;
-  for (int id = 1; id <= run.test->options.nodes; ++id) {
-    const std::string node = "n" + std::to_string(id);
-    std::ifstream lines(run.directory / "nodes" / node / kFollowedKeysFile);
-    if (lines.is_open() && writes.empty()) writes = FollowedWrites(run.history);
+  nodes_ = run.test->options.nodes;
+  // Most runs have no such files, and need no pass over their history.
+  for (int id = 1; id <= nodes_; ++id) {
+    if (std::error_code none; !exists(FileOfKeys(run.directory, id), none)) continue;
+    Read(run.directory, run.test->origin, WritesToFollow(run.history));
+    return;
+  }
+}
+
+KeysOnDisks::KeysOnDisks(const std::filesystem::path& directory, int nodes,
+                         const FollowedWrites& writes)
+    : nodes_(nodes) {
+  Read(directory, 0, writes);
+}
+
+void KeysOnDisks::Read(const std::filesystem::path& directory, int64_t origin,
+                       const FollowedWrites& writes) {
+  constexpr size_t kFewestWrites = 5, kLeastPercentSeen = 90;
+  for (int id = 1; id <= nodes_; ++id) {
+    std::ifstream lines(FileOfKeys(directory, id));
     int64_t time = 0, number = 0;
     char step = 0;
     for (std::string file; lines >> time >> step >> number >> std::ws && getline(lines, file);) {
-      if (!writes.contains(number)) continue;
-      steps_[writes[number]].push_back({time - run.test->origin, KeyStep{step}, node, file});
+      const auto write = writes.find(number);
+      if (write == writes.end()) continue;
+      Seen& seen = seen_[write->second.id];
+      seen.steps.push_back({time - origin, KeyStep{step}, NameOfFollowedNode(id), file});
+      if (KeyStep{step} == KeyStep::kSynced && time - origin <= write->second.acknowledged)
+        ++seen.synced;
     }
   }
-  if (writes.size() < kFewestWrites || 100 * steps_.size() < kLeastPercentSeen * writes.size())
-    steps_.clear();
+  if (writes.size() < kFewestWrites || 100 * seen_.size() < kLeastPercentSeen * writes.size())
+    seen_.clear();
 }
 
 const std::vector<StepOnDisk>* KeysOnDisks::StepsOf(uint32_t write) const {
-  return steps_.contains(write) ? &steps_.at(write) : nullptr;
-}
-
-size_t KeysOnDisks::CountSynced(uint32_t write) const {
-  return std::ranges::count_if(steps_.at(write), [&](const StepOnDisk& one) {
-    return one.step == KeyStep::kSynced && one.time <= run_.history.times()[write].ret;
-  });
+  return seen_.contains(write) ? &seen_.at(write).steps : nullptr;
 }
 
 std::string KeysOnDisks::SyncedAtAnswer(uint32_t write) const {
-  const int nodes = run_.test ? run_.test->options.nodes : 0;
-  return std::to_string(CountSynced(write)) + " of " + CountOf(nodes, "node");
+  return std::to_string(seen_.at(write).synced) + " of " + CountOf(nodes_, "node");
 }
 
 std::optional<CheckResult> KeysOnDisks::Durability() const {
-  if (steps_.empty()) return std::nullopt;
+  if (seen_.empty()) return std::nullopt;
   std::vector<std::pair<size_t, uint32_t>> counts;
-  counts.reserve(steps_.size());
-  for (const auto& write : steps_) counts.emplace_back(CountSynced(write.first), write.first);
+  counts.reserve(seen_.size());
+  for (const auto& [write, seen] : seen_) counts.emplace_back(seen.synced, write);
   std::ranges::sort(counts);
   const auto [usual, typical_write] = counts[counts.size() / 2];
   CheckResult result;
@@ -72,10 +90,6 @@ std::optional<CheckResult> KeysOnDisks::Durability() const {
                   " had synced it, and at the least " + std::to_string(counts.front().first);
   result.data = {{"usually", usual}, {"least", counts.front().first}, {"writes", counts.size()}};
   return result;
-}
-
-std::optional<CheckResult> SummarizeDurability(const RunFacts& facts) {
-  return KeysOnDisks(facts.run).Durability();
 }
 
 }  // namespace cleave

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "harness/controller/judge/run_checks.h"
+#include "harness/controller/judge/judge.h"
 #include "harness/run/record/followed_keys.h"
 
 namespace cleave {
@@ -14,10 +14,19 @@ struct StepOnDisk {
   std::string node, file;
 };
 
+struct FollowedWrite {
+  uint32_t id;           // in a run, the index of its operation
+  int64_t acknowledged;  // as in the history
+};
+/// By the numbers of their keys.
+using FollowedWrites = std::map<int64_t, FollowedWrite>;
+
+/// It stays empty unless the disks have shown nearly all acknowledged writes.
 class KeysOnDisks {
  public:
-  /// It stays empty unless the disks have shown nearly all acknowledged writes.
   explicit KeysOnDisks(const RecordedRun& run);
+  /// For a cluster that has no history. Times are nanoseconds since 1970.
+  KeysOnDisks(const std::filesystem::path& directory, int nodes, const FollowedWrites& writes);
 
   /// Of an acknowledged write; nullptr if it was not followed.
   const std::vector<StepOnDisk>* StepsOf(uint32_t write) const;
@@ -27,12 +36,15 @@ class KeysOnDisks {
   std::optional<CheckResult> Durability() const;
 
  private:
-  size_t CountSynced(uint32_t write) const;
+  struct Seen {
+    std::vector<StepOnDisk> steps;
+    size_t synced = 0;  // nodes, at the acknowledgement
+  };
 
-  const RecordedRun& run_;
-  std::map<uint32_t, std::vector<StepOnDisk>> steps_;
+  void Read(const std::filesystem::path& directory, int64_t origin, const FollowedWrites& writes);
+
+  int nodes_ = 0;
+  std::map<uint32_t, Seen> seen_;
 };
-
-std::optional<CheckResult> SummarizeDurability(const RunFacts& facts);
 
 }  // namespace cleave

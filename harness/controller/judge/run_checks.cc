@@ -29,6 +29,10 @@ std::optional<CheckResult> NoteInseparableServers(const RunFacts& facts) {
   return result;
 }
 
+std::optional<CheckResult> SummarizeDurability(const RunFacts& facts) {
+  return facts.disks != nullptr ? facts.disks->Durability() : std::nullopt;
+}
+
 struct RunCheck {
   const char* name;  // of its result
   /// Gives no result if it has nothing to say about this run.
@@ -103,9 +107,10 @@ Verdict VerdictOfRun(const TestRecord& test, const std::vector<CheckResult>& res
 
 }  // namespace
 
-void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* judgement) {
+void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* judgement,
+                    const KeysOnDisks* disks) {
   const TestRecord no_record = {};
-  const RunFacts facts = {run, run.test ? *run.test : no_record, judges, *judgement};
+  const RunFacts facts = {run, run.test ? *run.test : no_record, judges, *judgement, disks};
   std::vector<CheckResult>& results = judgement->results;
   for (CheckResult& result : results) {
     for (Anomaly& anomaly : result.anomalies) ExplainByOtherKey(run.history, &anomaly);

@@ -12,16 +12,20 @@
 
 namespace cleave {
 
+class KeysOnDisks;
+
 /// What a check may look at.
 struct RunFacts {
   const RecordedRun& run;
   const TestRecord& test;
   const Judges& judges;
   const Judgement& earlier;  // the results of the checkers, and of the rows above
+  const KeysOnDisks* disks = nullptr;
 };
 
 /// Adds the result of each row that has something to say, and sets the verdict of the run.
-void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* judgement);
+void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* judgement,
+                    const KeysOnDisks* disks = nullptr);
 
 /// The worst verdict of these results.
 Verdict WorstOf(const std::vector<CheckResult>& results);

@@ -26,15 +26,32 @@ std::optional<uint32_t> WriteMissedBy(const History& history, const Anomaly& ano
   return missed;
 }
 
+/// The read that the anomaly blames. A loss cites the final read, but an earlier one may have
+/// missed the write already.
+std::optional<uint32_t> ReadThatMissed(const History& history, const Anomaly& anomaly) {
+  const auto ops = history.operations();
+  if (anomaly.name == "lost" && anomaly.operations.size() == 2) {
+    const Operation &write = ops[anomaly.operations[0]], &last = ops[anomaly.operations[1]];
+    const auto first = std::ranges::find_if(ops, [&](const Operation& op) {
+      return op.function == kRead && op.outcome == Outcome::kOk && op.key == last.key &&
+             op.call > write.ret && op.output == last.output;
+    });
+    if (first != ops.end()) return static_cast<uint32_t>(first - ops.begin());
+  }
+  const Json& accused = ListAt(anomaly.detail, "accused");
+  if (anomaly.name != "stale-read" || accused.size() != 1) return std::nullopt;
+  for (const uint32_t i : anomaly.operations) {
+    if (accused[0] == ops[i].call && ops[i].function == kRead) return i;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly) {
   const auto ops = history.operations();
-  const Json& accused = ListAt(anomaly.detail, "accused");
-  if (anomaly.name != "stale-read" || accused.size() != 1) return std::nullopt;
-  const auto miss = std::ranges::find_if(anomaly.operations,
-                                         [&](uint32_t i) { return accused[0] == ops[i].call; });
-  if (miss == anomaly.operations.end() || ops[*miss].function != kRead) return std::nullopt;
+  const std::optional<uint32_t> miss = ReadThatMissed(history, anomaly);
+  if (!miss) return std::nullopt;
   const Operation& stale = ops[*miss];
   const std::optional<uint32_t> write = WriteMissedBy(history, anomaly, stale);
   if (!write) return std::nullopt;
@@ -56,14 +73,20 @@ std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly
   }
   // Only a miss after all faults have ended shows that the write stays away.
   const auto at_end = [&, phase = FinalPhase(history)](ValueId result) {
-    return std::ranges::any_of(last_reads, [&](const auto& last) {
-      return ops[last.second].call > phase && ops[last.second].output == result;
-    });
+    std::optional<uint32_t> latest;
+    for (const auto& [node, read] : last_reads) {
+      if (ops[read].call > phase && ops[read].output == result)
+        latest = std::max(latest.value_or(0), read);
+    }
+    return latest;
   };
-  if (deleted || !at_end(stale.output)) {
+  const std::optional<uint32_t> lacks = at_end(stale.output), shows = at_end(value);
+  if (deleted || !lacks) {
     if (fate.seen_after) fate.kind = WriteFate::kCameBack;
-  } else if (at_end(value)) {
+  } else if (shows) {
     fate.kind = WriteFate::kLackedByNode;
+    fate.last_miss = *lacks;  // Another node may have missed it later, and then caught up.
+    fate.last_sight = *shows;
   } else {
     fate.kind = fate.seen_before || fate.seen_after ? WriteFate::kVanished : WriteFate::kNeverSeen;
   }

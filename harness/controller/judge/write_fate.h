@@ -22,9 +22,11 @@ struct WriteFate {
   uint32_t write = 0, miss = 0;
   std::optional<uint32_t> seen_before, seen_after;  // reads, before and after `miss`
   uint32_t last_miss = 0;                           // the last read with the result of `miss`
+  uint32_t last_sight = 0;  // kLackedByNode: another node's last read, which shows the write
 };
 
-/// Nothing unless the anomaly blames one read of a register for missing one write. O(operations).
+/// Nothing unless the anomaly blames one read of a register for missing one write, or says that
+/// such a write was lost. O(operations).
 std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly);
 
 }  // namespace cleave

@@ -5,22 +5,40 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/write_fate.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
+#include "harness/run/record/run_effort.h"
 #include "reports/facts.h"
 #include "reports/timeline/events.h"
 
 namespace cleave {
 namespace {
 
+struct LeaderInStory {
+  int64_t time;
+  std::string node;  // "": none
+  bool guessed;
+};
+
+/// Those that the store has named, and those that Cleave has guessed while it named none.
+std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history) {
+  std::vector<LeaderInStory> leaders;
+  for (const auto& [time, node] : LeadersNamed(history)) leaders.push_back({time, node, false});
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != kGuessedLeaderMark) continue;
+    leaders.push_back({event.time, TextAt(history.values().ToJson(event.value), "node"), true});
+  }
+  std::ranges::stable_sort(leaders, {}, &LeaderInStory::time);
+  return leaders;
+}
+
 /// What all stories of a run draw on.
 struct StorySources {
   const History& history;
-  KeysOnDisks disks;
-  std::vector<LeaderNamed> leaders = LeadersNamed(history);
+  const KeysOnDisks& disks;
+  std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history);
   std::vector<FaultSpan> faults = FaultsAsStruck(history);
 };
 
@@ -68,13 +86,26 @@ class WriteStory {
                                  std::max(kLeastLongWait, kTimesTheUsual * waits[waits.size() / 2]);
   }
 
+  /// A run that stops early reads so soon that a slow node may not have caught up yet.
+  std::string LastReadsInWords() const {
+    const int64_t read = history_.times()[fate_.last_miss].call;
+    int64_t since = Acknowledged() ? write_.ret : write_.call;
+    std::string what = Acknowledged() ? "the acknowledgement" : "the write was sent";
+    for (const FaultSpan& fault : run_.faults) {
+      if (!fault.healed || fault.healed.time <= since || fault.healed.time > read) continue;
+      since = fault.healed.time;
+      what = "the last fault had ended";
+    }
+    return "The last read on " + NodeOf(fate_.last_miss) + " still missed the write, " +
+           Duration(read - since) + " after " + what + ". The last read on " +
+           NodeOf(fate_.last_sight) + " saw it.";
+  }
+
   std::string FateInWords() const {
     switch (fate_.kind) {
       case WriteFate::kNeverSeen: return "The write was never seen.";
       case WriteFate::kVanished: return "The write was seen, and then vanished.";
-      case WriteFate::kLackedByNode:
-        return "In the end " + NodeOf(fate_.last_miss) +
-               " still lacks the write, and another node has it.";
+      case WriteFate::kLackedByNode: return LastReadsInWords();
       case WriteFate::kCameBack: return "The read was behind: the value came back.";
       case WriteFate::kUntold: break;
     }
@@ -94,17 +125,21 @@ class WriteStory {
                       "A read on " + NodeOf(read) + verb + value + "."});
   }
 
+  /// What follows the name of the node that got the write.
+  std::string RoleAtCall() const {
+    const auto next = std::ranges::upper_bound(run_.leaders, write_.call, {}, &LeaderInStory::time);
+    if (next == run_.leaders.begin() || (next - 1)->node != NodeOf(fate_.write)) return "";
+    return (next - 1)->guessed ? ", which seemed to lead (a guess)" : ", the last known leader";
+  }
+
   void AddOperations() {
     const std::string node = NodeOf(fate_.write);
-    const auto next = std::ranges::upper_bound(run_.leaders, write_.call, {}, &LeaderNamed::time);
-    const bool led = next != run_.leaders.begin() && (next - 1)->node == node;
     const std::string value =
         history_.values().ToShortText(ValueStoredBy(history_, history_.operations()[fate_.write]));
     steps_.push_back({write_.call,
                       {node},
                       "client",
-                      "A client sent the write of " + value + " to " + node +
-                          (led ? ", the last known leader." : ".")});
+                      "A client sent the write of " + value + " to " + node + RoleAtCall() + "."});
     if (Acknowledged()) {
       std::string text =
           node + " acknowledged it after " + Duration(write_.ret - write_.call) + ".";
@@ -153,17 +188,22 @@ class WriteStory {
   void AddFaultsAndLeaders() {
     constexpr ptrdiff_t kStepsAtEachEnd = 3;
     const int64_t end = history_.times()[fate_.miss].ret;
+    const uint32_t last_read = std::max(fate_.last_miss, fate_.seen_after.value_or(0));
     for (const FaultSpan& fault : run_.faults) {
       if (NeverStruck(fault) || fault.asked.time > end ||
           (fault.healed && fault.healed.time < write_.call))
         continue;
       steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120)});
-      if (fault.healed && fault.healed.time < end)
-        steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + " ended"});
+      if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
+      const std::string restart =
+          EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
+      steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + " ended" + restart});
     }
-    for (const LeaderNamed& leader : run_.leaders) {
+    for (const LeaderInStory& leader : run_.leaders) {
       if (leader.node.empty() || leader.time <= write_.call || leader.time > end) continue;
-      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + " was seen to lead."});
+      const char* const words =
+          leader.guessed ? " seemed to lead (a guess)." : " was seen to lead.";
+      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words});
     }
     std::ranges::stable_sort(steps_, {}, &Step::time);
     const ptrdiff_t between = std::ssize(steps_) - 2 * kStepsAtEachEnd;
@@ -183,7 +223,8 @@ class WriteStory {
 
 }  // namespace
 
-void AddStoriesOfWrites(const RecordedRun& run, std::vector<CheckResult>* results) {
+void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
+                        std::vector<CheckResult>* results) {
   static const std::map<WriteFate::Kind, const char*> kFatesInIds = {
       {WriteFate::kNeverSeen, "never seen"},
       {WriteFate::kVanished, "vanished"},
@@ -191,11 +232,11 @@ void AddStoriesOfWrites(const RecordedRun& run, std::vector<CheckResult>* result
   std::optional<StorySources> sources;
   for (CheckResult& result : *results) {
     for (Anomaly& anomaly : result.anomalies) {
-      const std::optional<WriteFate> fate = FateOfMissedWrite(run.history, anomaly);
+      const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly);
       if (!fate) continue;
-      if (!sources) sources.emplace(StorySources{run.history, KeysOnDisks(run)});
+      if (!sources) sources.emplace(StorySources{history, disks});
       anomaly.detail["story"] = WriteStory(*sources, *fate).Tell();
-      if (kFatesInIds.contains(fate->kind))
+      if (anomaly.name == "stale-read" && kFatesInIds.contains(fate->kind))
         anomaly.detail["needs"]["fate"] = kFatesInIds.at(fate->kind);
     }
     // A write that stays away says the most, and a proof with two suspects the least.

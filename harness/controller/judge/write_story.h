@@ -1,13 +1,14 @@
-// Tells what happened to the write that a stale read has missed, from its call on.
+// Tells what happened to the write that a stale read has missed, or that was lost.
 #pragma once
 
-#include "harness/controller/judge/judge.h"
+#include "harness/controller/judge/keys_on_disks.h"
 
 namespace cleave {
 
 /// Adds "story" to the detail of such anomalies: a "headline", and "steps" that each have a "time",
-/// "nodes", a "kind" and a "text". A write that stays away also gets a "fate" among the "needs".
-/// The story has "followed" if the disks have seen the write.
-void AddStoriesOfWrites(const RecordedRun& run, std::vector<CheckResult>* results);
+/// "nodes", a "kind" and a "text". If a stale read's write stays away, it also gets a "fate"
+/// among the "needs". The story has "followed" if the disks have seen the write.
+void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
+                        std::vector<CheckResult>* results);
 
 }  // namespace cleave
