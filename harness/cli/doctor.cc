@@ -8,7 +8,9 @@
 #include "harness/cli/test_arguments.h"
 #include "harness/cluster/probe/probe.h"
 #include "harness/controller/doctor/fault_trials.h"
+#include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/doctor/rehearsal.h"
+#include "harness/controller/doctor/rehearse_durability.h"
 #include "harness/controller/doctor/remote_doctor.h"
 #include "harness/controller/doctor/stray_files.h"
 #include "harness/controller/plan/plan_files.h"
@@ -27,9 +29,11 @@ int RehearseFile(const std::string& file, const TestRequest& options) {
     throw UsageError(file + " is no target file of a store, so there is nothing to rehearse");
   }
   RequireMachine(plan);
-  return OnRehearsalStage([&plan](const std::filesystem::path& folder) {
-    const Rehearsal rehearsal =
+  const bool has_fuse = WhyMachineLacks("FUSE").empty();
+  return OnRehearsalStage([&plan, has_fuse](const std::filesystem::path& folder) {
+    Rehearsal rehearsal =
         PrivateFilesOf(plan) ? Rehearse(plan, folder) : RehearseWatchingFiles(plan, folder);
+    if (has_fuse && rehearsal.Fits()) RehearseDurability(plan, folder / "slow", &rehearsal);
     std::cout << ScreenOf(rehearsal) << std::flush;
     return rehearsal.Fits() ? 0 : kEnvironment;
   });

@@ -179,11 +179,13 @@ int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder
 }
 
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
-                   const RehearsalStep& instead) {
+                   const RehearsalStep& instead, bool disks) {
   Rehearsal result;
   asio::io_context io(1);
-  const auto cluster = MakeLocalCluster(
-      io, {.nodes = plan.options.nodes, .run_directory = folder, .files = PrivateFilesOf(plan)});
+  const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes,
+                                             .run_directory = folder,
+                                             .disks = disks,
+                                             .files = PrivateFilesOf(plan)});
   const std::unique_ptr<Target> target = MakeTarget(plan);
   std::map<std::string, ServerLogs> logs;
   RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result, logs};

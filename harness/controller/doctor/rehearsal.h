@@ -42,9 +42,10 @@ using RehearsalStep = std::function<asio::awaitable<void>(const RehearsedStore& 
 int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work);
 
 /// Call it on that stage. The plan's target must come from a target file that has "start". The
-/// nodes get their folders below `folder`. `instead` replaces all steps after the start.
+/// nodes get their folders below `folder`. `instead` replaces all steps after the start. With
+/// `disks`, the nodes get disks that can fail, which needs FUSE.
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
-                   const RehearsalStep& instead = nullptr);
+                   const RehearsalStep& instead = nullptr, bool disks = false);
 
 /// The kinds of response, the findings, and what to add.
 std::string ScreenOf(const Rehearsal& rehearsal);

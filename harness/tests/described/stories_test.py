@@ -37,17 +37,23 @@ LOSS = {"faults": [{"after": {"ok": 100}, "f": "start-power-loss",
 
 
 class Stories(Case):
-    def lose_power(self, code, habit):
+    def store(self, habit):
         needs_namespaces()
         try:
             open("/dev/fuse", "r+b", buffering=0).close()
         except OSError:
             self.skipTest("this machine has no FUSE")
         self.write("kv.py", SERVER)
-        store = {"name": "kv", "nodes": 1, "start": ["python3", "{dir}/kv.py", "{ip}", habit],
-                 "ready": LINE["url"], "client": {"register": {
-                     "read": LINE | {"send": "{key}"}, "write": LINE | {"send": "{key} {value}"}}}}
-        return self.run_store(code, store, "--schedule", self.write("loss.json", LOSS), "--seed", 1,
+        return {"name": "kv", "nodes": 1, "start": ["python3", "{dir}/kv.py", "{ip}", habit],
+                "ready": LINE["url"], "client": {"register": {
+                    "read": LINE | {"send": "{key}"}, "write": LINE | {"send": "{key} {value}"}}}}
+
+    def doctor(self, habit):
+        return " ".join(self.cleave(0, "doctor", self.write("kv.json", self.store(habit))).split())
+
+    def lose_power(self, code, habit):
+        return self.run_store(code, self.store(habit), "--seed", 1,
+                              "--schedule", self.write("loss.json", LOSS),
                               "--ops", 300, "--rate", 60, "--concurrency", 3, "--keep-going")
 
     def test_a_valid_run_says_how_durable_its_acknowledgements_were(self):
@@ -66,6 +72,13 @@ class Stories(Case):
 
     def test_nothing_is_said_of_disks_that_do_not_show_the_keys(self):
         self.assertNotIn("had synced", self.lose_power(1, "scrambles") + self.stored("report.html"))
+
+    def test_doctor_counts_only_the_syncs_that_the_store_waits_for(self):
+        self.assertIn("usually 1 of 1 node had synced it, and at the least 1", self.doctor("syncs"))
+        self.assertIn("usually 0 of 1 node had synced it", self.doctor("forgets"))
+
+    def test_doctor_claims_nothing_if_the_disks_do_not_show_the_keys(self):
+        self.assertNotIn("durability", self.doctor("scrambles"))
 
 
 if __name__ == "__main__":
