@@ -28,12 +28,6 @@ constexpr int64_t kPatienceWithoutLag = 3 * kSecond;
 constexpr int kAttemptsOfCommand = 3;
 constexpr char kOfLastWrites[] = "The data includes Cleave's last writes, which the history lacks.";
 
-std::vector<std::string> NodesIn(const Dumps& dumps) {
-  std::vector<std::string> nodes;
-  for (const auto& [node, dump] : dumps) nodes.push_back(node);
-  return nodes;
-}
-
 class StepsOnStore : public AuditSteps {
  public:
   StepsOnStore(const AuditPlan& plan, const TestSetup& setup, const RunMemory& memory,
@@ -398,10 +392,7 @@ class StepsOnStore : public AuditSteps {
           co_return;
         }
         const size_t objects = left_out_.Compared(after).size();
-        ReportRestart(how, std::move(found), after,
-                      after.size() > 1
-                          ? "each of " + CountOf(after.size(), "node") + " still has its own data"
-                          : after.begin()->first + " has the same " + CountOf(objects, "object"));
+        ReportRestart(how, std::move(found), after, WordsOfSameData(after, objects));
         co_return;
       }
       if (changed && pace.elapsed() > limit_) {

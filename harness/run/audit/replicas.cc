@@ -3,7 +3,21 @@
 
 #include <algorithm>
 
+#include "harness/history/verdict_words.h"
+
 namespace cleave {
+
+std::vector<std::string> NodesIn(const Dumps& dumps) {
+  std::vector<std::string> nodes;
+  for (const auto& [node, dump] : dumps) nodes.push_back(node);
+  return nodes;
+}
+
+std::string WordsOfSameData(const Dumps& after, size_t objects) {
+  if (after.size() > 1)
+    return "each of " + CountOf(after.size(), "node") + " still has its own data";
+  return after.begin()->first + " has the same " + CountOf(objects, "object");
+}
 
 std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& after,
                                            const Ignored& ignored) {

@@ -7,6 +7,11 @@ namespace cleave {
 
 using Dumps = std::map<std::string, Dump>;  // by node
 
+std::vector<std::string> NodesIn(const Dumps& dumps);
+
+/// What the record says of a restart that has changed none of so many objects.
+std::string WordsOfSameData(const Dumps& after, size_t objects);
+
 /// Compares each node that is in both with itself. Another node may have taken over a shard.
 std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& after,
                                            const Ignored& ignored);
