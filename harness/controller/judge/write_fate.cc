@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "harness/base/json_at.h"
 #include "harness/controller/judge/other_keys.h"
@@ -59,11 +60,13 @@ std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly
   WriteFate fate = {WriteFate::kUntold, *write, *miss, std::nullopt, std::nullopt, *miss};
   const ValueId value = ValueStoredBy(history, ops[*write]);
   std::map<uint16_t, uint32_t> last_reads;  // by node
+  std::set<ValueId> newer = {value};        // and the values of the writes after it
   bool deleted = false;
   for (uint32_t i = 0; i < ops.size(); ++i) {
     const Operation& op = ops[i];
     if (op.key != stale.key || op.outcome == Outcome::kFail) continue;
     deleted = deleted || (op.function == kDelete && i > *write);
+    if (op.call > ops[*write].ret) newer.insert(ValueStoredBy(history, op));
     if (op.function != kRead || op.outcome != Outcome::kOk) continue;
     last_reads[history.nodes()[i]] = i;
     if (op.output == stale.output && i > *miss && !deleted) fate.last_miss = i;
@@ -72,15 +75,16 @@ std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly
     if (op.call > stale.ret && !fate.seen_after) fate.seen_after = i;
   }
   // Only a miss after all faults have ended shows that the write stays away.
-  const auto at_end = [&, phase = FinalPhase(history)](ValueId result) {
+  const auto at_end = [&, phase = FinalPhase(history)](const std::set<ValueId>& results) {
     std::optional<uint32_t> latest;
     for (const auto& [node, read] : last_reads) {
-      if (ops[read].call > phase && ops[read].output == result)
+      if (ops[read].call > phase && results.contains(ops[read].output))
         latest = std::max(latest.value_or(0), read);
     }
     return latest;
   };
-  const std::optional<uint32_t> lacks = at_end(stale.output), shows = at_end(value);
+  newer.erase(stale.output);
+  const std::optional<uint32_t> lacks = at_end({stale.output}), shows = at_end(newer);
   if (deleted || !lacks) {
     if (fate.seen_after) fate.kind = WriteFate::kCameBack;
   } else if (shows) {

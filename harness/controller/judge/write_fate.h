@@ -13,7 +13,7 @@ struct WriteFate {
   enum Kind : uint8_t {
     kNeverSeen,
     kVanished,
-    kLackedByNode,  // other nodes still show it
+    kLackedByNode,  // other nodes show it, or a later write
     kCameBack,      // the read was only behind
     kUntold,        // later writes hide whether it was lost
   };
@@ -22,7 +22,7 @@ struct WriteFate {
   uint32_t write = 0, miss = 0;
   std::optional<uint32_t> seen_before, seen_after;  // reads, before and after `miss`
   uint32_t last_miss = 0;                           // the last read with the result of `miss`
-  uint32_t last_sight = 0;  // kLackedByNode: another node's last read, which shows the write
+  uint32_t last_sight = 0;  // kLackedByNode: another node's last read, with this or a later write
 };
 
 /// Nothing unless the anomaly blames one read of a register for missing one write, or says that

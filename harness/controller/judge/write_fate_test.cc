@@ -15,6 +15,7 @@ TEST(WriteFates, FollowFromTheOtherReads) {
       {"p1@b: r=nil" + end + "p0@a: r=nil", WriteFate::kNeverSeen},
       {"p0@a: r=1 | p1@b: r=nil" + end + "p1@b: r=nil", WriteFate::kVanished},
       {"p1@b: r=nil" + end + "p0@a: r=1 | p1@b: r=nil", WriteFate::kLackedByNode},
+      {"p1@b: r=nil | p0@a: w2 ok" + end + "p0@a: r=2 | p1@b: r=nil", WriteFate::kLackedByNode},
       {"p1@b: r=nil" + end + "p1@b: r=nil | p1@b: r=1", WriteFate::kCameBack},
       {"p1@b: r=nil | p0@a: w2 ok" + end + "p1@b: r=2", WriteFate::kUntold},
       {"p1@b: r=nil | p1@b: r=nil", WriteFate::kUntold}};

@@ -96,9 +96,10 @@ class WriteStory {
       since = fault.healed.time;
       what = "the last fault had ended";
     }
+    const ValueId elsewhere = history_.operations()[fate_.last_sight].output;
     return "The last read on " + NodeOf(fate_.last_miss) + " still missed the write, " +
            Duration(read - since) + " after " + what + ". The last read on " +
-           NodeOf(fate_.last_sight) + " saw it.";
+           NodeOf(fate_.last_sight) + " returned " + history_.values().ToShortText(elsewhere) + ".";
   }
 
   std::string FateInWords() const {

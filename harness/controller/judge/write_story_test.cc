@@ -40,7 +40,7 @@ TEST(WriteStories, SayHowSoonTheLastReadOfALaggingNodeCame) {
       p0@n1: w1 ok | +5000ms | nemesis: invoke stop-pause {} | nemesis: info stop-pause {})";
   EXPECT_THAT(StoryOfStaleRead(fault + kBeforeFinalReads + "p1@n3: r=nil | p0@n1: r=1"),
               testing::HasSubstr("The last read on n3 still missed the write, 2 ms after the last "
-                                 "fault had ended. The last read on n1 saw it."));
+                                 "fault had ended. The last read on n1 returned 1."));
 }
 
 TEST(WriteStories, TellOfARestartBeforeTheLastRead) {
