@@ -72,7 +72,7 @@ struct TestSetup {
   bool accepts_failures = false;
   std::optional<int64_t> client_pause = std::nullopt;  // in place of the usual RunnerConfig::pause
   std::function<int64_t()> listen = nullptr;           // RunnerConfig::listen in the main phase
-  std::vector<std::string> ends_at = {};  // anomalies that end the main phase despite keep_going
+  std::vector<std::string> ends_at = {};  // anomalies that end the run at once, without final reads
 };
 
 /// The caller's callbacks as one part, and then `parts`.

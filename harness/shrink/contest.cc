@@ -95,7 +95,8 @@ std::optional<Scenario> Contest::Fastest(const std::vector<Scenario>& candidates
     std::erase_if(open, [record](const Entry* entry) {
       const FailureTally& tally = entry->tally;
       const int left = kRuns - tally.runs;
-      return left <= 0 || (tally.seconds + left) / (tally.failed + left) > record;
+      if (left <= 0) return true;
+      return tally.runs > 1 && (tally.seconds + left) / (tally.failed + left) > record;
     });
     DropLate(deadline, &open);
     std::ranges::stable_sort(open, {}, [](const Entry* entry) {
@@ -103,7 +104,7 @@ std::optional<Scenario> Contest::Fastest(const std::vector<Scenario>& candidates
     });
     std::vector<Entry*> batch;
     for (Entry* entry : open) {
-      batch.insert(batch.end(), entry->tally.runs == 0 ? 1 : kRuns - entry->tally.runs, entry);
+      batch.insert(batch.end(), entry->tally.failed == 0 ? 1 : kRuns - entry->tally.runs, entry);
     }
     batch.resize(std::min(batch.size(), jobs_));
     if (!batch.empty()) RunBatch(batch, deadline);

@@ -46,8 +46,8 @@ class Contest {
   /// Returns a candidate that passes, and prefers early ones. Nothing if none does in time.
   std::optional<Scenario> Winner(const std::vector<Scenario>& candidates, const Hurdle& hurdle,
                                  double deadline);
-  /// Gives three runs to each candidate that can still win, and returns the one with the most
-  /// failures per second. It must have failed twice.
+  /// Gives each candidate two runs, and a third if it can still win. Returns the one with the most
+  /// failures per second, which must have failed twice.
   std::optional<Scenario> Fastest(const std::vector<Scenario>& candidates, double deadline);
   /// Gives each candidate one more run.
   void Sample(const std::vector<Scenario>& candidates, double deadline);

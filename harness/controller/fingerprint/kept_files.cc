@@ -6,11 +6,12 @@
 #include <unistd.h>
 
 #include <array>
+#include <cstdlib>
 #include <map>
-#include <random>
 
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
+#include "harness/base/scoped_fd.h"
 #include "harness/controller/fingerprint/code_files.h"
 #include "harness/controller/fingerprint/file_hash.h"
 #include "harness/run/logins/secrets.h"
@@ -40,9 +41,10 @@ void StampKeptFile(const fs::path& copy, const std::string& hash) {
 }
 
 void CopyIfUnchanged(const fs::path& file, const std::string& hash, const fs::path& folder) {
-  const fs::path part = folder / (hash + "." + std::to_string(std::random_device()()));
+  std::string part = folder / "part-XXXXXX";
+  if (ScopedFd(mkstemp(part.data())).get() < 0) return;
   std::error_code failed;
-  fs::copy_file(file, part, failed);
+  fs::copy_file(file, part, fs::copy_options::overwrite_existing, failed);
   if (!failed && Sha256OfFile(part) == hash) {
     fs::permissions(part, fs::perms::owner_read | fs::perms::owner_exec, failed);
     fs::rename(part, folder / hash, failed);
@@ -52,7 +54,8 @@ void CopyIfUnchanged(const fs::path& file, const std::string& hash, const fs::pa
 
 void RemoveOldestKeptFiles(const fs::path& folder, uintmax_t room) {
   std::multimap<std::pair<time_t, int64_t>, std::pair<fs::path, uintmax_t>, std::greater<>> by_age;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
+  std::error_code gone;  // Another run may be at the same work.
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, gone)) {
     struct stat file = {};
     if (stat(entry.path().c_str(), &file) != 0) continue;
     by_age.emplace(std::pair(file.st_atim.tv_sec, file.st_atim.tv_nsec),
@@ -61,30 +64,32 @@ void RemoveOldestKeptFiles(const fs::path& folder, uintmax_t room) {
   uintmax_t used = 0;
   for (const auto& [age, copy] : by_age) {
     used += copy.second;
-    if (used > room) fs::remove(copy.first);
+    if (used > room) fs::remove(copy.first, gone);
   }
 }
 
 }  // namespace
 
-void KeepFiles(const Json& files, const KeptFilesLimits& limits) try {
+void KeepFiles(const Json& files, const KeptFilesLimits& limits) {
   const fs::path folder = FolderOfKeptFiles();
   if (folder.empty() || !files.is_object() || files.empty()) return;
-  fs::create_directories(folder);
-  fs::permissions(folder, fs::perms::owner_all);
+  std::error_code no_cache;  // A comparison says what it lacks.
+  fs::create_directories(folder, no_cache);
+  fs::permissions(folder, fs::perms::owner_all, no_cache);
+  if (no_cache) return;
   uintmax_t used = 0;
   for (const auto& entry : files.items()) {
     const std::string hash = entry.value();
     std::error_code gone;
     const uintmax_t size = fs::file_size(entry.key(), gone);
     if (gone || used + size > limits.of_run) continue;
-    if (KeptFile(hash).empty() && MayBeKept(entry.key())) CopyIfUnchanged(entry.key(), hash, folder);
+    const bool is_new = KeptFile(hash).empty();
+    if (is_new && MayBeKept(entry.key())) CopyIfUnchanged(entry.key(), hash, folder);
     if (KeptFile(hash).empty()) continue;
     used += size;
     StampKeptFile(folder / hash, hash);
   }
   RemoveOldestKeptFiles(folder, limits.in_all);
-} catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the comparison says what it lacks
 }
 
 void KeepFilesOfRun(const fs::path& run) {

@@ -22,7 +22,7 @@ struct KeptFilesLimits {
 };
 
 /// `files` has a hash for each path. Leaves out what has changed since, what is no code, and a
-/// script with a secret. The copies that were needed longest ago make room. Never throws.
+/// script with a secret. The copies that were needed longest ago make room.
 void KeepFiles(const Json& files, const KeptFilesLimits& limits = {});
 /// The same for the own files in the run's test.json.
 void KeepFilesOfRun(const std::filesystem::path& run);
