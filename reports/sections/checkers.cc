@@ -1,4 +1,5 @@
 // The verdict and the reason of every checker.
+#include "harness/base/json_at.h"
 #include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -14,7 +15,8 @@ std::string RenderCheckers(const ReportInput& input) {
   std::vector<Row> rows;
   for (const StoredCheck& check : results.checks) {
     rows.push_back({"<b>" + Escape(check.name) + "</b>",
-                    VerdictBadge(check.skipped ? "skipped" : check.verdict), WithCode(check.reason),
+                    VerdictBadge(check.skipped ? "skipped" : check.verdict),
+                    WithCode(check.reason + TextAt(check.data, "reason-continued")),
                     check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count)});
   }
   return Table({"Checker", "Verdict", "Reason", "Anomalies"}, rows, "Verdicts of all checkers");

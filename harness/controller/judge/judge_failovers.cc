@@ -108,17 +108,14 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
 
 /// `timed` is the longest outage that a row shows. The words must explain a figure that no row has,
 /// and one that exceeds the downtime, which any success ends.
-std::string OutageWords(const Failover& longest, std::optional<int64_t> timed) {
-  std::string words = "; writes were down for up to ";
-  if (timed && *timed < longest.writes.length) {
-    words += Duration(*timed) + " in the failovers that could be timed, and for " +
-             Duration(longest.writes.length) + " from " + Duration(longest.writes.begin) + " on";
-  } else {
-    words += Duration(longest.writes.length);
-    if (!timed) words += ", from " + Duration(longest.writes.begin) + " on";
+std::string NoteOnOutage(const Failover& longest, std::optional<int64_t> timed) {
+  std::string words;
+  if (!timed || *timed < longest.writes.length) {
+    words += "; the longest outage began at " + Duration(longest.writes.begin);
+    words += ", and no row has it";
   }
   const bool reads_went_on = longest.reads.length < longest.writes.length / 10 * 9;
-  return words + (reads_went_on ? ", while some reads succeeded" : "");
+  return words + (reads_went_on ? "; some reads succeeded during that outage" : "");
 }
 
 /// Not set if the run knows no leader, and nothing else is worth a row.
@@ -180,7 +177,10 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;
   if (options.max_rto > 0) longest = longest_of_run;
   if (!rows.empty() || longest->writes.length > 0) {
-    result.reason += OutageWords(*longest, timed);
+    result.reason += "; writes were down for up to " + Duration(longest->writes.length);
+    // Programs may read the reason, so only a screen and the report continue it.
+    const std::string note = NoteOnOutage(*longest, timed);
+    if (!note.empty()) result.data["reason-continued"] = note;
     result.data["writes-down-ms"] = static_cast<double>(longest->writes.length) / 1e6;
   }
   if (!rows.empty()) {

@@ -80,19 +80,19 @@ TEST(DowntimeLimit, NeedsAFaultButNoChangeOfLeader) {
 
 /// n1 is killed, and n2 takes writes after `meanwhile`.
 std::string ReasonAfterFailover(const std::string& meanwhile, const std::string& later) {
-  return ResultOfLines({R"(nemesis: info leader {"node":"n1"} | p0@n1: w1 ok)",
-                        R"(nemesis: invoke start-kill {} | nemesis: info start-kill {})", meanwhile,
-                        R"(nemesis: info leader {"node":"n2"} | p0@n2: w2 ok)",
-                        R"(nemesis: invoke stop-kill {} | nemesis: info stop-kill {})",
-                        "p0@n2: w3 ok", later},
-                       TestOptions())
-      .reason;
+  const CheckResult result = ResultOfLines(
+      {R"(nemesis: info leader {"node":"n1"} | p0@n1: w1 ok)",
+       R"(nemesis: invoke start-kill {} | nemesis: info start-kill {})", meanwhile,
+       R"(nemesis: info leader {"node":"n2"} | p0@n2: w2 ok)",
+       R"(nemesis: invoke stop-kill {} | nemesis: info stop-kill {})", "p0@n2: w3 ok", later},
+      TestOptions());
+  return result.reason + result.data.value("reason-continued", "");
 }
 
 TEST(LongestOutage, SaysWhyItExceedsTheDowntime) {
   EXPECT_TRUE(ReasonAfterFailover("+300ms", "p0@n2: w4 ok").ends_with(" ms"));
   EXPECT_TRUE(ReasonAfterFailover("+150ms | p1@n2: r=1 | +150ms", "p0@n2: w4 ok")
-                  .ends_with(" ms, while some reads succeeded"));
+                  .ends_with(" ms; some reads succeeded during that outage"));
 }
 
 TEST(LongestOutage, IsToldApartFromThoseThatTheTableShows) {
@@ -101,8 +101,8 @@ TEST(LongestOutage, IsToldApartFromThoseThatTheTableShows) {
       nemesis: invoke stop-pause {} | nemesis: info stop-pause {}
       nemesis: invoke start-kill {} | nemesis: info start-kill {}
       nemesis: info leader {"node":"n3"} | p0@n3: w4 ok | p0@n3: w5 ok)");
-  EXPECT_THAT(reason, testing::ContainsRegex("up to 30. ms in the failovers that could be timed, "
-                                             "and for 2[.0-9]* s from 3.. ms on$"));
+  EXPECT_THAT(reason, testing::ContainsRegex("up to 2[.0-9]* s; the longest outage began at 3.. "
+                                             "ms, and no row has it$"));
 }
 
 TEST(UnchangedLeader, IsNotClaimedAfterAFaultHasHitIt) {

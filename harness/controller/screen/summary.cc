@@ -180,7 +180,8 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   std::string text =
       "  " + result.checker + ": " + (skipped ? "skipped" : VerdictName(result.verdict));
   // An environment's error quotes logs below its first line. results.json has them.
-  if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
+  const std::string more = on_screen ? TextAt(result.data, "reason-continued") : "";
+  if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + more + ")";
   SummaryLines lines = {{SummaryLine::kPlain, text}};
   AddDoubts(result, 4, &lines);
   AddWarning(result, 4, &lines);
