@@ -31,6 +31,10 @@ const char* FaultOfHandover(Handover how) {
   return kNames[static_cast<int>(how)];
 }
 
+bool IsWrittenOnce(const Json& key) {
+  return key.is_string() && IsKeyWrittenOnce(key.get_ref<const std::string&>());
+}
+
 class TourOfLeaders {
  public:
   explicit TourOfLeaders(const LeaderTour& tour) : tour_(tour), nodes_(tour.phase.nodes) {}
@@ -184,6 +188,8 @@ void TourNotes::Take(const Event& event, RunPhase phase) {
     if (event.node != leader_) elections_.push_back(event.time - answered_at_);
     leader_ = event.node;
     answered_at_ = event.time;
+    const bool shows_value = !IsRead(event.f, event.value) || !event.value.is_null();
+    if (shows_value && IsWrittenOnce(event.key)) stored_.insert(event.key.get<std::string>());
   }
   if (phase != RunPhase::kFinal && phase != RunPhase::kAudit) return;
   if (event.type == EventType::kInvoke) {
@@ -194,10 +200,8 @@ void TourNotes::Take(const Event& event, RunPhase phase) {
   if (!call || event.type != EventType::kOk) return;
   const Op& op = call.mapped().op;
   if (!IsRead(op.f, op.value)) return;
-  // Most of these writes were refused by a follower. No other replica must have them.
-  if (event.value.is_null() && op.key.is_string() && IsKeyWrittenOnce(op.key.get<std::string>())) {
-    return;
-  }
+  // A follower has probably refused this write, so no replica needs to have it.
+  if (IsWrittenOnce(op.key) && !stored_.contains(op.key.get<std::string>())) return;
   slowest_read_ = std::max(slowest_read_, event.time - call.mapped().time);
   const std::string name = op.f + DumpJson(op.key) + DumpJson(op.value);
   if (!places_.contains(name)) {

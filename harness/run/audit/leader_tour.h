@@ -41,6 +41,7 @@ class TourNotes {
   std::vector<Op> reads_;
   std::map<std::string, size_t> places_;               // in `reads_`
   std::set<std::pair<std::string, size_t>> answered_;  // nodes, with such places
+  std::set<std::string> stored_;  // keys whose only write was acknowledged or read
   std::vector<int64_t> elections_;
   std::string leader_;
   int64_t answered_at_ = -1, slowest_read_ = 0, sample_ends_ = 0;
