@@ -7,6 +7,7 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/result/command_result.h"
+#include "harness/cli/run_of_search.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
@@ -274,7 +275,8 @@ int ReplayRun(RerunArguments arguments) {
   constexpr char kBudgetOfComparison[] = "10m";
   const bool until_clear = arguments.compare && !arguments.runs_given;
   if (until_clear && arguments.budget.empty()) arguments.budget = kBudgetOfComparison;
-  Original original = ReadOriginal(arguments.run, "");
+  ChooseRunOfSearch(&arguments);
+  Original original = ReadOriginal(arguments.run, arguments.anomaly);
   if (arguments.compare) PreferShrunkTest(arguments.quiet, &original);
   if (arguments.compare && arguments.on_failure == "hold") {
     throw UsageError("--compare counts failures, and cannot hold one: leave out --on-failure");

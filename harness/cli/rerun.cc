@@ -127,7 +127,11 @@ size_t RerunJobs(const RerunArguments& arguments, bool shared) {
 }  // namespace
 
 void AddRerunOptions(CLI::App* command, RerunArguments* a) {
-  command->add_option("run", a->run, "the directory of a run, such as store/latest")->required();
+  command
+      ->add_option(
+          "run", a->run,
+          "the directory of a run, such as store/latest; or of a search, for its worst finding")
+      ->required();
   command->add_option("changes", a->changes, HelpOfChanges());
   command->add_option("--runs", a->runs, "fresh runs that measure the failure rate")
       ->check(CLI::Range(1, 100'000))

@@ -4,6 +4,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/rerun.h"
+#include "harness/cli/run_of_search.h"
 #include "harness/cli/sql/play_scripts.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/shrink/outcome.h"
@@ -45,7 +46,8 @@ void ShowShrinking(const Original& original, const std::string& budget, Rerun* r
   };
 }
 
-int ShrinkRun(const RerunArguments& arguments) {
+int ShrinkRun(RerunArguments arguments) {
+  ChooseRunOfSearch(&arguments);
   Original original = ReadOriginal(arguments.run, arguments.anomaly);
   if (original.result.anomalies.empty()) {
     return NothingToShrink(arguments.run, original.result.verdict);

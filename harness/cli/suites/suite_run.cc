@@ -220,6 +220,8 @@ std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
   std::string text = NightText(digest, isatty(STDOUT_FILENO) != 0);
   if (IsSearch(*digest.night) && std::ranges::any_of(digest.groups, is_finding)) {
     text += "  to accept all findings: --known " + CommandLine({directory / kIdsFile}) + "\n";
+    const std::string compare = CommandLine({"cleave", "replay", directory, "--compare"});
+    if (isatty(STDOUT_FILENO) != 0) text += "  to confirm a fix of the worst: " + compare + "\n";
   }
   return text + "  page: " + (directory / "index.html").string() + "\n";
 }

@@ -151,6 +151,20 @@ class Fixes(BuildCase):
                           self.cleave(0, *compare))
             self.assertIn("mended", (self.folder / "kind.py").read_text())
 
+    def test_a_search_stands_for_its_finding(self):
+        self.build(".", "broken")
+        self.describe("./kvd")
+        search = ["explore", "kv.json", *CALM, "--no-shrink", "--workload", "register", "--output"]
+        self.cleave(1, *search, "found", "--first")
+        self.assertIn("anomaly of this search",
+                      self.cleave(254, "shrink", "found", "--anomaly", "crashed"))
+        self.build(".", "fixed")
+        said = self.cleave(0, "replay", "found", "--compare", "--runs", "3")
+        self.assertRegex(said, r"note: taking .*finding.*, from found/runs/kv/\d+\n")
+        self.assertIn("old build: failed 3 of 3\nnew build: failed 0 of 3\nfixed: ", said)
+        self.cleave((0, 2), *search, "clean", "--budget", "1s")
+        self.assertIn("has no finding", self.cleave(254, "replay", "clean"))
+
     def test_bin_replaces_a_program_that_the_file_names_by_its_path(self):
         self.build(".", "broken")
         self.describe("./kvd")

@@ -1,0 +1,12 @@
+// Lets `replay` and `shrink` take the folder of a search, because its runs have long paths.
+#pragma once
+
+#include "harness/shrink/rerun.h"
+
+namespace cleave {
+
+/// If `run` is a search, replaces it by a run of its worst finding, or of the one that shows
+/// `anomaly`, and says which. Throws UsageError if the search has no such finding.
+void ChooseRunOfSearch(RerunArguments* arguments);
+
+}  // namespace cleave
