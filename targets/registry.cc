@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <mutex>
 #include <vector>
 
 #include "targets/common/described_targets.h"
 #include "targets/embedded/client/embedded_target.h"
+#include "targets/etcd/dump.h"
 #include "targets/etcd/etcd_target.h"
 #include "targets/mariadb/mariadb_target.h"
 #include "targets/postgres/postgres_target.h"
@@ -16,7 +18,7 @@
 namespace cleave {
 namespace {
 
-std::vector<TargetInfo> AllTargets() {
+std::vector<TargetInfo> MakeCompiledTargets() {
   std::vector<TargetInfo> targets = EmbeddedTargets();
   std::vector<TargetInfo> others = {
       EtcdTarget(),    RedisSentinelTarget(), ValkeyTarget(), PostgresTarget(),
@@ -28,6 +30,12 @@ std::vector<TargetInfo> AllTargets() {
     if (std::filesystem::exists(folder / target.name)) target.schedules = folder / target.name;
     if (!target.api.empty()) target.api = folder / target.api;
   }
+  return targets;
+}
+
+std::vector<TargetInfo> AllTargets() {
+  std::vector<TargetInfo> targets(CompiledTargets().begin(), CompiledTargets().end());
+  const std::filesystem::path folder = TargetsFolder();
   // Migrations come last, because they name the stores.
   for (const std::filesystem::path& described : {folder, folder / "migration"}) {
     for (TargetInfo& target : DescribedTargets(described, targets)) {
@@ -35,6 +43,21 @@ std::vector<TargetInfo> AllTargets() {
     }
   }
   return targets;
+}
+
+const TargetInfo* Named(std::string_view name, std::span<const TargetInfo> targets) {
+  const auto found = std::ranges::find(targets, name, &TargetInfo::name);
+  return found == targets.end() ? nullptr : &*found;
+}
+
+/// Reads only this store's file.
+const TargetInfo* FindDescribedStore(const std::string& name) {
+  static std::mutex mutex;
+  static std::map<std::string, std::optional<TargetInfo>> stores;
+  const std::lock_guard lock(mutex);
+  const auto [store, is_new] = stores.try_emplace(name);
+  if (is_new) store->second = DescribedTargetIn(TargetsFolder(), name, CompiledTargets());
+  return store->second ? &*store->second : nullptr;
 }
 
 }  // namespace
@@ -50,11 +73,21 @@ std::span<const TargetInfo> Targets() {
   return kTargets;
 }
 
+std::span<const TargetInfo> CompiledTargets() {
+  static const std::vector<TargetInfo> kTargets = MakeCompiledTargets();
+  return kTargets;
+}
+
 const TargetInfo* FindTarget(std::string_view name) {
-  for (const TargetInfo& target : Targets()) {
-    if (target.name == name) return &target;
-  }
-  return nullptr;
+  if (const TargetInfo* compiled = Named(name, CompiledTargets())) return compiled;
+  if (const TargetInfo* store = FindDescribedStore(std::string(name))) return store;
+  return IsTargetFile(name) ? nullptr : Named(name, Targets());
+}
+
+AuditCommand CompiledDump(const TargetInfo& target, const TargetOptions& options,
+                          std::chrono::milliseconds limit) {
+  const bool etcd = target.file.empty() && target.name == "etcd";
+  return etcd ? EtcdDump(options, limit) : nullptr;
 }
 
 int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>& flags) {

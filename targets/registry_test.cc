@@ -10,7 +10,14 @@ namespace {
 
 TEST(TargetRegistry, EveryTargetIsFoundByItsName) {
   ASSERT_FALSE(Targets().empty());
-  for (const TargetInfo& target : Targets()) EXPECT_EQ(FindTarget(target.name), &target);
+  for (const TargetInfo& target : Targets()) {
+    const TargetInfo* found = FindTarget(target.name);
+    ASSERT_NE(found, nullptr) << target.name;
+    EXPECT_EQ(std::tie(found->name, found->file, found->summary, found->problem),
+              std::tie(target.name, target.file, target.summary, target.problem));
+    EXPECT_EQ(FindTarget(target.name), found);
+  }
+  EXPECT_EQ(FindTarget("../targets/consul"), nullptr);
   EXPECT_EQ(FindTarget("no such target"), nullptr);
 }
 

@@ -158,8 +158,8 @@ int ExitCodeOf(const std::vector<GalleryEntry>& entries) {
 std::span<const Finding> Findings() {
   static const std::vector<Finding> kFindings = [] {
     std::vector<Finding> all = ReadFindings(TargetsFolder());
-    std::stable_sort(all.begin(), all.end(), [](const Finding& a, const Finding& b) {
-      return std::less<>()(FindTarget(a.target), FindTarget(b.target));
+    std::ranges::stable_sort(all, {}, [](const Finding& finding) {
+      return std::ranges::find(Targets(), finding.target, &TargetInfo::name) - Targets().begin();
     });
     return all;
   }();

@@ -52,8 +52,7 @@ std::filesystem::path FolderOfServer(const std::filesystem::path& program,
 const std::vector<TestOption>& TestOptionsWithTargets() {
   static const std::vector<TestOption> all = [] {
     std::vector<TestOption> rows = TestOptionTable();
-    for (const TargetInfo& target : Targets()) {
-      if (!target.file.empty()) continue;  // its settings are given by --set
+    for (const TargetInfo& target : CompiledTargets()) {  // The others take only --set.
       for (const TargetFlag& flag : target.flags) {
         if (!IsSetting(target, flag.name)) AddTargetFlag(target.name, flag, &rows);
       }

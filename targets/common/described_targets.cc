@@ -11,6 +11,7 @@
 #include "targets/common/user/user_target.h"
 #include "targets/migration/description.h"
 #include "targets/migration/migration_target.h"
+#include "targets/registry.h"
 
 namespace cleave {
 
@@ -24,28 +25,39 @@ TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const Ta
   return migration ? MigrationTarget(file, stores) : UserTarget(file);
 }
 
+TargetInfo DescribedTarget(const std::filesystem::path& file) {
+  const bool migration = IsMigration(ReadDescriptionFile(file));
+  return migration ? MigrationTarget(file, Targets()) : UserTarget(file);
+}
+
+std::optional<TargetInfo> DescribedTargetIn(const std::filesystem::path& folder,
+                                            const std::string& name,
+                                            std::span<const TargetInfo> stores) {
+  const std::filesystem::path file = folder / name / (name + ".json");
+  std::error_code none;
+  if (name.find('/') != std::string::npos || !exists(file, none)) return std::nullopt;
+  try {
+    TargetInfo target = DescribedTarget(file, stores);
+    if (target.name == name) return target;
+    throw DescriptionError(file.string() + ": \"name\" must be that of the folder, \"" + name +
+                           "\", not \"" + target.name + "\"");
+  } catch (const DescriptionError& error) {
+    TargetInfo target;
+    target.name = name;
+    target.summary = "cannot be used: its target file is wrong";
+    target.file = file;
+    target.problem = error.what();
+    return target;
+  }
+}
+
 std::vector<TargetInfo> DescribedTargets(const std::filesystem::path& folder,
                                          std::span<const TargetInfo> stores) {
   std::vector<TargetInfo> targets;
   std::error_code none;  // when the folder does not exist, there are no such targets
   for (const auto& entry : std::filesystem::directory_iterator(folder, none)) {
-    const std::string name = entry.path().filename();
-    const std::filesystem::path file = entry.path() / (name + ".json");
-    if (!std::filesystem::exists(file, none)) continue;
-    TargetInfo& target = targets.emplace_back();
-    try {
-      target = DescribedTarget(file, stores);
-      if (target.name != name) {
-        throw DescriptionError(file.string() + ": \"name\" must be that of the folder, \"" + name +
-                               "\", not \"" + target.name + "\"");
-      }
-    } catch (const DescriptionError& error) {
-      target = {};
-      target.name = name;
-      target.summary = "cannot be used: its target file is wrong";
-      target.file = file;
-      target.problem = error.what();
-    }
+    std::optional<TargetInfo> target = DescribedTargetIn(folder, entry.path().filename(), stores);
+    if (target) targets.push_back(std::move(*target));
   }
   std::sort(targets.begin(), targets.end(),
             [](const TargetInfo& a, const TargetInfo& b) { return a.name < b.name; });

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -17,6 +19,13 @@ bool IsTargetFile(std::string_view target);
 /// The store or the migration that the file describes. A migration may move data between `stores`.
 /// Throws DescriptionError.
 TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores);
+/// The same with the shipped stores, which are read only for a migration.
+TargetInfo DescribedTarget(const std::filesystem::path& file);
+
+/// The one of DescribedTargets that has this name, without reading the others.
+std::optional<TargetInfo> DescribedTargetIn(const std::filesystem::path& folder,
+                                            const std::string& name,
+                                            std::span<const TargetInfo> stores = {});
 
 /// The targets in a folder, sorted by name. FOLDER/NAME/NAME.json describes the target NAME. A
 /// target whose file is wrong has a `problem`.

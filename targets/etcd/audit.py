@@ -1,6 +1,6 @@
 """audit.py dump|restore IP PORT: one member's own state, for the audit.
 
-Every run makes many dumps, so the modules that most of them do not need are imported late.
+A run compares a restored backup with the dump of dump.cc, so both must print the same objects.
 """
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """etcd's JSON gateway, for api.py and audit.py.
 
-An audit starts a dozen processes in every run. Importing http.client and typing would take most of
-their time, so this module reads the responses of Go's server itself.
+Importing http.client and typing would take most of the time of a short script, so this module reads
+the responses of Go's server itself.
 """
 from __future__ import annotations
 

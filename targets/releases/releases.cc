@@ -74,7 +74,8 @@ std::map<std::string, std::string> WithReleaseFolder(const TargetInfo& target,
   const std::string version = ReleaseIn(target, flags);
   if (version.empty()) return flags;
   if (ReleaseOrigin(target, version).empty()) {
-    const bool shipped = target.file.empty() || FindTarget(target.name) == &target;
+    const TargetInfo* const named = FindTarget(target.name);
+    const bool shipped = target.file.empty() || (named != nullptr && named->file == target.file);
     throw NotInstalled(target.releases.store + " " + version,
                        (shipped ? target.name : target.file.string()) + " --release " + version);
   }

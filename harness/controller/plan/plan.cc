@@ -244,8 +244,7 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
 
 std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   if (IsTargetFile(name)) {
-    return WithActionsDeclared(
-        std::make_shared<const TargetInfo>(DescribedTarget(name, Targets())));
+    return WithActionsDeclared(std::make_shared<const TargetInfo>(DescribedTarget(name)));
   }
   const TargetInfo* target = FindTarget(name);
   if (target == nullptr) {

@@ -70,6 +70,27 @@ class Dumps(unittest.TestCase):
         self.assertEqual(len(before), 10100)
         self.assertEqual([json.loads(line)["name"] for line in after - before], ["key/z10099"])
 
+    def test_etcd_and_its_backup_are_dumped_alike(self):
+        """Cleave dumps the member, and audit.py the restored backup."""
+        need("etcd")
+        Path("bytes").write_bytes(bytes(range(1, 256)))
+        audit = run_with("""
+            ask() { ETCDCTL_API=3 etcdctl --endpoints 10.42.0.1:2379 "$@"; }
+            ask put "$(printf 'caf\\351')" <bytes
+            cat bytes bytes | ask put long
+            ask put empty ''
+            for seconds in 600 9000; do
+              ask put leased$seconds 1 --lease "$(ask lease grant $seconds | cut -d ' ' -f 2)"
+            done
+            ask role add writers; ask role add readers
+            ask role grant-permission writers readwrite m n
+            ask role grant-permission writers read a
+            ask user add someone:secret
+            ask user grant-role someone writers; ask user grant-role someone readers
+            """, "etcd", "--nodes", "1", "--audit", "--time-limit", "10m")
+        self.assertEqual(audit["verdict"], "valid", audit)
+        self.assertIn("snapshot", audit["reason"])
+
     def test_redis_compares_keys_that_expire_in_minutes(self):
         need("redis-sentinel")
         audit = run_with("""
