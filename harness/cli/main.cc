@@ -23,6 +23,7 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/run_plan.h"
 #include "harness/history/verdict.h"
+#include "harness/remote/agent_command.h"
 #include "harness/run/logins/secret_arguments.h"
 #include "targets/common/system/bundled_libraries.h"
 
@@ -130,6 +131,7 @@ int Main(std::vector<std::string> words) {
 
 int main(int argc, char** argv) {
   if (cleave::IsNodeInit(argc, argv)) return cleave::NodeInitMain(argc, argv);
+  cleave::UseLauncher(cleave::ShippedAgent());  // It is static, so it starts at once.
   cleave::GuardTerminal();
   cleave::GuardMemory();
   cleave::FindAuthoritiesForOpenssl();

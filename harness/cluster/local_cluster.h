@@ -22,6 +22,7 @@ struct LocalClusterOptions {
   bool calls = false;    // traps can be set at the system calls of servers
   bool backtraces = false, core_files = false;  // see processes/crash_files.h
   std::optional<PrivateFiles> files = {};       // nothing: all share the machine's files
+  bool only_log_calls = false;                  // `calls` is needed only for stalls at log lines
 };
 
 /// Makes a cluster. Call it inside EnterPrivateNamespaces, for one cluster at a time, in a program

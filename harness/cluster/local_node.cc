@@ -50,6 +50,7 @@ struct LauncherSetup {
   boost::system::error_code on_setup(process::posix::default_launcher& launcher,
                                      const process::filesystem::path&, const char* const*) {
     launcher.env = environment.data();
+    launcher.fd_whitelist.push_back(LauncherDescriptor());
     launcher.fd_whitelist.push_back(report);
     launcher.fd_whitelist.push_back(net_namespace);
     if (board >= 0) launcher.fd_whitelist.push_back(board);
@@ -80,7 +81,7 @@ LocalNode::LocalNode(asio::io_context& io, std::string name, std::string address
   std::filesystem::create_directories(data_directory_);
   if (options.clocks) clock_ = std::make_unique<NodeClock>(log_directory_ / "clock");
   if (options.disks) disk_ = std::make_unique<Disk>(data_directory_, log_directory_ / "removed");
-  if (options.calls) traps_ = std::make_shared<NodeTraps>(options.disks);
+  if (options.calls) traps_ = std::make_shared<NodeTraps>(options.disks, options.only_log_calls);
   if (!options.files) return;
   view_ = std::make_unique<FileView>(name_, *options.files, nodes_directory.parent_path(),
                                      DiskFolder(), disk_.get(), options.files->survey);
@@ -138,7 +139,8 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   for (const std::string& line : environment) setup.environment.push_back(line.c_str());
   setup.environment.push_back(nullptr);
 
-  NodeRun::Process launcher(asio::any_io_executor(io_.get_executor()), "/proc/self/exe", arguments,
+  const std::string executable = "/proc/self/fd/" + std::to_string(LauncherDescriptor());
+  NodeRun::Process launcher(asio::any_io_executor(io_.get_executor()), executable, arguments,
                             process::process_stdio{nullptr, log.get(), log.get()}, setup);
   auto run = std::make_shared<NodeRun>(io_, std::move(launcher), std::move(report_read));
   run->Watch();

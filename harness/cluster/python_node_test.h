@@ -29,7 +29,7 @@ class PythonNode : public testing::Test {
   Node& node() { return *cluster_->nodes()[0]; }
 
   /// The program has the names of `os` and `ctypes`, `libc`, `call` and `say`.
-  void Start(const std::string& code) {
+  void Start(const std::string& code, const std::map<std::string, std::string>& environment = {}) {
     std::filesystem::remove(node().log_directory() / "stdout.log");
     const std::string preamble = R"(
 from os import *
@@ -40,6 +40,7 @@ def say(*a): write(1, (' '.join(map(str, a)) + '\n').encode())
 )";
     Program program;
     program.argv = {"python3", "-S", "-c", preamble + code};
+    program.environment = environment;
     program.not_root = true;
     RunUntilDone(io_, node().Start(program));
   }

@@ -87,10 +87,16 @@ std::string UploadScript(const Machine& machine, size_t bytes) {
          "' bytes=" + std::to_string(bytes) + " sudo=" + sudo + kUploadSteps + "}\n";
 }
 
+std::filesystem::path ShippedAgent() {
+  std::error_code absent;
+  const auto folder = std::filesystem::read_symlink("/proc/self/exe", absent).parent_path();
+  const std::filesystem::path beside = folder / "cleave-agent";
+  if (absent) return {};
+  return exists(beside, absent) ? beside : folder.parent_path() / "libexec/cleave/cleave-agent";
+}
+
 std::string AgentProgram() {
-  const auto folder = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-  std::filesystem::path file = folder / "cleave-agent";
-  if (!exists(file)) file = folder.parent_path() / "libexec/cleave/cleave-agent";
+  std::filesystem::path file = ShippedAgent();
   if (const char* named = std::getenv("CLEAVE_AGENT")) file = named;
   std::string bytes = ContentOfFile(file);
   if (bytes.empty()) throw std::runtime_error("cannot read the agent " + file.string());

@@ -20,7 +20,10 @@ std::vector<std::string> AgentCommand(const Machine& machine);
 /// The input of that `sh`. It sends the event "shell", reads the program, and runs it.
 std::string UploadScript(const Machine& machine, size_t bytes);
 
-/// The content of $CLEAVE_AGENT, or of the cleave-agent that belongs to this program.
+/// The path of the cleave-agent that belongs to this program. The file may be missing.
+std::filesystem::path ShippedAgent();
+
+/// The content of $CLEAVE_AGENT, or else of ShippedAgent().
 std::string AgentProgram();
 
 }  // namespace cleave

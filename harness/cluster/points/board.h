@@ -34,6 +34,7 @@ struct CallBoard {
   BoardSlot traps;   // {ID: TRAP}, from the node: see harness/run/faults/call_traps.h
   BoardSlot hits;    // {ID: HIT}, from the launcher
   BoardSlot points;  // of this life of the server, from the launcher
+  bool only_logs;    // all traps will be at log lines, so other calls need not be held
 
   /// Maps a file of this size, which is zero at first. Throws std::system_error.
   static CallBoard* Map(int descriptor);

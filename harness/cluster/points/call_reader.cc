@@ -86,6 +86,34 @@ constexpr CallLayout kCallLayouts[] = {
 #endif
 };
 
+std::vector<CallRule> RulesFor(WatchedCalls watched) {
+  std::vector<CallRule> rules;
+  if (watched == WatchedCalls::kOutput) {
+    for (const int number : kCallsOfLogs) {
+      for (const uint32_t descriptor : {STDOUT_FILENO, STDERR_FILENO}) {
+        rules.push_back({number, {{0, ~0u, descriptor}}});
+      }
+    }
+    return rules;
+  }
+  for (const CallLayout& layout : kCallLayouts) {
+    // An open may give the descriptor of a socket to a log file.
+    const bool of_logs = std::ranges::count(kCallsOfLogs, layout.number) > 0 ||
+                         layout.kind == std::string_view("create");
+    if (watched == WatchedCalls::kLogs && !of_logs) continue;
+    rules.push_back({layout.number});
+    if (layout.flags >= 0) rules.back().tests.push_back({layout.flags, kMayWrite, 0, false});
+  }
+  if (watched == WatchedCalls::kLogs) return rules;
+  rules.push_back({SYS_sync});
+  rules.push_back({SYS_msync, {{2, MS_SYNC, MS_SYNC}}});
+  rules.push_back(
+      {SYS_mmap, {{2, PROT_WRITE, PROT_WRITE}, {3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED}}});
+  rules.push_back({kIoUringSetup});
+  rules.push_back({SYS_io_setup});
+  return rules;
+}
+
 std::string TextInProc(int proc, pid_t thread, const char* name) {
   const ScopedFd file(
       openat(proc, (std::to_string(thread) + "/" + name).c_str(), O_RDONLY | O_CLOEXEC));
@@ -141,7 +169,8 @@ ScopedFd DescriptorOfProcess(pid_t process, int descriptor) {
   return ScopedFd(static_cast<int>(syscall(SYS_pidfd_getfd, handle.get(), descriptor, 0)));
 }
 
-CallReader::CallReader(const std::filesystem::path& data_directory, NodeCalls& calls)
+CallReader::CallReader(const std::filesystem::path& data_directory, NodeCalls& calls,
+                       WatchedCalls watched)
     : calls_(calls),
       roots_{std::filesystem::canonical(data_directory.parent_path()) / data_directory.filename(),
              data_directory.lexically_normal()},
@@ -151,17 +180,7 @@ CallReader::CallReader(const std::filesystem::path& data_directory, NodeCalls& c
     roots_.push_back(kRunInView / data_directory.lexically_relative(run));
     for (std::string& root : roots_) root = std::filesystem::path(root) / kOwnLayer;
   }
-  const auto hold = [&calls](CallRule rule) { calls.On(std::move(rule), &HeldCall::Continue); };
-  for (const CallLayout& layout : kCallLayouts) {
-    CallRule rule = {layout.number};
-    if (layout.flags >= 0) rule.tests.push_back({layout.flags, kMayWrite, 0, false});
-    hold(std::move(rule));
-  }
-  hold({SYS_sync});
-  hold({SYS_msync, {{2, MS_SYNC, MS_SYNC}}});
-  hold({SYS_mmap, {{2, PROT_WRITE, PROT_WRITE}, {3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED}}});
-  hold({kIoUringSetup});
-  hold({SYS_io_setup});
+  for (CallRule& rule : RulesFor(watched)) calls.On(std::move(rule), &HeldCall::Continue);
 }
 
 std::string CallReader::Link(const HeldCall& call, int descriptor) const {

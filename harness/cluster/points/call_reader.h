@@ -30,11 +30,18 @@ struct SeenCall {
 /// A copy of a descriptor of another process; -1 if that fails.
 ScopedFd DescriptorOfProcess(pid_t process, int descriptor);
 
+/// Each held call costs two switches of context, so a run holds no more than its faults need.
+enum class WatchedCalls {
+  kAll,
+  kLogs,    // those that may write a line of a log
+  kOutput,  // the same, but only to standard output and standard error
+};
+
 /// For one thread.
 class CallReader {
  public:
   /// Adds the rules that hold the calls.
-  CallReader(const std::filesystem::path& data_directory, NodeCalls& calls);
+  CallReader(const std::filesystem::path& data_directory, NodeCalls& calls, WatchedCalls watched);
 
   /// Nothing for a call on anything else. Notes uses that hide later calls. Without
   /// `exact_sockets`, a send may get the port of a socket that had its descriptor a moment ago.

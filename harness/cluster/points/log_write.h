@@ -1,12 +1,18 @@
 // Recognises a held call that writes a line of a log.
 #pragma once
 
+#include <sys/syscall.h>
+
+#include <array>
 #include <string>
 #include <string_view>
 
 #include "harness/cluster/calls/held_call.h"
 
 namespace cleave {
+
+/// The calls whose text LinesWrittenBy reads.
+inline constexpr std::array<int, 3> kCallsOfLogs = {SYS_write, SYS_pwrite64, SYS_writev};
 
 /// The lines that the call ends, without colours. Many programs write a line in pieces, so `begun`
 /// keeps the thread's earlier ones. Returns "" for another call, and for binary data, because many

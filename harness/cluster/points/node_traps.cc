@@ -5,10 +5,11 @@
 
 namespace cleave {
 
-NodeTraps::NodeTraps(bool own_disk)
+NodeTraps::NodeTraps(bool own_disk, bool only_logs)
     : own_disk_(own_disk), file_(Checked(memfd_create("cleave-calls", MFD_CLOEXEC), "memfd")) {
   Checked(ftruncate(file_.get(), sizeof(CallBoard)), "sizing the board of a node's calls");
   board_ = CallBoard::Map(file_.get());
+  board_->only_logs = only_logs;
 }
 
 NodeTraps::~NodeTraps() { munmap(board_, sizeof(CallBoard)); }

@@ -14,7 +14,7 @@ namespace cleave {
 class NodeTraps {
  public:
   /// Throws std::system_error.
-  explicit NodeTraps(bool own_disk);
+  NodeTraps(bool own_disk, bool only_logs);
   ~NodeTraps();
   NodeTraps(const NodeTraps&) = delete;
   NodeTraps& operator=(const NodeTraps&) = delete;

@@ -3,6 +3,7 @@
 
 #include "harness/cluster/points/point.h"
 #include "harness/cluster/python_node_test.h"
+#include "harness/run/faults/call_traps.h"
 
 namespace cleave {
 namespace {
@@ -92,6 +93,35 @@ mkdir('quick'); say(listdir()); slow.join(); say(sorted(listdir())))");
   AwaitOutput("quick");
   Set("null");
   EXPECT_EQ(Finish(), "['quick']\n['quick', 'slow']\n");
+}
+
+class TrapsAtLogs : public Traps {
+ protected:
+  void SetUp() override {
+    if (!WhyNoCluster().empty()) GTEST_SKIP() << WhyNoCluster();
+    cluster_ = MakeLocalCluster(
+        io_, {.nodes = 1, .run_directory = directory_, .calls = true, .only_log_calls = true});
+    Set(R"({"calls": ["log"], "lines": ["election won"]})");
+  }
+};
+
+constexpr char kLogsTwice[] = R"(
+f = open('own.log', O_CREAT | O_WRONLY); fsync(f); mkdir('folder')
+write(f, b'election won in the file\n'); write(2, b'election won in the output\n')
+say(getenv('CLEAVE_LOGS_TO_OUTPUT')))";
+
+TEST_F(TrapsAtLogs, SeeALogFileButNoOtherCalls) {
+  // If this one sprang, the program would never come to its line.
+  Do({{"do", "trap"}, {"id", "other"}, {"trap", ParseJson(R"({"calls": ["sync", "mkdir"]})")}});
+  Start(kLogsTwice);
+  EXPECT_EQ(Hit()["text"], "election won in the file");
+}
+
+TEST_F(TrapsAtLogs, SeeOnlyTheOutputOfAServerThatLogsThere) {
+  Start(kLogsTwice, {{kLogsToOutput, "1"}});
+  EXPECT_EQ(Hit()["text"], "election won in the output");
+  Set("null");
+  EXPECT_EQ(Finish(), "election won in the output\nNone\n");
 }
 
 TEST_F(Traps, AShortWriteWritesHalfAndMovesTheOffset) {

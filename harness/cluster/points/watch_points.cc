@@ -7,14 +7,20 @@
 #include "harness/cluster/points/board.h"
 #include "harness/cluster/points/fail_call.h"
 #include "harness/cluster/points/trap_aim.h"
+#include "harness/run/faults/call_traps.h"
 
 namespace cleave {
 namespace {
 
+WatchedCalls WatchedBy(const CallBoard& board) {
+  if (!board.only_logs) return WatchedCalls::kAll;
+  return getenv(kLogsToOutput) != nullptr ? WatchedCalls::kOutput : WatchedCalls::kLogs;
+}
+
 class PointWatcher {
  public:
   PointWatcher(const std::filesystem::path& data_directory, CallBoard& board, NodeCalls& calls)
-      : board_(board), calls_(calls), reader_(data_directory, calls) {}
+      : board_(board), calls_(calls), reader_(data_directory, calls, WatchedBy(board)) {}
 
   /// On the thread that answers.
   void Take(const HeldCall& call) {

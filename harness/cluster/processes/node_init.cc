@@ -27,6 +27,7 @@
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/server_tree.h"
+#include "harness/run/faults/call_traps.h"
 #include "harness/run/nodes/private_files.h"
 
 namespace cleave {
@@ -196,6 +197,7 @@ bool HasLivingOrphans() {
   const char* const starts = getenv(kEarlierStarts);
   SkipProcessIds(NodesBefore(hostname), starts != nullptr ? atoi(starts) : 0);
   unsetenv(kEarlierStarts);
+  unsetenv(kLogsToOutput);
   const pid_t program = StartProgram(argv + 9, not_root, report);
   Report(report, "started");
   const ServerEnd end = AwaitServer(program);
@@ -204,7 +206,23 @@ bool HasLivingOrphans() {
   _exit(0);
 }
 
+std::filesystem::path& ChosenLauncher() {
+  static std::filesystem::path program;
+  return program;
+}
+
 }  // namespace
+
+void UseLauncher(std::filesystem::path program) { ChosenLauncher() = std::move(program); }
+
+int LauncherDescriptor() {
+  static const ScopedFd kProgram = [] {
+    const char* const chosen = ChosenLauncher().c_str();
+    const char* const path = access(chosen, X_OK) == 0 ? chosen : "/proc/self/exe";
+    return ScopedFd(Checked(open(path, O_PATH | O_CLOEXEC), path));
+  }();
+  return kProgram.get();
+}
 
 bool IsNodeInit(int argc, char** argv) {
   return (argc > 9 && strcmp(argv[1], kNodeInitCommand) == 0) || IsClockReader(argc, argv);
@@ -212,6 +230,7 @@ bool IsNodeInit(int argc, char** argv) {
 
 int NodeInitMain(int argc, char** argv) {
   if (IsClockReader(argc, argv)) return ClockReaderMain(argv);
+  prctl(PR_SET_NAME, "cleave-launcher");  // It would have the number of its descriptor.
   const int net_namespace = atoi(argv[2]);
   const int report = atoi(argv[3]);
   fcntl(report, F_SETFD, FD_CLOEXEC);

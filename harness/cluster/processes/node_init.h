@@ -1,6 +1,6 @@
 // The launcher of a node and the first process of its pid namespace, which runs the node's program.
 //
-// The controller starts its own executable again as `PROGRAM internal-node …`: the launcher. The
+// The controller starts `PROGRAM internal-node …`: the launcher. See UseLauncher for PROGRAM. The
 // launcher joins the node's net namespace, makes pid, mount, uts and ipc namespaces, and starts the
 // node's pid 1 in them. Pid 1 mounts /proc, /dev/shm and /run, runs the program and reaps orphans.
 // When the program ends, pid 1 ends too, with everything on the node, but see server_tree.h. Both
@@ -10,6 +10,8 @@
 //   started           the program was executed
 //   status N          the program ended with this wait status
 #pragma once
+
+#include <filesystem>
 
 namespace cleave {
 
@@ -33,5 +35,12 @@ bool IsNodeInit(int argc, char** argv);
 /// the file of the node's clock, or "" for the true time. BOARD_FD is -1 unless its calls are
 /// watched. Or: internal-clock NANOSECONDS, see node_clock.h.
 int NodeInitMain(int argc, char** argv);
+
+/// Names a smaller program of the same build whose main also dispatches to NodeInitMain. Without
+/// one, or if it is missing, each start of a node loads this executable with all its libraries.
+void UseLauncher(std::filesystem::path program);
+
+/// A descriptor of the program that launches nodes. It stays the same if the file is replaced.
+int LauncherDescriptor();
 
 }  // namespace cleave

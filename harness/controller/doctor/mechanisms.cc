@@ -7,6 +7,7 @@
 #include "harness/cluster/probe/probe.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/faults/deletable_pod.h"
+#include "nemesis/points/log_stall_fault.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -21,8 +22,10 @@ std::vector<std::string> MechanismsOf(const std::string& word) {
 LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes,
                                const std::filesystem::path& run_directory) {
   std::set<std::string> needs;
+  bool only_logs = true;
   for (const std::string& word : faults) {
     const FaultInfo& row = *ResolveFault(word);
+    if (row.needs == kCallsMechanism && row.Word() != kLogStalls) only_logs = false;
     needs.insert(row.needs);
     if (WhyMachineLacks(row.also_needs).empty()) needs.insert(row.also_needs);
   }
@@ -30,7 +33,8 @@ LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes
           .run_directory = run_directory,
           .clocks = needs.contains("clocks of nodes"),
           .disks = needs.contains("FUSE"),
-          .calls = needs.contains(kCallsMechanism)};
+          .calls = needs.contains(kCallsMechanism),
+          .only_log_calls = only_logs};
 }
 
 std::string WhyImpossible(const FaultInfo& fault) { return WhyMachineLacks(fault.needs); }

@@ -36,6 +36,9 @@ namespace cleave {
 /// call that Cleave held.
 inline constexpr char kInterruptedCallsFile[] = "interrupted-calls.txt";
 
+/// In the environment of a Program: it writes its log only to standard output and standard error.
+inline constexpr char kLogsToOutput[] = "CLEAVE_LOGS_TO_OUTPUT";
+
 /// What `cleave doctor` calls the mechanism.
 inline constexpr char kCallsMechanism[] = "seccomp user notification";
 

@@ -33,6 +33,7 @@ CORRECT: list[tuple[str, Any]] = [
     ("description", STORE | {
         "start": ["true"], "ready": ["true"], "setup": ["true"], "after_start": ["true"],
         "from_setup": {"a": "secret"}, "start_timeout": "5m", "private_tmp": True,
+        "logs_to_output": True,
         "join": ["true"], "leave": ["true"], "membership_timeout": "1s",
         "stop_before_leave": True, "exits": [{"code": 0, "member": False}],
         "ports": {"port": {"first": 1, "step": 2}},

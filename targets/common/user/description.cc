@@ -368,7 +368,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "api", "rare_variants", "files", "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
-      "localhost", "start_in_order", "copy", "inseparable_ports",
+      "localhost", "start_in_order", "copy", "inseparable_ports", "logs_to_output",
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands"};
   // clang-format on

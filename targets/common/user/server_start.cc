@@ -5,6 +5,8 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/json_at.h"
+#include "harness/run/faults/call_traps.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/localhost_network.h"
 #include "targets/common/upload.h"
@@ -202,6 +204,7 @@ Program ServerStart::ProgramOf(const Node& node, const char* field, const Comman
   program.stop_signal = description_.stop_signal;
   program.exits = description_.exits;
   program.failures = description_.failures;
+  if (At(description_.json, "logs_to_output") == true) program.environment[kLogsToOutput] = "1";
   program.private_tmp = description_.private_tmp;
   if (!program.private_tmp) return program;
   program.visible = {all[self].at("dir")};

@@ -147,6 +147,7 @@ void ReadStartFields(const DescriptionReader& in, UserDescription* out) {
   ReadFromSetup(in, out);
   out->after_start = ProbeReader(in, out->environment).Read("after_start");
   out->private_tmp = in.Flag("private_tmp");
+  in.Flag("logs_to_output");  // ServerStart reads it.
   out->start_timeout = ReadTimeLimit(in, "start_timeout");
   out->stop_timeout = std::chrono::milliseconds(ReadTimeLimit(in, "stop_timeout") / 1'000'000);
   if (out->setup.forms && SetupComesFirst(*out)) {
