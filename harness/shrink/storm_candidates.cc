@@ -128,6 +128,9 @@ Scenarios LastRounds(const Original& original, const Scenario& scenario) {
 Scenarios Handovers(const Original& original, const Scenario& scenario) {
   constexpr int64_t kTime = 5 * kSecond;
   constexpr double kLeastRate = 100;  // A leader must take some writes in 30 ms.
+  // A leader that is cut off takes one write from each of its clients, which then wait. Its log
+  // must outgrow that of its successor.
+  constexpr int kClientsOfNode = 10;
   constexpr std::string_view kSchedules[] = {
       R"([{"after": {"ok": 20}, "f": "start-partition", "value": {"shape": "leader"}},
           {"after": {"leader": "new", "ms": 300}, "f": "stop-partition"}])",
@@ -159,7 +162,7 @@ Scenarios Handovers(const Original& original, const Scenario& scenario) {
     for (ScheduledFault& fault : next.schedule.faults) fault.at = at += fault.after->delay;
     next.time = kTime;
     if (next.rate > 0) next.rate = std::max(next.rate, kLeastRate);
-    next.clients = std::max(next.clients, 2 * next.schedule.nodes);
+    next.clients = std::max(next.clients, kClientsOfNode * next.schedule.nodes);
     next.change = "changes of leader in place of the storm";
   }
   return list;

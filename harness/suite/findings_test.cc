@@ -264,6 +264,17 @@ TEST(SearchFindings, AFailureRepeatsUnderAnotherNameButNotAsAMilderOne) {
   EXPECT_FALSE(RepeatsFailure(OfKind("missed delete"), OfKind("repeated event")));
 }
 
+TEST(SearchFindings, AStaleReadRepeatsALostWriteIfNoNodeEndsWithItsWrite) {
+  const auto repeats = [](const char* fate) {
+    SeenAnomaly stale = {"stale-read", "stale read", ""};
+    stale.needs["fate"] = fate;
+    return RepeatsFailure({"lost", "lost write", ""}, stale);
+  };
+  EXPECT_TRUE(repeats("never seen"));
+  EXPECT_TRUE(repeats("vanished"));
+  EXPECT_FALSE(repeats("on one node"));
+}
+
 TEST(SearchFindings, TheWarningOfOneRunHidesNoOtherWarning) {
   Night night = SampleNight({"ppp"});
   night.runs[0].first.warnings = {"n1 leaks 30 MB."};

@@ -22,6 +22,12 @@ bool ShowsDivergence(const SeenAnomaly& of_facts, const SeenAnomaly& other) {
          (other.name == "diverged" || other.kind == "lost write");
 }
 
+/// A key counts as lost only after a wait for lagging replicas, which a short run does not last.
+bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
+  const std::string fate = TextAt(seen.needs, "fate");
+  return seen.name == "stale-read" && (fate == "never seen" || fate == "vanished");
+}
+
 bool HasMessageOfCrash(const SeenAnomaly& seen) {
   return seen.name == kCrashAnomaly && !seen.log_line.empty() && !seen.needs.contains("last-line");
 }
@@ -120,6 +126,7 @@ bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
   if (HasMessageOfCrash(wanted) && HasMessageOfCrash(seen)) {
     return LogTemplate(wanted.log_line) == LogTemplate(seen.log_line);
   }
+  if (wanted.kind == "lost write" && IsWriteThatStaysAway(seen)) return true;
   // The run of an earlier release has a broader kind.
   if (wanted.kind == WithFormerName(seen).kind) return true;
   const bool cycles = wanted.name.starts_with('G') && seen.name.starts_with('G') &&

@@ -12,8 +12,8 @@
 namespace cleave {
 
 /// Whether a run that shows `seen` has repeated the failure `wanted`. A lost write is not repeated
-/// by a stale read, although one bug may cause both, because it is the worse failure. A crash is
-/// not repeated by one with another message.
+/// by a stale read, which is the milder failure, unless its write is still missing at the end. A
+/// crash is not repeated by one with another message.
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen);
 
 struct Sighting {
