@@ -3,6 +3,8 @@ import json
 import math
 import os
 import re
+import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -19,7 +21,7 @@ CUT = 'stroke="#d55e00" stroke-dasharray="2 5"'
 
 def cleave(program: Path, words: str) -> None:
     environment = {**os.environ, "CLEAVE_COMMAND": "cleave"}
-    status = subprocess.call([program, *words.split()], env=environment)
+    status = subprocess.call([program, *shlex.split(words)], env=environment)
     if status not in (0, 1):
         sys.exit(f"cleave {words} ended with {status}")
 
@@ -37,8 +39,13 @@ def photograph(page: str, name: str, height: int, only: str = "") -> None:
 
 
 def report(program: Path) -> None:
-    cleave(program, "test raft --bug stale-read --nemesis partition:leader --rate 200")
-    photograph("store/latest/report.html", "report.png", 1100)
+    """The README's search. The picture ends above the commands, which have temporary paths."""
+    shutil.copy(HERE.parents[1] / "targets/example-raft/kv.py", ".")
+    cleave(program, "init kv --ports 9001,9002,9003 --start 'python3 kv.py {port} 9001,9002,9003' "
+                    "--write 'curl -X PUT localhost:9001/kv/{key} -d {value}' "
+                    "--read 'curl localhost:9001/kv/{key}'")
+    cleave(program, "explore kv.json --first --output found")
+    photograph(str(next(Path("found/runs/kv").glob("*/report.html"))), "report.png", 932)
 
 
 def cycle(program: Path) -> None:
