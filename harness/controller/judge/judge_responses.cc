@@ -49,24 +49,6 @@ bool DeservesNote(const ResponseKinds& kinds, const ResponseKind& kind, bool in_
          !FieldHasGrade(kinds, kind.field, Understanding::kAbsent);
 }
 
-/// By process and time of invocation: the kinds of the responses to an operation.
-using KindsOfOperations = std::map<std::pair<std::string, int64_t>, std::vector<size_t>>;
-
-/// A client gets its invocation a moment before the history does. So the last lines of a process
-/// up to that time are the operation's.
-void ReadKindsOfOperations(const std::filesystem::path& file, KindsOfOperations* wanted) {
-  std::map<const std::vector<size_t>*, int64_t> latest;
-  std::ifstream lines(file);
-  int64_t time = 0;
-  size_t kind = 0;
-  for (std::string process; lines >> time >> process >> kind;) {
-    const auto next = wanted->lower_bound({process, time});
-    if (next == wanted->end() || next->first.first != process) continue;
-    if (std::exchange(latest[&next->second], time) != time) next->second.clear();
-    next->second.push_back(kind);
-  }
-}
-
 /// The example has the key and the value of another operation, which would look like a mix-up.
 std::string QuoteWithoutNumbers(ResponseKind kind) {
   static const RE2 kNumber(R"re((?s)(.*?(?:"(\w+)":\s*-?)?)(\d+))re");
@@ -123,6 +105,23 @@ void ExcuseDoubtfulReads(const std::set<const Anomaly*>& doubtful, CheckResult* 
 }
 
 }  // namespace
+
+// A client gets its invocation a moment before the history does. So the latest lines of a process
+// up to that time are the operation's. Requests outside the history, such as the bursts of a storm,
+// have the time 0.
+void ReadKindsOfOperations(std::istream& lines, KindsOfOperations* wanted) {
+  std::map<const std::vector<size_t>*, int64_t> latest;
+  int64_t time = 0;
+  size_t kind = 0;
+  for (std::string process; lines >> time >> process >> kind;) {
+    const auto next = wanted->lower_bound({process, time});
+    if (next == wanted->end() || next->first.first != process) continue;
+    int64_t& known = latest[&next->second];
+    if (time < known) continue;
+    if (std::exchange(known, time) != time) next->second.clear();
+    next->second.push_back(kind);
+  }
+}
 
 CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
   CheckResult result;
@@ -198,7 +197,8 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
     }
   }
   if (anomalies.empty()) return;
-  ReadKindsOfOperations(facts.run.directory / kResponsesOfOperations, &got);
+  std::ifstream lines(facts.run.directory / kResponsesOfOperations);
+  ReadKindsOfOperations(lines, &got);
 
   const bool by_command = std::ranges::any_of(kinds, [](const ResponseKind& kind) {
     return kind.by_command && kind.of_client && !kind.of_read;

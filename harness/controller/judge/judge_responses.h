@@ -2,13 +2,22 @@
 // file does not fit them, and every other verdict quotes the responses that it rests on.
 #pragma once
 
+#include <istream>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "harness/controller/judge/run_checks.h"
 #include "harness/run/record/responses.h"
 
 namespace cleave {
+
+/// By process and time of invocation: the kinds of the responses to an operation.
+using KindsOfOperations = std::map<std::pair<std::string, int64_t>, std::vector<size_t>>;
+
+/// Fills in the operations that `wanted` has, from the lines of kResponsesOfOperations.
+void ReadKindsOfOperations(std::istream& lines, KindsOfOperations* wanted);
 
 /// `in_trouble`: another check has found that too little has succeeded.
 CheckResult JudgeResponseKinds(const std::vector<ResponseKind>& kinds, bool in_trouble);
