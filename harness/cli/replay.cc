@@ -90,6 +90,10 @@ class Replays {
   ChildTrials& trials() { return trials_; }
   size_t failed() { return ends[TrialEnd::kFailed] + ends[TrialEnd::kOther]; }
 
+  /// Other runs can keep a correct store from recovering, so that alone is then no verdict.
+  bool shares_machine = false;
+  size_t crowded_out = 0;  // such runs
+
   ReplayEnds ends;
   CommandEnd all;
   std::string example;  // the report of a run with the recorded failure
@@ -101,6 +105,12 @@ class Replays {
                               const Say& say) {
     options.keep_all = true;
     options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
+      const auto stalls = [](const SeenAnomaly& seen) { return seen.name == kNoRecoveryAnomaly; };
+      if (shares_machine && end == TrialEnd::kOther &&
+          std::ranges::all_of(attempt.anomalies, stalls)) {
+        end = TrialEnd::kUndecided;
+        ++crowded_out;
+      }
       ++ends[end];
       all.Add(attempt);
       anomalies.insert(anomalies.end(), attempt.anomalies.begin(), attempt.anomalies.end());
@@ -187,8 +197,19 @@ std::string OtherFailureInWords(const Original& original, const Replays& old_bui
   };
   if (new_build.anomalies.empty() || std::ranges::any_of(new_build.anomalies, is_known)) return "";
   const SeenAnomaly& first = new_build.anomalies[0];
-  return "The new build fails in another way:\n    " +
+  const bool same_kind = std::ranges::count(known, first.kind, &SeenAnomaly::kind) > 0;
+  return (same_kind ? "The new build shows the same anomaly in another form:\n    "
+                    : "The new build fails in another way:\n    ") +
          Printable(first.name + ": " + SentenceOf(first)) + "\n";
+}
+
+/// What the user can do if the comparison cannot tell.
+std::string AdviceOnComparison(const FixVerdict& verdict, Replays& new_build) {
+  if (verdict.runs_needed > 0) return ": --runs " + std::to_string(verdict.runs_needed);
+  if (verdict.answer != FixVerdict::kCannotTell || SuiteConsole::Interrupted()) return "";
+  if (new_build.crowded_out > 0) return ". Other runs may have kept it from recovering: --jobs 1";
+  return new_build.trials().runs() == 0 ? ". Raise --budget, or lower --jobs on a busy machine"
+                                        : "";
 }
 
 /// The builds take turns, so that a change in the machine's load meets both.
@@ -201,6 +222,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
   options.replaced_files = rerun.builds.old_files;
   Replays old_build(rerun, options, original.replay, "old/", say);
   old_build.trials().EndRunsEarly();
+  new_build.shares_machine = rerun.limits.jobs > 1;
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
       (until_clear ? "on each build until the answer is clear"
                    : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +
@@ -229,8 +251,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
 
   const FixVerdict verdict = judge();
   console.Print(OtherFailureInWords(original, old_build, new_build));
-  const std::string advice =
-      verdict.runs_needed == 0 ? "" : ": --runs " + std::to_string(verdict.runs_needed);
+  const std::string advice = AdviceOnComparison(verdict, new_build);
   console.Print("old build: " + ReplayEnding(old_build.ends, old_build.trials().runs(), planned) +
                 "new build: " + ReplayEnding(new_build.ends, new_build.trials().runs(), planned) +
                 verdict.Word() + ": " + verdict.reason + advice +

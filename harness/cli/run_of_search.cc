@@ -38,6 +38,11 @@ Sighting SightingNamed(const std::string& wanted, const std::vector<Sighting>& s
 
 void ChooseRunOfSearch(RerunArguments* arguments) {
   const std::filesystem::path folder = arguments->run;
+  std::error_code absent;
+  if (exists(folder / "shrink.json", absent) && exists(folder / "run", absent)) {
+    arguments->run = folder / "run";
+    return;
+  }
   if (!IsNight(folder)) return;
   const Night night = ReadNight(folder);
   if (!IsSearch(night)) {

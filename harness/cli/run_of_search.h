@@ -6,7 +6,8 @@
 namespace cleave {
 
 /// If `run` is a search, replaces it by a run of its worst finding, or of the one that shows
-/// `anomaly`, and says which. Throws UsageError if the search has no such finding.
+/// `anomaly`, and says which. Throws UsageError if the search has no such finding. The folder that
+/// `shrink` has written stands for its failed run.
 void ChooseRunOfSearch(RerunArguments* arguments);
 
 }  // namespace cleave

@@ -182,6 +182,29 @@ class Fixes(BuildCase):
         said = self.cleave(1, *compare, "--quiet", "--jobs", "1", "--", "--recovery-time", "1s")
         self.assertRegex(said, r"^The new build fails in another way:\n    crashed: ")
 
+    def test_a_store_that_does_not_recover_beside_other_runs_is_undecided(self):
+        self.write("client.py", """
+            import sys
+            from cleave_client import serve
+            def build():
+                with open(sys.argv[1] + "/calls", "a") as calls:
+                    calls.write(".")
+                    kind = open(sys.argv[1] + "/build").read()
+                    if "tiring" in kind and calls.tell() > 30: raise OSError("no answer")
+                    return kind
+            class Client(dict):
+                def read(self, key, _): return build() and self.get(key)
+                def write(self, key, value):
+                    if "broken" not in build(): self[key] = value
+            serve(Client)""")
+        self.build(".", "broken")
+        self.describe("./kvd")
+        compare = [*self.failed_run(), "--runs", "2", "--jobs"]
+        self.build(".", "tiring")
+        brief = ["--", "--recovery-time", "1s"]
+        self.assertRegex(self.cleave(2, *compare, "2", *brief), r"cannot tell: .*: --jobs 1\n")
+        self.assertIn("still fails: ", self.cleave(1, *compare, "1", *brief))
+
     def test_only_code_without_secrets_is_kept(self):
         self.write(".env", "TOKEN=abc\n")
         (self.folder / ".env").chmod(0o755)
