@@ -106,6 +106,13 @@ TEST_F(DraftsTest, NodesWithClientsShareOneRole) {
   EXPECT_THAT(draft_.ports, testing::ElementsAre(7, 9, 8));
 }
 
+TEST(LearnedRoles, TheUserIsToldOfNodesWithoutClients) {
+  StoreLayout layout = {.nodes = {{7, {"a"}}, {8, {"b"}}, {9, {"b"}}}};
+  EXPECT_EQ(NoteOnRoles(layout), "");
+  layout.nodes[1].has_clients = layout.nodes[2].has_clients = false;
+  EXPECT_THAT(NoteOnRoles(layout), testing::HasSubstr("from port 8, 9, so no client goes there"));
+}
+
 TEST(LearnedRoles, OnlyANodeOfAnotherKindLosesItsClients) {
   StoreLayout layout = {.nodes = {{1, {"kv"}}, {2, {"kv"}}, {3, {"kv"}}, {4, {"kv"}}}};
   for (NodeLayout& node : layout.nodes) node.kind.executable = node.port == 4 ? 2 : 1;

@@ -157,6 +157,7 @@ class DraftRehearsals {
       return ExperimentWithClients(stage, &calls);
     });
     LearnRoles(&calls, &layout_);
+    if (const std::string note = NoteOnRoles(layout_); !note.empty()) draft->Note(note);
     DraftStart(layout_, draft);
     const std::string doubt = FillInObserved(calls, draft);
     if (!doubt.empty()) {

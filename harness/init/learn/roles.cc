@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/suggest.h"
+
 namespace cleave {
 namespace {
 
@@ -41,6 +43,18 @@ void LearnRoles(std::vector<ObservedCall>* calls, StoreLayout* layout) {
   }
   std::erase_if(*calls,
                 [&](const ObservedCall& call) { return !nodes.at(call.node)->has_clients; });
+}
+
+std::string NoteOnRoles(const StoreLayout& layout) {
+  std::vector<std::string> ports;
+  for (const NodeLayout& node : layout.nodes) {
+    if (!node.has_clients) ports.push_back(std::to_string(node.port));
+  }
+  if (ports.empty()) return "";
+  return "no written value came back from port " + Join(ports) +
+         ", so no client goes there, and a verdict says nothing of reads there. If your users read "
+         R"(there, those servers may have started too early: try "start_in_order", without )"
+         R"("roles" and "serves".)";
 }
 
 }  // namespace cleave

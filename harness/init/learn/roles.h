@@ -10,4 +10,7 @@ namespace cleave {
 /// its clients, because it may be a follower that leads later.
 void LearnRoles(std::vector<ObservedCall>* calls, StoreLayout* layout);
 
+/// Tells the user which nodes the tests will not ask; "" if all have clients.
+std::string NoteOnRoles(const StoreLayout& layout);
+
 }  // namespace cleave

@@ -51,9 +51,9 @@ const SeenProgram* TemporaryServer(const SeenStart& seen) {
 
 std::string HowToBuild(const SeenStart& seen, std::vector<std::string> starts,
                        const std::filesystem::path& folder) {
-  std::string advice = "the command builds the server " +
+  std::string advice = "the command builds the program \"" +
                        TemporaryServer(seen)->executable.filename().string() +
-                       ", but Cleave keeps no file that it writes. ";
+                       "\", but Cleave keeps no file that it writes. ";
   std::string builds, edits;
   std::set<std::pair<std::filesystem::path, std::vector<std::string>>> packages;
   std::set<std::filesystem::path> outputs;

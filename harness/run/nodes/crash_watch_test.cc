@@ -6,6 +6,7 @@
 
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/memory_test.h"
+#include "harness/run/nodes/nodes.h"
 
 namespace cleave {
 namespace {
@@ -43,6 +44,11 @@ TEST_F(CrashWatchTest, EveryEndHasItsCause) {
   EXPECT_EQ(Cause({.code = 143}, true), "");
   program_.server = false;
   EXPECT_EQ(Cause({.code = 1}), "");
+}
+
+TEST_F(CrashWatchTest, CleavesNoteOnInterruptedCallsIsNoLogOfTheServer) {
+  Print("a signal\n", kInterruptedCallsFile);
+  EXPECT_THAT(EndOfNewestLog(node_), testing::StartsWith("It wrote no log"));
 }
 
 TEST_F(CrashWatchTest, AnEintrIsCleavesOnlyIfASignalEndedAHeldCallOfThisStart) {

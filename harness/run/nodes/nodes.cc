@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "harness/run/asio.h"
+#include "harness/run/faults/call_traps.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/nodes/private_files.h"
@@ -39,7 +40,9 @@ fs::path NewestLog(const Node& node) {
   for (const auto& entry : fs::directory_iterator(node.log_directory(), error)) {
     if (!entry.is_regular_file(error) || entry.file_size(error) == 0) continue;
     const fs::path name = entry.path().filename();
-    if (name == kViewRecordFile || name == kFollowedKeysFile) continue;
+    if (name == kViewRecordFile || name == kFollowedKeysFile || name == kInterruptedCallsFile) {
+      continue;
+    }
     // The clients of a dead server keep logging that they cannot connect, which explains nothing.
     if (!node.Running() && entry.path().filename() == "client.log") continue;
     fs::file_time_type written = entry.last_write_time(error);

@@ -112,9 +112,15 @@ std::vector<ResponseKind> ResponseAccount::Kinds() const {
         R"(or name it in "answers")"};
   }
   for (ResponseKind& kind : kinds) {
-    if (kind.understood.words == kMayBeAbsence &&
-        FieldHasGrade(kinds, kind.field, Understanding::kAbsent)) {
-      kind.understood = {Understanding::kUnexplained, "failed"};
+    if (FieldHasGrade(kinds, kind.field, Understanding::kAbsent)) {
+      if (kind.understood.words == kMayBeAbsence) {
+        kind.understood = {Understanding::kUnexplained, "failed"};
+      }
+      // To call this error an absent key too would cause false alarms.
+      if (kind.understood.grade == Understanding::kUnexplained &&
+          kind.understood.mend.starts_with(kIfAbsent)) {
+        kind.understood.mend.clear();
+      }
     }
     for (std::string* text : {&kind.request, &kind.example, &kind.understood.mend}) {
       *text = Redact(*text);

@@ -15,6 +15,9 @@ namespace cleave {
 /// Such a misfit is only an error, once another response has shown how an absent key looks.
 inline constexpr char kMayBeAbsence[] = "may say that a written key is gone";
 
+/// How the advice on a response that looks like an absent key begins.
+inline constexpr char kIfAbsent[] = "if it means that the key is absent";
+
 class ResponseAccount {
  public:
   /// A request on its way.

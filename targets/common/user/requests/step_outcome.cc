@@ -7,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "targets/common/user/errors.h"
+#include "targets/common/user/requests/response_account.h"
 #include "targets/common/user/requests/stray_values.h"
 #include "workloads/types/data_types.h"
 
@@ -190,8 +191,8 @@ std::string AdviceOnAbsence(const RequestForm& form, const Invocation& call,
                             const RequestAnswer& answer) {
   Json rule = RuleFor(answer, call.key.is_null() ? "" : PlainText(call.key));
   rule["means"] = "absent";
-  return "if it means that the key is absent, give \"" + form.field + R"(" the line "answers": [)" +
-         DumpJson(rule) + "]";
+  return kIfAbsent + (", give \"" + form.field) + R"(" the line "answers": [)" + DumpJson(rule) +
+         "]";
 }
 
 }  // namespace cleave

@@ -169,5 +169,18 @@ TEST_F(StepOutcomesTest, TheAccountCountsEveryResponseInFewKinds) {
   EXPECT_LT(account.Kinds().size(), 50U);
 }
 
+TEST_F(StepOutcomesTest, AnErrorIsNoLongerSuspectedOfAbsenceOnceAnAbsentKeyWasSeen) {
+  Describe("read", R"("http://{ip}/{key}")");
+  ResponseAccount account;
+  const std::string node = "n1";
+  const ResponseAccount::Sent sent = {function_.probe.requests()[0], node, &call_};
+  const RequestAnswer error = AnswerTo(404, "page not found");
+  const std::string advice = AdviceOnAbsence(sent.form, call_, error);
+  account.Note(sent, error, {Understanding::kUnexplained, "failed", advice});
+  EXPECT_EQ(account.Kinds()[0].understood.mend, advice);
+  account.Note(sent, AnswerTo(404, "no such key"), {Understanding::kAbsent, "absent"});
+  EXPECT_EQ(account.Kinds()[0].understood.mend, "");
+}
+
 }  // namespace
 }  // namespace cleave
