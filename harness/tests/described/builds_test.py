@@ -199,7 +199,7 @@ class Fixes(BuildCase):
             serve(Client)""")
         self.build(".", "broken")
         self.describe("./kvd")
-        compare = [*self.failed_run(), "--runs", "2", "--jobs"]
+        compare = [*self.failed_run(), "--runs", "1", "--jobs"]
         self.build(".", "tiring")
         brief = ["--", "--recovery-time", "1s"]
         self.assertRegex(self.cleave(2, *compare, "2", *brief), r"cannot tell: .*: --jobs 1\n")
