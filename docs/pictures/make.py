@@ -39,13 +39,15 @@ def photograph(page: str, name: str, height: int, only: str = "") -> None:
 
 
 def report(program: Path) -> None:
-    """The README's search. The picture ends above the commands, which have temporary paths."""
+    """The README's search. The picture leaves out the commands, which have temporary paths."""
     shutil.copy(HERE.parents[1] / "targets/example-raft/kv.py", ".")
     cleave(program, "init kv --ports 9001,9002,9003 --start 'python3 kv.py {port} 9001,9002,9003' "
                     "--write 'curl -X PUT localhost:9001/kv/{key} -d {value}' "
                     "--read 'curl localhost:9001/kv/{key}'")
     cleave(program, "explore kv.json --first --output found")
-    photograph(str(next(Path("found/runs/kv").glob("*/report.html"))), "report.png", 932)
+    page = next(Path("found/runs/kv").glob("*/report.html"))
+    page.write_text(page.read_text().replace("<h4>Next</h4>", "</section><section hidden>"))
+    photograph(str(page), "report.png", 950)
 
 
 def cycle(program: Path) -> None:

@@ -2,11 +2,13 @@
 """Finds failures of different kinds, shrinks each, and runs the result again without its bug.
 
 A case passes if few faults are left, they fail in 8 of 10 fresh runs, and the correct store is not
-invalid under them. The case "demo" replays the failure of `cleave demo`.
+invalid under them. The case "demo" replays the failure of `cleave demo`. With --storms, it shows
+instead how much sooner the findings of storms fail once they are shrunk.
 """
 import argparse
 import json
 import re
+import statistics
 import subprocess
 import sys
 import time
@@ -25,6 +27,15 @@ CASES = {
     "no-decision-log": f"two-phase-commit --time-limit 30s {QUICK} kill",
     "own-value-first": f"paxos {SET} --schedule schedules/own-value-first.json",
     "vote-not-persisted": f"raft {SET} --schedule schedules/vote-not-persisted.json",
+}
+STORMS = {
+    "vote-not-persisted": "raft --nemesis storm:kill",
+    "commit-old-term": "raft --nemesis storm:chase",
+    "own-value-first": "paxos --nemesis storm:chase",
+    "accept-below-promise": "paxos --nemesis storm",
+    "promise-not-persisted": "paxos --nemesis storm:kill",
+    "ack-before-commit": "raft --nemesis storm",
+    "stale-read": "raft --nemesis storm",
 }
 
 
@@ -50,6 +61,26 @@ def shrink(cleave: str, folder: Path, bug: str, seed: int) -> tuple[bool, str]:
             f"{result['summary']} Without the bug: exit {control.returncode}.")
 
 
+def shrink_storms(cleave: str, output: Path, seed: int) -> None:
+    """Leaves out a bug that two storms do not find."""
+    times = []
+    for bug, words in STORMS.items():
+        folder = output / bug
+        test = [cleave, "test", *words.split(), "--bug", bug, "--nodes", 3, "--rate", 100,
+                "--time-limit", "30s", "--quiet", "--store", folder]
+        if all(run(*test, "--seed", seed + i).returncode != 1 for i in range(2)):
+            print(f"{bug}: no failure to shrink", flush=True)
+            continue
+        run(cleave, "shrink", folder / "latest", "--output", folder / "small", "--budget", "90s")
+        result = json.loads((folder / "small/shrink.json").read_text())
+        print(f"{bug}: {result['summary']}", flush=True)
+        # A failure that does not come back counts with the length of its run, on both sides.
+        before = result["before"].get("seconds-to-fail", result["before"]["seconds"])
+        times.append((before, (result.get("after") or {}).get("seconds-to-fail") or before))
+    medians = [statistics.median(column) for column in zip(*times)]
+    print(f"{len(times)} findings; median seconds to fail, before and after: {medians}")
+
+
 def replay_demo(cleave: str, folder: Path, seed: int) -> tuple[bool, str]:
     run(cleave, "demo", "--quiet", "--store", folder, "--seed", seed)
     replayed = run(cleave, "replay", folder / "latest", "--output", folder / "replay")
@@ -63,7 +94,11 @@ def main() -> int:
     parser.add_argument("output", type=Path, help="a new directory")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", nargs="+", choices=["demo", *CASES], default=["demo", *CASES])
+    parser.add_argument("--storms", action="store_true")
     given = parser.parse_args()
+    if given.storms:
+        shrink_storms(given.cleave, given.output, given.seed)
+        return 0
     missed = False
     for case in given.only:
         folder = given.output / case
