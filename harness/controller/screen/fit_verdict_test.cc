@@ -75,6 +75,32 @@ TEST(LinesForScreen, AFailureHasOneAnomalyAndItsFaultAndATableOnlyOnRequest) {
   EXPECT_THAT(screen(), testing::HasSubstr("cause of"));
 }
 
+TEST(LinesForScreen, AFailureHasAtMostFiveOperationsAndThenItsAdvice) {
+  const History history = ParseNotation(
+      "p0@n1: w1 ok | p0@n1: w2 ok | p0@n1: w3 ok | p0@n1: w4 ok | p0@n1: w5 ok | p1@n2: r=1");
+  Judgement judgement{Verdict::kInvalid, {}, "linearizable"};
+  CheckResult& failed = judgement.results.emplace_back();
+  failed.verdict = Verdict::kInvalid;
+  const Json calm = ParseJson(R"({"needs": {"faults": []}})");
+  failed.anomalies = {{"stale-read", "It was stale.", {0, 1, 2, 3, 4, 5}, kNoKey, calm}};
+  failed.anomaly_count = 6;
+  const auto screen = [&] { return FitVerdict(LinesForScreen(judgement, history), "X", 100, 50); };
+  EXPECT_EQ(screen(),
+            "INVALID (promised: linearizable)\n"
+            "  stale-read: It was stale.\n"
+            "      event 0–1: process 0 on n1: write 1\n"
+            "      event 2–3: process 0 on n1: write 2\n"
+            "      … 2 more lines\n"
+            "      event 8–9: process 0 on n1: write 5\n"
+            "      event 10–11: process 1 on n2: read = 1\n"
+            "  also: 5 more anomalies\n"
+            "  note: A read was stale without any fault. If followers serve reads by design, look "
+            "beyond that\n"
+            "    with --consistency eventual.\n");
+  failed.anomalies[0].operations = {0, 1, 2, 3, 5};
+  EXPECT_THAT(screen(), testing::HasSubstr("write 2\n      event 4–5: process 0 on n1: write 3\n"));
+}
+
 TEST(LinesForScreen, AFailureKeepsTheWarningOfInseparableServers) {
   Judgement judgement{Verdict::kInvalid, {}, "linearizable"};
   judgement.results.resize(2);

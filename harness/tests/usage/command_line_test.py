@@ -1,5 +1,6 @@
 """command_line_test.py CLEAVE: help, errors, completion, and what only a terminal shows."""
 import os
+import re
 import shlex
 import sys
 import unittest
@@ -94,13 +95,23 @@ class Terminal(unittest.TestCase):
         self.assertRegex(shown, r"\[1;32mVALID.*\n  linearizable: valid ")
         self.assertRegex(shown, r"\n  passed checks: stats")
 
-    def test_a_run_shows_its_time_left_and_a_failure_in_few_lines(self):
+    def test_a_run_shows_its_time_left(self):
         needs_namespaces()
-        test = "test raft --nodes 3 --bug lost-update-cas --nemesis none --rate 300"
-        shown = on_terminal(f"{test} --keep-going --time-limit 3s")
+        shown = on_terminal("test raft --nodes 1 --nemesis none --rate 100 --time-limit 3s")
         self.assertRegex(shown, r"s, [123]s left  ")
+
+    def test_a_failure_shows_one_anomaly_in_few_lines(self):
+        needs_namespaces()
+        # The bug is a race that a short run can miss, so the run goes on until it shows.
+        test = "test raft --nodes 3 --bug lost-update-cas --nemesis none"
+        shown = on_terminal(test)
         verdict = shown[shown.rindex("\x1b[1;31mINVALID"):].splitlines()
-        self.assertLessEqual(len(verdict), 11, shown)
+        # Chance picks the anomaly, and with it the notes and the rows that its sentence needs. So
+        # this counts the parts, and the unit tests of LinesForScreen pin the rows.
+        parts = [row for row in verdict[:-1] if re.match(r"  (?!also:|note:|warning:)\S", row)]
+        self.assertEqual(len(parts), 1, shown)
+        evidence = [row for row in verdict if re.match(r" {6}\S", row)]
+        self.assertIn(len(evidence), range(1, 6), shown)
         self.assertRegex(verdict[-1], r"^  report: store/raft-register/[^/]+/report.html$")
         self.assertRegex(piped(test), r"(?s)stats: valid.*repeat it: .*report: /")
 
