@@ -106,8 +106,9 @@ class Terminal(unittest.TestCase):
         test = "test raft --nodes 3 --bug lost-update-cas --nemesis none"
         shown = on_terminal(test)
         verdict = shown[shown.rindex("\x1b[1;31mINVALID"):].splitlines()
-        # Chance picks the anomaly, and with it the notes and the rows that its sentence needs. So
-        # this counts the parts, and the unit tests of LinesForScreen pin the rows.
+        # Chance and the machine's load decide which notes and warnings come with the failure.
+        failure = re.sub(r"\n  (note|warning): .*(\n {4}\S.*)*", "", "\n".join(verdict))
+        self.assertLessEqual(len(failure.splitlines()), 11, shown)
         parts = [row for row in verdict[:-1] if re.match(r"  (?!also:|note:|warning:)\S", row)]
         self.assertEqual(len(parts), 1, shown)
         evidence = [row for row in verdict if re.match(r" {6}\S", row)]
