@@ -90,9 +90,9 @@ class Replays {
   ChildTrials& trials() { return trials_; }
   size_t failed() { return ends[TrialEnd::kFailed] + ends[TrialEnd::kOther]; }
 
-  /// Other runs can keep a correct store from recovering, so that alone is then no verdict.
+  /// If set, a run that only fails to recover is undecided, because other runs may have starved it.
   bool shares_machine = false;
-  size_t crowded_out = 0;  // such runs
+  size_t crowded_out = 0;  // the runs that are undecided for that reason
 
   ReplayEnds ends;
   CommandEnd all;

@@ -52,8 +52,8 @@ std::string NoteOnRoles(const StoreLayout& layout) {
   }
   if (ports.empty()) return "";
   return "no written value came back from port " + Join(ports) +
-         ", so no client goes there, and a verdict says nothing of reads there. If your users read "
-         R"(there, those servers may have started too early: try "start_in_order", without )"
+         ", so no client goes there, and no verdict covers the reads of those servers. If they "
+         R"(should serve reads, they may have started too early: try "start_in_order", without )"
          R"("roles" and "serves".)";
 }
 
