@@ -96,16 +96,36 @@ disable_new_services() {
     while read -r unit; do systemctl disable --quiet "$unit" 2>/dev/null || true; done
 }
 
+# Whether another program holds one of apt's locks, as unattended upgrades do on a new machine.
+apt_is_busy() {
+  lists='' archives='' database=''
+  eval "$(apt-config shell lists Dir::State::lists/d archives Dir::Cache::archives/d \
+    database Dir::State::status/f)"
+  lslocks --noheadings --raw --output PATH | grep -qxF -e "${lists}lock" -e "${archives}lock" \
+    -e "${database%/*}/lock" -e "${database%/*}/lock-frontend"
+} 2>/dev/null
+
+# patiently COMMAND…: apt itself can wait for the lock of dpkg, but not for its other two.
+patiently() {
+  while :; do
+    ! apt_is_busy || echo "cleave: waiting until another apt has finished; Ctrl-C gives up" >&2
+    while apt_is_busy; do sleep 1; done
+    "$@" && return
+    apt_is_busy || return 1
+  done
+}
+
 # apt_install "OPTIONS" PACKAGE…
 # shellcheck disable=SC2046,SC2086 # Both are lists of words.
 apt_install() {
   options=$1
   shift
-  confined apt-get install $options --no-install-recommends $(names "$@") \
-    -o "DPkg::Path=$refusals:/usr/sbin:/usr/bin:/sbin:/bin"
+  patiently confined apt-get install $options --no-install-recommends $(names "$@") \
+    -o DPkg::Lock::Timeout=60 -o "DPkg::Path=$refusals:/usr/sbin:/usr/bin:/sbin:/bin"
 }
 
 install() {
+  patiently true # The services that the other apt installs are the user's.
   before=$(fields "\${binary:Package}")
   policy=$1
   shift
@@ -114,7 +134,7 @@ install() {
   trap 'exit 130' HUP INT TERM
   restore_policy "$policy"
   apt_install '-y -q --no-remove' "$@" && return
-  apt-get update -q && apt_install '-y -q --no-remove' "$@" && return
+  patiently apt-get update -q && apt_install '-y -q --no-remove' "$@" && return
   # Whether packages may go is for the user to say.
   conflicts=$(apt_install -s "$@" 2>/dev/null | sed -n 's/^Remv \([^ ]*\).*/ \1/p' | tr -d '\n')
   [ -z "$conflicts" ] ||

@@ -10,6 +10,8 @@ namespace cleave {
 namespace {
 
 constexpr const char* kBug = "stale-read";
+/// The run stops at its violation, which usually takes seconds.
+constexpr int64_t kTimeToCatchBug = 120 * kSecond;
 constexpr int kProvedNothing = 2;
 
 PlanOutcome Act(const char* title, const TestOptions& options) {
@@ -30,6 +32,7 @@ int Demo(const TestRequest& request) {
     return healthy.exit_code;
   }
   options.bug = kBug;
+  options.time_limit = std::max(options.time_limit, kTimeToCatchBug);
   options.nemesis = {"partition:leader", "pause:leader"};
   const PlanOutcome broken =
       Act("2. The same store, whose leader answers reads without confirming that it still leads.",
@@ -54,7 +57,7 @@ void AddDemo(CLI::App& app, Action* action) {
   const auto add = [&](const char* name) {
     return AddTestOption(command, TestOptionNamed(name), request.get());
   };
-  add("time-limit")->description("length of each run")->default_str("15s");
+  add("time-limit")->description("length of the healthy run")->default_str("15s");
   add("seed")->description("decides every random choice");
   add("store");
   add("quiet");

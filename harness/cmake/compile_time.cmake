@@ -4,7 +4,9 @@
 # with the same optimisation; g++ 12 crashes now and then if these differ.
 function(cleave_pch name optimisation)
   cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
-  if(CLEAVE_SANITIZE)
+  if(CLEAVE_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    set(optimisation -O0)
+  elseif(CLEAVE_SANITIZE)
     set(optimisation -Og)  # instrumented code compiles in two thirds of the time that -O1 takes
   elseif(CLEAVE_FUZZ)
     set(optimisation -O1)

@@ -25,6 +25,7 @@ struct TestOptions {
   /// The order in which the faults of `nemesis` strike: see nemesis/sequences. Empty: at random.
   std::vector<std::string> sequences;
   int rounds = 0;  // the main phase ends when each sequence was played so often; 0: no limit
+  std::vector<std::string> storm_without;      // ingredients: see docs/storms.md
   int failovers = 0;                           // see nemesis/failovers/failover_schedule.h
   int64_t failover_timeout = 120'000'000'000;  // nanoseconds for each of its waits
   int64_t max_rto = 0;                         // nanoseconds; 0: no limit

@@ -112,6 +112,9 @@ struct Workload {
   bool usual_values = true;
   /// The later stages of the final reads, if the store promises only to converge; else nullptr.
   std::shared_ptr<ConvergenceReads> convergence = nullptr;
+  /// Adds a key of NodeClients::UnusedKey to the final reads. Empty if the workload has no such
+  /// keys.
+  std::function<void(const std::string& key)> read_at_end = nullptr;
 };
 
 inline constexpr int64_t kMostKeysWrittenAgain = 100;

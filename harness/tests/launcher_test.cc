@@ -94,11 +94,13 @@ TEST_F(Launcher, OneUnoptimisedBuildServesEveryCommandThatNeedsNoSpeed) {
   for (const std::string words :
        {"--help", "explore --help", "init suite", "doctor", "gallery", "check small",
         "check absent", "test raft --rate 1000 --time-limit 90s",
-        "test raft --time-limit 5000ms"}) {
+        "test raft --time-limit 5000ms", "explore raft", "explore raft --budget 29m",
+        "shrink found --budget=600s", "replay found --compare", "suite s.json"}) {
     EXPECT_EQ(Launch(words).output, "program ./cleave: " + words + "\n");
   }
   root_.Write("CMakeLists.txt", "# changed");
   Launch("check - <small");
+  EXPECT_EQ(Launch("selftest").exit_code, 0);
   EXPECT_THAT(Calls(), Not(HasSubstr("=hot")));
 }
 
@@ -106,7 +108,7 @@ TEST_F(Launcher, WorkThatNeedsSpeedGetsTheOptimisedProgramWhichThenStays) {
   fs::resize_file(root_.Write("a run/history.jsonl", ""), 30'000'000);
   fs::resize_file(root_.Write("packed.zst", ""), 3'000'000);
   for (const char* words :
-       {"explore raft", "suite s.json", "gallery run all", "report 'a run'",
+       {"explore raft --budget 30m", "suite s.json --budget=6h", "gallery run all", "report 'a run'",
         "check -m set '*/*.jsonl'", "check packed.zst", "check - <'a run/history.jsonl'",
         "test raft --rate=0", "test raft --time-limit 10m"}) {
     fs::remove_all(Path("build"));
@@ -125,12 +127,20 @@ TEST_F(Launcher, AFailedOptimisedBuildLeavesTheFirstProgramAndIsTriedAgain) {
   Tool("ninja", "exit 1");
   EXPECT_EQ(RunShell(Environment() + "CLEAVE_OPTIMISE=1 ./cleave demo").exit_code, 255);
   EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
-  EXPECT_EQ(Launch("explore raft").exit_code, 255);
+  EXPECT_EQ(Launch("explore raft --budget 1h").exit_code, 255);
 }
 
 TEST_F(Launcher, TheUsersCompilerIsKept) {
   EXPECT_EQ(RunShell(Environment() + "CXX=my++ ./cleave doctor").exit_code, 0);
   EXPECT_THAT(Calls(), Not(HasSubstr("clang")));
+}
+
+TEST_F(Launcher, PackagesAndSanitizersGetTheSameCompilerAsTheProgram) {
+  for (const std::string words : {"package", "selftest --sanitizers"}) {
+    fs::remove(Path("log"));
+    RunShell(Environment() + "CXX= ./cleave " + words);
+    EXPECT_THAT(Calls(), HasSubstr("-DCMAKE_CXX_COMPILER=clang++-19")) << words;
+  }
 }
 
 TEST_F(Launcher, AFirstBuildThatFailsWithClangIsMadeWithGcc) {
@@ -145,7 +155,7 @@ TEST_F(Launcher, AFirstBuildThatFailsWithClangIsMadeWithGcc) {
 TEST_F(Launcher, ALaterErrorKeepsTheCompiler) {
   Launch("doctor");
   Tool("ninja", "exit 1");
-  EXPECT_EQ(Launch("explore raft").exit_code, 255);
+  EXPECT_EQ(Launch("explore raft --budget 1h").exit_code, 255);
   EXPECT_THAT(Calls(), Not(HasSubstr("COMPILER=g++")));
 }
 
@@ -175,6 +185,22 @@ TEST_F(Launcher, InstallsWithoutRemovingAndWhileStartsAreForbidden) {
   EXPECT_THAT(Calls(), HasSubstr("apt-get install -y -q --no-remove --no-install-recommends g++"));
   EXPECT_THAT(Calls(), HasSubstr("DPkg::Path="));
   EXPECT_FALSE(fs::exists(Path("policy")));
+}
+
+TEST_F(Launcher, WaitsWhileAnotherAptHoldsALock) {
+  MissPackages();
+  root_.Write("apt.conf", "Dir::State::lists \"" + Path("") + "\";\n");
+  Tool("apt-get", "flock -n lock true || exit 100");
+  // The other apt starts the launcher, and ends once that says that it waits.
+  Tool("other-apt",
+       "(./cleave doctor; echo ended $?) >said 2>&1 &\n"
+       "until grep -qsE 'another apt|ended' said; do sleep 0.1; done");
+  const ProgramResult result =
+      RunShell(Environment() +
+               "APT_CONFIG=apt.conf flock -o lock other-apt; "
+               "until grep -q ended said; do sleep 0.1; done; cat said");
+  EXPECT_THAT(result.output, HasSubstr("waiting until another apt has finished"));
+  EXPECT_THAT(result.output, HasSubstr("program ./cleave: doctor\nended 0"));
 }
 
 TEST_F(Launcher, SaysWhichPackagesAreInTheWayAndWhatToType) {
@@ -271,19 +297,27 @@ TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
   EXPECT_THAT(Calls(), Not(HasSubstr("ctest --test-dir " + Path("build/release"))));
 }
 
-TEST_F(Launcher, TheCoreRunsUnderSanitizersAndTheRestGetsACheckOfItsSyntax) {
-  Tool("ninja", Log("ninja \"$@\"") +
-                    "\n[ \"$3\" != -t ] || echo 'cxx -MD -MF a.d -o a.o -c core.cc'"
-                    "\n[ \"$5\" != cleave ] || echo 'cxx -MD -MF b.d -o b.o -c rest.cc'");
-  Tool("cxx", Log("cxx \"$@\""));
+TEST_F(Launcher, TheCoreRunsUnderSanitizersAndGccBuildsTheProgram) {
   EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("build/asan cleave_history_test cleave_run_test "
                                  "cleave_cluster_test cleave_nemesis_test "));
-  EXPECT_THAT(Calls(), HasSubstr("cxx -fsyntax-only rest.cc\n"));
-  EXPECT_THAT(Calls(), Not(HasSubstr("core.cc")));
-  Tool("cxx", "exit 1");
-  EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 255);
+  EXPECT_THAT(Calls(), HasSubstr("build/gcc cleave cleave-node\n"));
   EXPECT_EQ(Launch("selftest --core").exit_code, 254);
+}
+
+TEST_F(Launcher, SinceACommitGccCompilesOnlyWhatHasChanged) {
+  root_.Write("new.cc", "#include \"new.h\"\n");
+  root_.Write("build/Unity/1", "old.cc\nnew.cc\n");
+  root_.Write("build/Unity/2", "old.cc\n");
+  Tool("ninja", Log("ninja \"$@\"") +
+                    "\n[ $3 != -t ] || printf 'cxx -o %s.o -c build/Unity/%s\\n' 1 1 2 2"
+                    "\n[ $3 != --quiet ]");
+  const ProgramResult result = RunShell(
+      Environment() +
+      "sh -c 'touch new.h old.cc; git init -q; git add *.h *.cc; echo >new.h; "
+      "./cleave selftest --sanitizers --core --since $(git write-tree); cat build/Unity/1'");
+  EXPECT_THAT(Calls(), HasSubstr("build/gcc --quiet 1.o\n"));
+  EXPECT_THAT(result.output, testing::EndsWith("g++ refuses the sources\nnew.cc\n"));
 }
 
 TEST_F(Launcher, AChoiceOfTestsBuildsOnlyTheProgramsThatHoldThem) {

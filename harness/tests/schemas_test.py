@@ -87,7 +87,10 @@ class Schemas(unittest.TestCase):
         kinds = {"offers": "description", "destination": "description", "faults": "schedule",
                  "tests": "suite"}
         seen = set()
-        for file in [*ROOT.glob("targets/**/*.json"), *ROOT.glob("docs/**/*.json")]:
+        others = subprocess.run(["git", "ls-files", "-z", "--others", "targets", "docs"], cwd=ROOT,
+                                capture_output=True, text=True).stdout.split("\0")
+        users = {ROOT / name for name in others}
+        for file in {*ROOT.glob("targets/**/*.json"), *ROOT.glob("docs/**/*.json")} - users:
             if {"node_modules", "template"} & {*file.relative_to(ROOT).parts}:
                 continue
             for key in kinds.keys() & {*map(str, read(file))}:

@@ -8,7 +8,8 @@ bench() {
   done
   lock "$optimised"
   need_build "$test_packages"
-  make_targets "$optimised" "-DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=ON" benchmarks
+  choose_compiler "$optimised"
+  make_targets "$optimised" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=ON" benchmarks
   for binary in "$optimised"/*/*_bench "$optimised"/*/*/*_bench; do
     [ -x "$binary" ] || continue
     echo "== ${binary##*/}"

@@ -4,6 +4,7 @@ ctest gets these numbers, and no pattern. It cannot compile one with more than n
 runs as if it had none.
 """
 import argparse
+import os
 import re
 import subprocess
 import sys
@@ -13,7 +14,7 @@ from typing import NoReturn
 
 HERE = Path(__file__).resolve().parent
 TIERS = ["quick", "slow", "night"]
-SANITIZER_MARKS = ["unsanitized", "sweep", "no-tsan"]
+MARKS = ["sampled", "unsanitized", "sweep", "no-tsan"]
 BAD_USAGE, FAILURE = 254, 255
 # The verdict as Cleave prints it, also inside a quoted output, and as its JSON has it. A word with
 # a quote on each side is what a test expected.
@@ -36,7 +37,7 @@ def stop(code: int, message: str) -> NoReturn:
 def parse_row(line: str) -> Row:
     pattern, mark, *columns = line.split()
     row = Row(re.compile(pattern), {mark}, [])
-    if mark in SANITIZER_MARKS:
+    if mark in MARKS:
         return row
     if mark not in TIERS:
         raise ValueError(f"'{mark}' is no tier")
@@ -64,20 +65,23 @@ def read_rows() -> list[Row]:
 
 def has_changed(folders: list[str], commit: str) -> bool:
     diff = ["git", "-C", f"{HERE}/../../targets", "diff", "--quiet", commit, "--"]
-    status = subprocess.call([*diff, *folders, ":!*.md"])
+    status = subprocess.call([*diff, *folders, ":(top,exclude)*.md"])
     if status > 1:
         stop(BAD_USAGE, f"git cannot compare with '{commit}'")
     return status == 1
 
 
 def labels_of(name: str, rows: list[Row]) -> set[str]:
-    """A test has one tier, the slowest of its rows. A slow test is `due` on every day of CI."""
-    labels = {label for row in rows if row.pattern.search(name) for label in row.labels}
-    tier = max(labels & {*TIERS}, key=TIERS.index, default="quick")
+    """A test has one tier, the slowest of its rows. CI runs those that are `due` on every day."""
+    matches = [row.labels for row in rows if row.pattern.search(name)]
+    tier = max({*TIERS} & set().union(*matches), key=TIERS.index, default="quick")
+    # The turn of a slow suite is not that of its nightly tests.
+    labels = {label for row in matches for label in row
+              if tier in row or not label.startswith("turn-")}
     labels = labels - {*TIERS} | {tier}
     if tier != "night":
         labels.add("share-1")
-    if tier == "slow" and "rotates" not in labels:
+    if (tier == "slow" and "rotates" not in labels) or (tier == "quick" and "sampled" in labels):
         labels.add("due")
     if name.endswith("_NOT_BUILT"):  # ctest fails this test in place of a missing program.
         labels.add("not-built")
@@ -86,6 +90,7 @@ def labels_of(name: str, rows: list[Row]) -> set[str]:
 
 def list_tests(build: Path, *options: str) -> dict[int, str]:
     done = subprocess.run(["ctest", "--test-dir", str(build), "-N", *options], errors="replace",
+                          env=os.environ | {"CLEAVE_ALL_TESTS": "1"},
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if refusal := re.search(r"RegularExpression::compile\(\): (.*)", done.stdout):
         stop(BAD_USAGE if options else FAILURE,

@@ -5,7 +5,9 @@ lint_packages="
 git:tells which files are new
 shellcheck:lints shell scripts
 flake8:lints Python
-mypy:checks its types"
+mypy:checks its types
+nodejs:runs ESLint
+npm:installs it"
 
 lint() {
   local tidy=clang-tidy-22  # it is twice as fast, but some systems lack it

@@ -24,6 +24,7 @@ night_sanitizers() {
   unset CLEAVE_NIGHTLY  # With so many cases, instrumented tests run out of time.
   run_sanitized asan address,undefined tests
   run_sanitized tsan thread tests
+  build_with_gcc tests
 }
 
 night_fuzzers() {

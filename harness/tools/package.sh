@@ -8,8 +8,9 @@ package() {
     fail "packages take their licence texts from dpkg; without it, use: cmake --install $build"
   lock "$optimised"
   need_build "$package_packages"
+  choose_compiler "$optimised"
   echo "cleave: building for the packages (once, about ten minutes on two cores)" >&2
-  [ -e "$optimised/CMakeCache.txt" ] || options=$without_tests
+  [ -e "$optimised/CMakeCache.txt" ] || options="$compiler $without_tests"
   make_targets "$optimised" "$options" cleave cleave-node
   harness/package/package.sh "$optimised" "$base/packages" 9>&- || fail "the packages could not be made"
 }

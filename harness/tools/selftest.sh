@@ -1,6 +1,21 @@
 # shellcheck shell=bash disable=SC2001,SC2016,SC2154
 # ./cleave selftest [OPTION…]: builds everything and runs the tests.
 
+slow_packages="
+redis-server:a real store in the tests
+redis-sentinel:what watches over it
+postgresql-VERSION:a real database in the tests
+pgbouncer:a real pooler in the tests
+mariadb-server:a real database in the tests
+rsync:copies between the nodes of Galera
+openvswitch-common:a clustered database in the tests
+python3-psycopg2:the client of a workload in the tests
+nodejs:the official client of Table Store
+npm:installs it
+$package_packages"
+# Ubuntu has Chromium only as a snap.
+grep -qsx ID=ubuntu /etc/os-release || slow_packages+="
+chromium:the report's test in a browser"
 strict_packages="
 python3-pytest:runs the example for pytest
 golang-go:builds and lints the files in Go
@@ -55,7 +70,7 @@ parse_selftest() {
   [ -z "$slow" ] || [ -z "$include" ] || misuse "-R also chooses among the slow tests: leave out --slow"
   [ -z "$core" ] || [ "$sanitizers,$nightly" = 1, ] || misuse "--core goes with --sanitizers, and not with --nightly"
   [ -z "$share" ] || [ -n "$nightly" ] || misuse "--share goes with --nightly"
-  [ -z "$since" ] || [ -n "$turn" ] || misuse "--since goes with --turn"
+  [ -z "$since" ] || [ -n "$turn$core" ] || misuse "--since goes with --turn or --core"
   [ -z "$turn" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--turn chooses the tests itself"
 }
 
@@ -84,7 +99,7 @@ choose_tests() {
 # run_chosen DIRECTORY OPTION…: ctest does not inherit the lock, because a process that a test leaves
 # behind would keep it. The range has only number 0, which no test has. An empty one would mean all.
 run_chosen() {
-  ctest --test-dir "$1" --output-on-failure --no-tests=error \
+  CLEAVE_ALL_TESTS=1 ctest --test-dir "$1" --output-on-failure --no-tests=error \
     -I "0,0,1,$(cut -d ' ' -f 1 "$1/chosen" | paste -sd ,)" "${@:2}" 2>&1 9>&-
 }
 
@@ -163,23 +178,44 @@ run_sanitized() {
     left_out+=(no-tsan)
   fi
   echo "cleave: unit tests with -fsanitize=$2"
-  make_targets "$dir" \
-    "-DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=OFF -DCLEAVE_QUICK_SANITIZE=$quick -DCLEAVE_SANITIZE=$2" "${@:3}"
+  choose_compiler "$dir"
+  [ -z "$compiler" ] || need "libclang-rt-$clang-dev:the sanitizers"
+  make_targets "$dir" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=OFF -DCLEAVE_OPTIMISE=nothing
+    -DCLEAVE_QUICK_SANITIZE=$quick -DCLEAVE_SANITIZE=$2" "${@:3}"
   CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-$histories} run_tests "$dir" ignore --without "${left_out[@]}"
 }
 
-# check_syntax DIRECTORY BUILT…: shows that the compiler also accepts those units of the program that
-# these targets have not built. That takes two fifths of the time of compiling them.
-check_syntax() {
-  local dir=$1
-  shift
-  echo "cleave: checking the syntax of the rest of the program"
-  make_targets "$dir" "" cleave_generated cleave_version cleave_pch_{core,asio,cli}
-  comm -23 <(ninja -C "$dir" -t commands cleave cleave-node | sort) <(ninja -C "$dir" -t commands "$@" | sort) |
-    sed -nE 's/ -MD .* -o \S+\.o -c / -fsyntax-only /p' >"$dir/syntax-commands"
-  [ -s "$dir/syntax-commands" ] || fail "ninja names no unit of the program in $dir"
-  env -C "$dir" xargs -a syntax-commands -d '\n' -n 1 -P "$(nproc)" sh -c 9>&- ||
-    fail "the compiler of $dir refuses the sources"
+# Prints the sources that differ from the commit $since, or include a header that does.
+changed_sources() {
+  local changed
+  changed=$(git diff --name-only --diff-filter=d "$since" -- '*.cc' '*.h')
+  [ -n "$changed" ] || return 0
+  echo "$changed"
+  git grep -lF "$(sed 's/.*/#include "&"/' <<<"$changed")" -- '*.cc' || true
+}
+
+# build_with_gcc [TARGET…]: shows that g++ also compiles the program, and these targets. With --since,
+# each batch keeps only its changed sources. CMake writes the batches again whenever it configures.
+build_with_gcc() {
+  local dir=$base/gcc options="-DCMAKE_CXX_COMPILER=g++ -DCLEAVE_OPTIMISE=nothing" object source objects=()
+  echo "cleave: building with g++"
+  if [ -z "$since" ]; then
+    make_targets "$dir" "$options" cleave cleave-node "$@"
+    return
+  fi
+  make_targets "$dir" "$options" build.ninja
+  changed_sources >"$dir/changed"
+  while read -r object source; do
+    if [[ $source = */Unity/* ]]; then
+      grep -Ff "$dir/changed" "$source" >"$dir/batch" || continue
+      mv "$dir/batch" "$source"
+    else
+      grep -qFf "$dir/changed" <<<"$source" || continue
+    fi
+    objects+=("$object")
+  done < <(ninja -C "$dir" -t commands cleave cleave-node | sed -nE 's/.* -o (\S+\.o) -c "?([^"]*)"?$/\1 \2/p')
+  echo "cleave: ${#objects[@]} parts have changed"
+  [ ${#objects[@]} = 0 ] || ninja -C "$dir" --quiet "${objects[@]}" 9>&- || fail "g++ refuses the sources"
 }
 
 selftest() {
@@ -187,21 +223,25 @@ selftest() {
   local start=$SECONDS programs threads=(cleave_run_test cleave_history_example)
   # These read foreign input, run coroutines and make system calls, with a quarter of the object code.
   local core_tests=(cleave_{history,run,cluster,nemesis}_test cleave_history_example)
-  local tiers=(quick)
+  local tiers=(quick) level=nothing long
   parse_selftest "$@"
   # shellcheck source=/dev/null
   source harness/tools/night.sh
   [ -z "$turn" ] || choose_turn "$turn"
   # The sanitizers have builds of their own, so they may run beside the other tests.
   if [ -n "$sanitizers" ] && [ -z "$nightly" ]; then lock "$base/asan"; else lock "$build"; fi
-  need_release "$test_packages${strict:+$strict_packages}"
+  long=$slow$all$turn$nightly
+  [ -z "$long$include$sanitizers$strict" ] || test_packages+=$slow_packages
+  need_build "$test_packages${strict:+$strict_packages}"
   [ -z "$nightly" ] || export CLEAVE_NIGHTLY=1
   if [ -z "$sanitizers" ] || [ -n "$nightly" ]; then
     echo "cleave: building"
+    if [ -n "$long" ] || [ "${CLEAVE_OPTIMISE:-}" = 1 ] || is_optimised; then level=hot; fi
+    choose_compiler "$build"
     # This configures, and builds nothing yet.
-    make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_OPTIMISE=hot" build.ninja
+    make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_OPTIMISE=$level" build.ninja
     read -ra programs <<<"$(test_programs "$build")"
-    build_release hot "${programs[@]}"
+    build_release $level "${programs[@]}"
     echo "cleave: built after $((SECONDS - start)) s"
   fi
   if [ -n "$nightly" ] && [ -z "$include$exclude" ]; then
@@ -210,7 +250,8 @@ selftest() {
     run_tests "$build" error
   elif [ -z "$sanitizers" ]; then
     # Without this number the tests compare all tiny histories, and many more random ones.
-    export CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-10000}
+    [ -z "$long$include" ] || export CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-10000}
+    [ -n "$long$include" ] || export CLEAVE_FEW_CASES=1
     [ -z "$include$all" ] || tiers=(quick slow)
     [ -z "$slow" ] || tiers=(slow)
     [ -z "$turn" ] || tiers=("turn-$turn" ${since:+due})
@@ -218,7 +259,7 @@ selftest() {
   else
     if [ -n "$core" ]; then
       run_sanitized asan address,undefined "${core_tests[@]}"
-      check_syntax "$base/asan" "${core_tests[@]}"
+      build_with_gcc
     else
       run_sanitized asan address,undefined tests
     fi

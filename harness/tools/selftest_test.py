@@ -18,12 +18,14 @@ TABLE = "".join(f"(Absent|Missing){i} slow - 1 - -\n" for i in range(12)) + """
 etcd        quick - 1 server -
 Long        slow  - 9 -      -
 Long.One    slow  - 9 -      1 raft
-Long.Two    slow  - 9 -      2
+Long.Two    slow  - 9 -      2 :/harness/run
+Late[r]     slow  - 9 -      1
 Long.Late   night 2 - -      2
 Later       night 3 - -      too long
 Long unsanitized
 Later unsanitized
 Seeds sweep
+Seeds sampled
 Disk no-tsan
 """
 QUICK = ["Disk", "Seeds", "etcd/1 # (2)"]
@@ -44,7 +46,8 @@ class Selftest(unittest.TestCase):
         tests = "".join(f'add_test([[{name}]] sh "{self.root}/test.sh" [[{name}]])\n'
                         for name in NIGHT + QUICK + SLOW)
         for build in "release", "asan", "tsan":
-            self.write(f"build/{build}/CTestTestfile.cmake", tests)
+            self.write(f"build/{build}/CTestTestfile.cmake",
+                       f"include([[{self.root}/harness/tools/quick_tests.cmake]])\n{tests}")
 
     def write(self, name, text):
         file = self.root / name
@@ -90,10 +93,25 @@ class Selftest(unittest.TestCase):
                                          shell=True, cwd=self.root, text=True).strip()
         files[0].write_text("new")
         self.assertEqual(self.runs("--turn", "2", "--since", before),
-                         ["Long.Fixed", "Long.Late", "Long.Two"])
+                         ["Long.Fixed", "Long.Late", "Long.Two", "Seeds"])
         files[1].write_text("new")
         self.assertIn("Long.One", self.runs("--turn", "2", "--since", before))
-        self.assertEqual(self.runs("--turn", "1", "--since", before), ["Long.Fixed", "Long.One"])
+        self.assertEqual(self.runs("--turn", "1", "--since", before),
+                         ["Long.Fixed", "Long.One", "Seeds"])
+        self.write("harness/run/runner.cc", "")
+        subprocess.check_call(["git", "add", "harness/run"], cwd=self.root)
+        self.assertIn("Long.Two", self.runs("--turn", "1", "--since", before))
+
+    def test_plain_ctest_runs_only_the_quick_tests(self):
+        subprocess.run(["ctest"], cwd=self.root / "build/release", check=True,
+                       env={"PATH": os.environ["PATH"]}, capture_output=True)
+        self.assertEqual(sorted((self.root / "ran").read_text().splitlines()), QUICK)
+
+    def test_only_the_plain_command_tries_few_cases(self):
+        self.each_test_does("echo $CLEAVE_ORACLE_HISTORIES >cases")
+        for options, cases in ("", 500), ("--all", 10000), ("--turn 1", 10000), ("-R Disk", 10000):
+            self.runs(*options.split())
+            self.assertEqual(int((self.root / "cases").read_text()), cases, options)
 
     def test_a_pattern_that_cannot_be_compiled_runs_nothing(self):
         for options in ("-E", "(a)" * 10), ("-R", "Long(("):
@@ -132,7 +150,10 @@ class Selftest(unittest.TestCase):
         self.write("CTestTestfile.cmake", f"subdirs([[{BUILD}]])")
         quick = subprocess.check_output([sys.executable, ROOT / "harness/tools/choose_tests.py",
                                          self.root, "--any", "quick"], text=True)
-        self.assertIn(":SelftestEndToEnd\n", quick)
+        self.assertIn(":SchemasEndToEnd\n", quick)
+        plain = subprocess.check_output(["ctest", "-N"], cwd=self.root, text=True,
+                                        env={"PATH": os.environ["PATH"]})
+        self.assertEqual(re.findall(r"Test +#\d+: (.*)", plain), re.findall(r"\d+ (.*)", quick))
         table = (ROOT / "harness/tools/tiers.txt").read_text()
         for pattern in re.findall(r"^([^#\s]\S*) +(?:slow|night) ", table, re.M):
             self.assertIsNone(re.search(pattern, quick, re.M))

@@ -36,22 +36,21 @@ std::vector<std::string> Lines(const fs::path& file) {
   return lines;
 }
 
-/// All files of the project with one of these extensions, without the libraries of npm.
-std::vector<fs::path> Files(const std::set<std::string>& extensions) {
-  std::vector<fs::path> found;
-  for (const std::string& folder : kFolders) {
-    for (fs::recursive_directory_iterator entry(kRoot / folder), end; entry != end; ++entry) {
-      if (entry->path().filename() == "node_modules") entry.disable_recursion_pending();
-      if (extensions.contains(entry->path().extension())) found.push_back(entry->path());
-    }
+/// The names of the project's files and folders directly in `folder`.
+std::set<std::string> NamesIn(const fs::path& folder) {
+  std::set<std::string> names;
+  for (const fs::path& file : ProjectFiles(kRoot)) {
+    names.insert(*file.lexically_relative(folder).begin());
   }
-  return found;
+  names.erase("..");
+  return names;
 }
 
 const std::vector<Source>& Sources() {
   static const std::vector<Source> sources = [] {
     std::vector<Source> found;
-    for (const fs::path& file : Files({".cc", ".h"})) {
+    for (const fs::path& file : ProjectFiles(kRoot)) {
+      if (file.extension() != ".cc" && file.extension() != ".h") continue;
       found.push_back({fs::relative(file, kRoot), Lines(file)});
     }
     return found;
@@ -121,7 +120,7 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
     ASSERT_NE(rule, allowed.end()) << source.path << " is in a folder that has no rule here";
     for (const std::string& line : source.lines) {
       std::smatch match;
-      if (!std::regex_search(line, match, include)) continue;
+      if (!line.starts_with("#include \"") || !std::regex_search(line, match, include)) continue;
       const std::string target = match[1];
       const std::string room = Room(target);
       const bool test_of_cluster = IsTest(source.path) && room == "harness/cluster";
@@ -152,6 +151,7 @@ TEST(Tidy, ChanceComesFromTheRunsSeed) {
   for (const Source& source : Sources()) {
     if (source.path == "harness/tools/tidy_test.cc") continue;
     for (const std::string& line : source.lines) {
+      if (line.find("rand") == std::string::npos) continue;
       EXPECT_FALSE(std::regex_search(line, chance)) << source.path << ": " << line;
     }
   }
@@ -204,12 +204,13 @@ TEST(Tidy, NoLineIsLongerThanAHundredColumns) {
 /// A formatter that reflows comments joins the rows of a table, or leaves one word on a line of its
 /// own between two long ones.
 TEST(Tidy, NoCommentWasReflowedIntoNonsense) {
-  const std::regex joined_rows(R"(^\s*///? .*\| \|)");
   const std::regex stray_word(R"(^\s*///? +[\w|,]{1,20}$)"), goes_on(R"(^\s*///? +[\w{|].*)");
   for (const Source& source : Sources()) {
     for (size_t i = 1; i + 1 < source.lines.size(); ++i) {
       const std::string& line = source.lines[i];
-      EXPECT_FALSE(std::regex_search(line, joined_rows)) << source.path << ":" << i + 1;
+      if (!Unindented(line).starts_with("//")) continue;
+      const bool joined = line.find("| |") != std::string::npos;
+      EXPECT_FALSE(joined) << source.path << ":" << i + 1;
       const bool stray = Width(source.lines[i - 1]) > 80 && std::regex_match(line, stray_word) &&
                          std::regex_match(source.lines[i - 1], goes_on) &&
                          std::regex_match(source.lines[i + 1], goes_on);
@@ -343,9 +344,7 @@ TEST(Tidy, TheHarnessComparesWithNoNameOfAWorkloadOrATarget) {
   unambiguous.insert({"register", "wr"});
   names.merge(Matches("workloads/types", row, false));
   names.merge(Matches("targets", std::regex(R"re(info\.name = "([\w-]+)")re"), false));
-  for (const auto& entry : fs::directory_iterator(kRoot / "targets")) {
-    if (entry.is_directory()) names.insert(entry.path().filename());
-  }
+  names.merge(NamesIn(kRoot / "targets"));
   for (const char* line :
        {R"(if (options.workload == "sql") return true;)",
         R"(if ("postgres" != options.target) return;)",
@@ -381,9 +380,8 @@ TEST(Tidy, OneHeaderDecidesWhereARunTakesPlace) {
 TEST(Tidy, TheTopLevelHoldsWhatTheDesignNames) {
   std::set<std::string> expected(kFolders.begin(), kFolders.end());
   expected.insert({"CMakeLists.txt", "README.md", "cleave", "docs"});
-  for (const auto& entry : fs::directory_iterator(kRoot)) {
-    const std::string name = entry.path().filename();
-    if (name.starts_with(".") || name == "build" || name == "store") continue;
+  for (const std::string& name : NamesIn(kRoot)) {
+    if (name.starts_with(".")) continue;
     if (name.starts_with("LICENSE")) continue;  // The owner may add one.
     EXPECT_TRUE(expected.contains(name)) << name;
   }

@@ -6,6 +6,7 @@
 
 #include <list>
 
+#include "harness/base/manual_pages_test.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/conformance/small_store_test.h"
 #include "harness/controller/judge/judge.h"
@@ -382,11 +383,11 @@ TEST(BrokenStoreEndToEnd, TheExamplesOfUsersWorkloadsConformToo) {
   }
   for (const char* path : {"PYTHONPATH", "NODE_PATH"}) setenv(path, drivers.path().c_str(), 1);
   std::map<std::vector<std::string>, std::vector<Candidate>> groups;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(TargetsFolder() / "clients/examples")) {
-    const auto file = std::make_shared<WorkloadFile>(*LoadWorkloadFile(entry.path()));
+  for (const auto& path : ProjectFiles(TargetsFolder() / "..")) {
+    if (!path.parent_path().string().ends_with("/targets/clients/examples")) continue;
+    const auto file = std::make_shared<WorkloadFile>(*LoadWorkloadFile(path));
     if (!file->has_ops) continue;  // It can only judge.
-    if (file->has_client) file->data_type = entry.path().stem();
+    if (file->has_client) file->data_type = path.stem();
     const bool own_functions = std::exchange(file->has_client, false);
     file->has_setup = false;
     const auto make = [file](const TestOptions& options) {

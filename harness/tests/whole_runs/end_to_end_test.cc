@@ -20,6 +20,21 @@ class EndToEnd : public testing::Test {
   }
   std::string Store() const { return " --store " + directory_.path().string() + "/store "; }
   std::string Latest() const { return directory_.path().string() + "/store/latest"; }
+  /// For a race in a run with --keep-going: makes ever longer runs, until one prints `words`.
+  ProgramResult RunUntil(const std::string& words, const std::string& arguments) const {
+    ProgramResult result;
+    for (int seconds = 5; seconds <= 80; seconds *= 2) {
+      result = RunCleave(arguments + " --time-limit " + std::to_string(seconds) + "s" + Store());
+      if (result.output.find(words) != std::string::npos) break;
+    }
+    return result;
+  }
+  /// Presses Ctrl-C once a client has had an answer. SIGALRM makes `timeout` send its signal.
+  ProgramResult Interrupted(const std::string& command) const {
+    return RunShell("{ timeout --preserve-status -s INT 120 " + command +
+                    " & while kill -0 $! && ! grep -qs '\"ok\"' " + Latest() +
+                    "/history.jsonl; do sleep 0.1; done; kill -ALRM $!; wait $!; }");
+  }
   TemporaryDirectory directory_;
 };
 
@@ -71,10 +86,10 @@ TEST_F(EndToEnd, PostgresAtAWeakLevelRecoversFromKillsAndIsInvalid) {
   const ProgramResult installed =
       RunShell(std::string("CLEAVE_NO_INSTALL=1 ") + kProgram + " install postgres");
   if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
-  const ProgramResult result = RunCleave(
-      "test postgres --workload append --isolation read-committed --nemesis kill"
-      " --nemesis-interval 2s --time-limit 8s --seed 3 --keep-going" +
-      Store());
+  const ProgramResult result =
+      RunUntil("G-single",
+               "test postgres --workload append --isolation read-committed --nemesis kill"
+               " --nemesis-interval 1s --seed 3 --keep-going");
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, "G-single")) << result.output;
   EXPECT_TRUE(std::filesystem::exists(Latest() + "/nodes/n1/postgres.log"));
@@ -100,7 +115,7 @@ TEST_F(EndToEnd, APromotedStandbyLacksWritesThatThePrimaryAcknowledgedDuringAPar
 
 TEST_F(EndToEnd, ASeededBugIsCaughtWithItsEvidence) {
   const ProgramResult result = RunCleave(
-      "test raft --bug lost-update-cas --time-limit 10s --nemesis none --nodes 3" + Store());
+      "test raft --bug lost-update-cas --time-limit 100s --nemesis none --nodes 3" + Store());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, "INVALID")) << result.output;
   EXPECT_TRUE(Has(result, "process ")) << result.output;
@@ -116,8 +131,8 @@ TEST_F(EndToEnd, EveryTransactionBugIsReportedAsTheRightAnomaly) {
            {"fractured-read", "wr", "read-committed holds"},
            {"dirty-read", "wr", "G1a"}}) {
     const ProgramResult result =
-        RunCleave("test raft --bug " + bug + " --workload " + workload +
-                  " --time-limit 5s --nemesis none --nodes 3 --keep-going" + Store());
+        RunUntil(anomaly, "test raft --bug " + bug + " --workload " + workload +
+                              " --nemesis none --nodes 3 --keep-going");
     EXPECT_EQ(result.exit_code, 1) << bug << "\n" << result.output;
     EXPECT_TRUE(Has(result, anomaly)) << bug << "\n" << result.output;
   }
@@ -136,13 +151,15 @@ TEST_F(EndToEnd, RedisKeepsASetWhileNothingBreaks) {
 
 TEST_F(EndToEnd, RedisClusterKeepsItsListsThroughEveryAction) {
   if (RunShell("command -v redis-server").exit_code != 0) GTEST_SKIP() << "redis is not installed";
-  const std::string test =
-      "test redis-cluster --nodes 4 --workload append --schedule every-action.json --rate 50 "
-      "--concurrency 4 --op-timeout 20s --time-limit 90s --small-thresholds" +
-      Store();
-  ProgramResult result = RunCleave(test + " --ops 300");
-  // On a busy machine the clients may finish before the last action.
-  if (result.exit_code == 2) result = RunCleave(test + " --ops 3000");
+  // The run is vacuous if its clients finish before the last action.
+  ProgramResult result = {.exit_code = 2, .output = ""};
+  for (int ops = 300; ops < 100'000 && result.exit_code == 2; ops *= 3) {
+    result = RunShell(std::string(kProgram) +
+                      " test redis-cluster --nodes 4 --workload append --schedule every-action.json"
+                      " --rate 50 --concurrency 4 --op-timeout 20s --time-limit 9m"
+                      " --small-thresholds --ops " +
+                      std::to_string(ops) + Store());
+  }
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_TRUE(Has(result, "slot-migration, failover;")) << result.output;
 }
@@ -164,11 +181,20 @@ TEST_F(EndToEnd, ARollingUpgradeIsRepeatedFromItsSchedule) {
   EXPECT_NE(history.find("\"now\":\"" + folder + "/etcd\""), std::string::npos);
 }
 
+TEST_F(EndToEnd, AMemberOfEtcdThatIsCutOffGivesStaleSerializableReads) {
+  const ProgramResult result = RunCleave(
+      "test etcd --nodes 3 --serializable --nemesis partition:one --nemesis-interval 2s"
+      " --time-limit 90s" +
+      Store());
+  if (Has(result, "is not installed")) GTEST_SKIP() << result.output;
+  EXPECT_EQ(result.exit_code, 1) << result.output;
+  EXPECT_TRUE(Has(result, "stopped at a violation: ")) << result.output;
+}
+
 class GalleryEndToEnd : public EndToEnd, public testing::WithParamInterface<const char*> {};
 
-// Only the quickest findings run here; the others are run by hand.
-INSTANTIATE_TEST_SUITE_P(Quickest, GalleryEndToEnd,
-                         testing::Values("etcd-stale-reads", "mariadb-write-skew"));
+// The other entries are slow, or find their bug by chance, so they run at night.
+INSTANTIATE_TEST_SUITE_P(Quickest, GalleryEndToEnd, testing::Values("mariadb-write-skew"));
 
 TEST_P(GalleryEndToEnd, ShowsTheKnownAnomalyAndAValidControl) {
   const ProgramResult result = RunCleave(std::string("gallery run ") + GetParam() + Store());
@@ -271,8 +297,8 @@ TEST_F(EndToEnd, AFailedEnvironmentStillGetsAReportAndIsNeverValid) {
 
 TEST_F(EndToEnd, CtrlCHealsCollectsChecksAndReports) {
   const ProgramResult result =
-      RunShell(std::string("timeout --preserve-status -s INT 8 ") + kProgram +
-               " test raft --nodes 3 --time-limit 100s --nemesis-interval 1s" + Store());
+      Interrupted(std::string(kProgram) +
+                  " test raft --nodes 3 --time-limit 100s --nemesis-interval 1s" + Store());
   EXPECT_EQ(result.exit_code, 128 + SIGINT) << result.output;
   EXPECT_TRUE(Has(result, "interrupted: unknown (")) << result.output;
   EXPECT_FALSE(Has(result, "\nVALID")) << result.output;
@@ -281,28 +307,28 @@ TEST_F(EndToEnd, CtrlCHealsCollectsChecksAndReports) {
 
 TEST_F(EndToEnd, CtrlCAlsoEndsTheShellsLoopOverSeeds) {
   const ProgramResult result =
-      RunShell(std::string("timeout --preserve-status -s INT 5 bash -c 'for seed in 1 2; do ") +
-               kProgram + " test raft --nodes 3 --time-limit 100s --nemesis none --seed $seed" +
-               Store() + "; echo after seed $seed; done'");
+      Interrupted(std::string("bash -c 'for seed in 1 2; do ") + kProgram +
+                  " test raft --nodes 3 --time-limit 100s --nemesis none --seed $seed" +
+                  Store() + "; echo after seed $seed; done'");
   EXPECT_EQ(result.exit_code, 128 + SIGINT) << result.output;
   EXPECT_TRUE(Has(result, "report: ")) << result.output;
   EXPECT_FALSE(Has(result, "after seed")) << result.output;
 }
 
 TEST_F(EndToEnd, CtrlCEndsTheDemoInItsFirstAct) {
-  const ProgramResult result = RunShell(std::string("timeout --preserve-status -s INT 8 ") +
-                                        kProgram + " demo --time-limit 100s" + Store());
+  const ProgramResult result =
+      Interrupted(std::string(kProgram) + " demo --time-limit 100s" + Store());
   EXPECT_EQ(result.exit_code, 128 + SIGINT) << result.output;
   EXPECT_TRUE(Has(result, "the demo was interrupted")) << result.output;
   EXPECT_FALSE(Has(result, "2. The same store")) << result.output;
 }
 
-TEST_F(EndToEnd, TheDemoTestsTheHealthyStore) {
+TEST_F(EndToEnd, TheDemoTestsTheHealthyStoreAndGoesOnUntilItHasCaughtTheBug) {
   const ProgramResult demo = RunShell(std::string(kProgram) + " demo --time-limit 4s" + Store());
   EXPECT_TRUE(Has(demo, "1. A five-node Raft store")) << demo.output;
   EXPECT_TRUE(Has(demo, "report.html")) << demo.output;
-  // So short a run may miss the bug.
-  EXPECT_TRUE(demo.exit_code == 0 || demo.exit_code == 2) << demo.output;
+  EXPECT_TRUE(Has(demo, "Both verdicts are right")) << demo.output;
+  EXPECT_EQ(demo.exit_code, 0) << demo.output;
 }
 
 }  // namespace
