@@ -93,9 +93,9 @@ TEST_F(Launcher, OneUnoptimisedBuildServesEveryCommandThatNeedsNoSpeed) {
   root_.Write("small", "{}");
   for (const std::string words :
        {"--help", "explore --help", "init suite", "doctor", "gallery", "check small",
-        "check absent", "test raft --rate 1000 --time-limit 90s",
-        "test raft --time-limit 5000ms", "explore raft", "explore raft --budget 29m",
-        "shrink found --budget=600s", "replay found --compare", "suite s.json"}) {
+        "check absent", "test raft --rate 1000 --time-limit 90s", "test raft --time-limit 5000ms",
+        "explore raft", "explore raft --budget 29m", "shrink found --budget=600s",
+        "replay found --compare", "suite s.json"}) {
     EXPECT_EQ(Launch(words).output, "program ./cleave: " + words + "\n");
   }
   root_.Write("CMakeLists.txt", "# changed");
@@ -108,9 +108,9 @@ TEST_F(Launcher, WorkThatNeedsSpeedGetsTheOptimisedProgramWhichThenStays) {
   fs::resize_file(root_.Write("a run/history.jsonl", ""), 30'000'000);
   fs::resize_file(root_.Write("packed.zst", ""), 3'000'000);
   for (const char* words :
-       {"explore raft --budget 30m", "suite s.json --budget=6h", "gallery run all", "report 'a run'",
-        "check -m set '*/*.jsonl'", "check packed.zst", "check - <'a run/history.jsonl'",
-        "test raft --rate=0", "test raft --time-limit 10m"}) {
+       {"explore raft --budget 30m", "suite s.json --budget=6h", "gallery run all",
+        "report 'a run'", "check -m set '*/*.jsonl'", "check packed.zst",
+        "check - <'a run/history.jsonl'", "test raft --rate=0", "test raft --time-limit 10m"}) {
     fs::remove_all(Path("build"));
     Launch("demo");
     fs::remove(Path("log"));
@@ -195,10 +195,9 @@ TEST_F(Launcher, WaitsWhileAnotherAptHoldsALock) {
   Tool("other-apt",
        "(./cleave doctor; echo ended $?) >said 2>&1 &\n"
        "until grep -qsE 'another apt|ended' said; do sleep 0.1; done");
-  const ProgramResult result =
-      RunShell(Environment() +
-               "APT_CONFIG=apt.conf flock -o lock other-apt; "
-               "until grep -q ended said; do sleep 0.1; done; cat said");
+  const ProgramResult result = RunShell(Environment() +
+                                        "APT_CONFIG=apt.conf flock -o lock other-apt; "
+                                        "until grep -q ended said; do sleep 0.1; done; cat said");
   EXPECT_THAT(result.output, HasSubstr("waiting until another apt has finished"));
   EXPECT_THAT(result.output, HasSubstr("program ./cleave: doctor\nended 0"));
 }

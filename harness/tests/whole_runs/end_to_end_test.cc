@@ -308,8 +308,8 @@ TEST_F(EndToEnd, CtrlCHealsCollectsChecksAndReports) {
 TEST_F(EndToEnd, CtrlCAlsoEndsTheShellsLoopOverSeeds) {
   const ProgramResult result =
       Interrupted(std::string("bash -c 'for seed in 1 2; do ") + kProgram +
-                  " test raft --nodes 3 --time-limit 100s --nemesis none --seed $seed" +
-                  Store() + "; echo after seed $seed; done'");
+                  " test raft --nodes 3 --time-limit 100s --nemesis none --seed $seed" + Store() +
+                  "; echo after seed $seed; done'");
   EXPECT_EQ(result.exit_code, 128 + SIGINT) << result.output;
   EXPECT_TRUE(Has(result, "report: ")) << result.output;
   EXPECT_FALSE(Has(result, "after seed")) << result.output;
