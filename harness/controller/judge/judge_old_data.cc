@@ -1,14 +1,17 @@
-// Old files alone excuse nothing, because they may be a log or a configuration. The history must
-// show a value that no client of this run had sent.
-#include "harness/controller/judge/judge_old_data.h"
-
+// The checkers assume that a store begins empty, but a node with private files may see old data.
+// Old files alone excuse nothing, because they may be a log. A client must have seen such data.
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "harness/base/words.h"
+#include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/plan_files.h"
 #include "harness/history/faults/fault_spans.h"
+#include "harness/run/record/severity.h"
+#include "workloads/own/workload_file.h"
+#include "workloads/registry.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -34,35 +37,50 @@ Exchanged ValuesExchanged(const History& history, const Operation& op) {
   const Json input = json(op.input);
   AddPlainValues(op.function == kCas && input.size() == 2 ? input.back() : input, &values.sent);
   const bool reads = op.function == kRead || op.function == kCas || op.function == kTxn;
-  if (reads && (op.outcome == Outcome::kOk || op.has_observed)) {
-    AddPlainValues(json(op.output), &values.seen);
+  if (op.outcome == Outcome::kOk || op.has_observed) {
+    AddPlainValues(json(op.output), reads ? &values.seen : &values.sent);
   }
   return values;
 }
 
 /// The first operation that has seen data from before the run. A bug can garble a value too, so
 /// without `old_files` only a key counts to which nothing was sent, and a value that no key got.
-std::optional<size_t> FirstSightOfOldData(const History& history, bool old_files) {
+/// `keys` gets each key that has shown a value before it was sent.
+std::optional<size_t> FirstSightOfOldData(const RunFacts& facts, bool old_files,
+                                          std::set<KeyId>* keys) {
+  const WorkloadInfo* const info = FindWorkload(facts.test.options.workload);
+  const std::string type = info != nullptr ? info->make({}).interface : "";
+  const auto reads =
+      AnswerShapeOf(facts.run.workload ? facts.run.workload->data_type : type, "read");
+  if (reads == AnswerShape::kObject) return std::nullopt;  // No client sends a balance.
+  const History& history = facts.run.history;
   const std::vector<FaultSpan> faults = FaultSpans(history);
   const Position first_fault = faults.empty() ? kNever : faults.front().asked.position;
   std::map<KeyId, std::set<Json>> sent;
   std::set<Json> sent_to_any;
+  double sum = 0;
+  std::optional<size_t> first;
   const std::span<const Operation> ops = history.operations();
   for (size_t i = 0, called = 0; i < ops.size(); ++i) {
     const std::vector<Json> seen = ValuesExchanged(history, ops[i]).seen;
     for (; !seen.empty() && called < ops.size() && ops[called].call < ops[i].ret; ++called) {
-      for (const Json& value : ValuesExchanged(history, ops[called]).sent) {
-        sent[ops[called].key].insert(value);
-        sent_to_any.insert(value);
-      }
+      const std::vector<Json> values = ValuesExchanged(history, ops[called]).sent;
+      sent[ops[called].key].insert(values.begin(), values.end());
+      sent_to_any.insert(values.begin(), values.end());
+      if (!values.empty() && values[0].is_number()) sum += std::abs(values[0].get<double>());
     }
     const std::set<Json>& to_key = sent[ops[i].key];
     for (const Json& value : seen) {
-      if (to_key.empty() && (old_files || !sent_to_any.contains(value))) return i;
-      if (old_files && ops[i].ret < first_fault && !to_key.contains(value)) return i;
+      // Old data is in a sum from the first read on.
+      if (reads == AnswerShape::kNumber && value >= -sum && value <= sum) return first;
+      if (to_key.contains(value)) continue;
+      keys->insert(ops[i].key);
+      const bool old = old_files ? to_key.empty() || ops[i].ret < first_fault
+                                 : to_key.empty() && !sent_to_any.contains(value);
+      if (old && !first) first = i;
     }
   }
-  return std::nullopt;
+  return first;
 }
 
 }  // namespace
@@ -87,7 +105,18 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
   std::vector<std::string> words;
   const bool invalid = WorstOf(facts.earlier.results) == Verdict::kInvalid;
   const History& history = facts.run.history;
-  if (const auto op = invalid ? FirstSightOfOldData(history, !names.empty()) : std::nullopt) {
+  std::set<KeyId> keys;
+  if (const auto op = invalid ? FirstSightOfOldData(facts, !names.empty(), &keys) : std::nullopt) {
+    // Old data may differ between the nodes, but it removes nothing and stops no server.
+    const auto covers = [keys, &history](const CheckResult& check, const Anomaly& anomaly) {
+      if (anomaly.name == "diverged" || anomaly.name == "state-differs") return true;
+      if (anomaly.name == "lost" || SeverityOf(anomaly.name) > Severity::kWrongData) return false;
+      if (anomaly.operations.empty()) return check.judged_data || check.anomalies.empty();
+      return std::ranges::any_of(anomaly.operations, [&](uint32_t i) {
+        return keys.contains(history.operations()[i].key);
+      });
+    };
+    facts.doubts->push_back({"old data may be the cause, see private-files", covers});
     result.verdict = Verdict::kUnknown;
     words.push_back(
         "the store seems to have begun with old data, because no client had sent the "
@@ -102,18 +131,6 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
   if (words.empty()) return std::nullopt;
   result.reason = Join(words, "; ");
   return result;
-}
-
-void ExcuseOldData(const RunFacts&, const CheckResult& own, Judgement* earlier) {
-  if (own.verdict == Verdict::kValid) return;
-  for (CheckResult& result : earlier->results) {
-    if (result.verdict != Verdict::kInvalid) continue;
-    result.verdict = Verdict::kUnknown;
-    result.reason = "old data may be the cause, see private-files: " + result.reason;
-    for (Anomaly& anomaly : result.anomalies) {
-      anomaly.explanation.insert(0, "Old data may be the cause, and not the store. ");
-    }
-  }
 }
 
 }  // namespace cleave

@@ -79,7 +79,7 @@ bool RepeatCouldExplain(const Anomaly& anomaly) {
 }
 
 /// A node whose reads the file does not fit may well have served, also for its followers.
-void ExcuseMisreadRecovery(const ResponseKinds& kinds, CheckResult* recovery) {
+bool IsMisreadRecovery(const ResponseKinds& kinds, const CheckResult& result, const Anomaly&) {
   const auto misread = [&](const Anomaly& anomaly) {
     const Json node = At(anomaly.detail, "node");
     return std::ranges::any_of(kinds, [&](const ResponseKind& kind) {
@@ -87,21 +87,7 @@ void ExcuseMisreadRecovery(const ResponseKinds& kinds, CheckResult* recovery) {
              (node.is_null() || kind.nodes.contains(PlainText(node)));
     });
   };
-  if (std::ranges::none_of(recovery->anomalies, misread)) return;
-  recovery->verdict = Verdict::kUnknown;
-  recovery->reason += "; the store may not be to blame: the target file does not fit its reads";
-  recovery->anomalies.clear();
-  recovery->anomaly_count = 0;
-}
-
-/// A doubtful read keeps a run from passing, but proves no bug.
-void ExcuseDoubtfulReads(const std::set<const Anomaly*>& doubtful, CheckResult* result) {
-  const auto in_doubt = [&](const Anomaly& anomaly) { return doubtful.contains(&anomaly); };
-  if (result->anomalies.empty() || !std::ranges::all_of(result->anomalies, in_doubt)) return;
-  result->verdict = Verdict::kUnknown;
-  result->reason +=
-      R"(; the store may not be to blame, because a read's response misses "expect". If it is a )"
-      R"(success, remove that condition. If it is a refusal, name it in "answers")";
+  return result.checker == "recovery" && std::ranges::any_of(result.anomalies, misread);
 }
 
 }  // namespace
@@ -188,8 +174,9 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
   std::vector<Anomaly*> anomalies;
   KindsOfOperations got;
   const ResponseKinds kinds = ResponseKindsOf(ListAt(own.data, "kinds"));
+  facts.doubts->push_back(
+      {"the target file does not fit its reads", std::bind_front(IsMisreadRecovery, kinds)});
   for (CheckResult& result : earlier->results) {
-    if (result.checker == "recovery") ExcuseMisreadRecovery(kinds, &result);
     for (Anomaly& anomaly : result.anomalies) {
       if (anomaly.operations.empty() || result.checker == "audit") continue;
       anomalies.push_back(&anomaly);
@@ -203,12 +190,12 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
   const bool by_command = std::ranges::any_of(kinds, [](const ResponseKind& kind) {
     return kind.by_command && kind.of_client && !kind.of_read;
   });
-  std::set<const Anomaly*> doubtful;
+  std::set<uint32_t> doubtful;  // Such a read keeps a run from passing, but proves no bug.
   for (Anomaly* anomaly : anomalies) {
     std::map<size_t, std::vector<std::string>> events;  // by kind
     for (const uint32_t operation : anomaly->operations) {
       for (const size_t kind : got[invocation(operation)]) {
-        if (kind < kinds.size() && kinds[kind].understood.doubtful) doubtful.insert(anomaly);
+        if (kind < kinds.size() && kinds[kind].understood.doubtful) doubtful.insert(operation);
         if (kind >= kinds.size() || (events.size() == kMostQuotedKinds && !events.contains(kind)))
           continue;
         events[kind].push_back(std::to_string(history.operations()[operation].call));
@@ -230,7 +217,13 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
         "if the client's command retries by itself, a write that it has repeated could explain "
         "this");
   }
-  for (CheckResult& result : earlier->results) ExcuseDoubtfulReads(doubtful, &result);
+  const auto cites_one = [doubtful](const CheckResult&, const Anomaly& anomaly) {
+    return anomaly.detail.contains("responses") &&
+           std::ranges::any_of(anomaly.operations, [&](auto i) { return doubtful.contains(i); });
+  };
+  facts.doubts->push_back({R"(a read's response misses "expect". If it is a success, remove that )"
+                           R"(condition. If it is a refusal, name it in "answers")",
+                           cites_one});
 }
 
 }  // namespace cleave

@@ -25,6 +25,15 @@ CheckResult PlainResult(Verdict verdict, const std::string& reason) {
   return result;
 }
 
+/// An unknown result, if the checker of the data has such an anomaly.
+std::optional<CheckResult> DoubtData(const RunFacts& facts, bool (*covers)(const Anomaly&),
+                                     const std::string& cause) {
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (results.empty() || std::ranges::none_of(results.front().anomalies, covers)) return {};
+  facts.doubts->push_back({cause, [covers](auto&, const Anomaly& one) { return covers(one); }});
+  return PlainResult(Verdict::kUnknown, cause);
+}
+
 }  // namespace
 
 std::optional<CheckResult> CompareWithOnline(const RunFacts& facts) {
@@ -95,32 +104,19 @@ std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
 
 std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts) {
   const std::string doubt = TextAt(facts.test.target_description, kUnorderedKeys);
-  const std::vector<CheckResult>& results = facts.earlier.results;
-  if (doubt.empty() || results.empty() || results.front().anomalies.empty()) return {};
+  if (doubt.empty()) return {};
   const auto of_order = [](const Anomaly& one) { return one.name.starts_with("value-reorders"); };
-  if (!std::ranges::all_of(results.front().anomalies, of_order)) return {};
-  return PlainResult(Verdict::kUnknown,
-                     "values are out of order, but " + doubt +
-                         R"(. If its keys never go back, name "monotonic" in "offers")");
-}
-
-void ExcuseAnomaliesOfData(const RunFacts&, const CheckResult&, Judgement* earlier) {
-  CheckResult& data = earlier->results.front();
-  data.verdict = Verdict::kUnknown;
-  data.anomalies.clear();
-  data.anomaly_count = 0;
+  return DoubtData(facts, of_order,
+                   "values are out of order, but " + doubt +
+                       R"(. If its keys never go back, name "monotonic" in "offers")");
 }
 
 std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
-  const std::vector<CheckResult>& results = facts.earlier.results;
-  if (!OnlyConverges(facts.judges.promise) || results.empty()) return {};
+  if (!OnlyConverges(facts.judges.promise)) return {};
   const auto may_heal = [](const Anomaly& one) {
     return one.name == "diverged" || one.name == "resurrected" || one.name.starts_with("lost") ||
            one.name == "wrong-final-read";
   };
-  const std::vector<Anomaly>& anomalies = results.front().anomalies;
-  if (anomalies.empty() || !std::ranges::all_of(anomalies, may_heal)) return {};
-
   const History& history = facts.run.history;
   const auto phase =
       std::ranges::find(history.faults(), FinalPhase(history), &FaultEvent::position);
@@ -128,9 +124,9 @@ std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
       phase == history.faults().end() ? 0 : history.times().back().call - phase->time;
   const int64_t limit = facts.test.options.recovery_time;
   if (limit > 0 && waited >= limit) return {};
-  return PlainResult(Verdict::kUnknown,
-                     "the nodes had not converged, but they were not read for all of "
-                     "--recovery-time, or that is 0");
+  return DoubtData(facts, may_heal,
+                   "the nodes had not converged, but they were not read for all of "
+                   "--recovery-time, or that is 0");
 }
 
 std::optional<CheckResult> JudgeLag(const RunFacts& facts) {

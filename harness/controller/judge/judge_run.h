@@ -28,7 +28,6 @@ std::string HeadlineOfRefusals(const CheckResult& result);
 std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts);
 /// Unknown if an eventually consistent store ended wrongly, but had less than --recovery-time.
 std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts);
-void ExcuseAnomaliesOfData(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
 
 /// The lag of a run at a weak model, or with --max-lag.
 std::optional<CheckResult> JudgeLag(const RunFacts& facts);

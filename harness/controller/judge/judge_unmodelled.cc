@@ -5,16 +5,19 @@
 #include <map>
 #include <set>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/cluster/calls/unmodelled.h"
 #include "harness/controller/judge/run_checks.h"
+#include "harness/run/record/severity.h"
 
 namespace cleave {
 namespace {
 
 struct UnmodelledUses {
   std::map<std::string, std::set<std::string>> nodes;  // by the call with its effect
-  bool excuse = false;
+  std::set<std::string> harmed;  // nodes with a call that may break a correct store
+  bool misled = false;           // Such a call has given a wrong answer, and not an error.
 };
 
 UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
@@ -27,7 +30,8 @@ UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
       try {
         const Json use = ParseJson(line);
         text = use.at("call").get<std::string>() + ": " + use.at("effect").get<std::string>();
-        uses.excuse = uses.excuse || use.at("excuses").get<bool>();
+        if (use.at("excuses").get<bool>()) uses.harmed.insert(node.path().filename());
+        uses.misled = uses.misled || (use["excuses"] == true && !use.contains("fails"));
       } catch (const std::exception&) {
         text = std::string("a call whose line in ") + kUnmodelledFile + " cannot be read";
       }
@@ -49,22 +53,15 @@ std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts) {
     model.reason += names + ": " + text;
     model.unchecked.push_back({CheckEnding::kDoesNotApply, "a call on " + names, text});
   }
-  if (uses.excuse && WorstOf(facts.earlier.results) == Verdict::kInvalid) {
-    model.verdict = Verdict::kUnknown;
-  }
+  if (uses.harmed.empty() || WorstOf(facts.earlier.results) != Verdict::kInvalid) return model;
+  const auto covers = [uses](const CheckResult&, const Anomaly& anomaly) {
+    const Severity harm = SeverityOf(anomaly.name);
+    if (harm == Severity::kCrash) return uses.harmed.contains(TextAt(anomaly.detail, "node"));
+    return uses.misled || harm == Severity::kNoRecovery;
+  };
+  facts.doubts->push_back({model.reason, covers});
+  model.verdict = Verdict::kUnknown;
   return model;
-}
-
-void ExcuseUnmodelled(const RunFacts&, const CheckResult& model, Judgement* earlier) {
-  if (model.verdict == Verdict::kValid) return;
-  for (CheckResult& result : earlier->results) {
-    if (result.verdict != Verdict::kInvalid) continue;
-    result.verdict = Verdict::kUnknown;
-    result.reason = "the store may not be to blame, see fault-model: " + result.reason;
-    for (Anomaly& anomaly : result.anomalies) {
-      anomaly.explanation.insert(0, "The store may not be to blame (" + model.reason + "). ");
-    }
-  }
 }
 
 }  // namespace cleave

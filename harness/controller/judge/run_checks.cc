@@ -2,9 +2,9 @@
 #include "harness/controller/judge/run_checks.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/controller/judge/judge_failovers.h"
-#include "harness/controller/judge/judge_old_data.h"
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_steps.h"
@@ -39,8 +39,8 @@ struct RunCheck {
   std::optional<CheckResult> (*judge)(const RunFacts& facts);
   /// See HeadlineOf. May be null.
   std::string (*headline)(const CheckResult& result) = nullptr;
-  /// Lets its result excuse earlier ones. May be null.
-  void (*excuse)(const RunFacts& facts, const CheckResult& own, Judgement* earlier) = nullptr;
+  /// Adds what its result has shown to the earlier ones. May be null.
+  void (*amend)(const RunFacts& facts, const CheckResult& own, Judgement* earlier) = nullptr;
   bool leads = false;        // it explains the results of the checkers, so it stands before them
   bool needs_record = true;  // it reads test.json
 };
@@ -56,8 +56,8 @@ std::string KindOfFirstAnomaly(const CheckResult& result) {
 
 constexpr RunCheck kRunChecks[] = {
     {"online", CompareWithOnline},
-    {.name = "automatic-keys", .judge = JudgeOrderOfKeys, .excuse = ExcuseAnomaliesOfData},
-    {.name = "convergence", .judge = JudgeTimeToConverge, .excuse = ExcuseAnomaliesOfData},
+    {"automatic-keys", JudgeOrderOfKeys},
+    {"convergence", JudgeTimeToConverge},
     {"recovery", JudgeRecoveryOfRun, HeadlineOfRecovery},
     {"environment", JudgeEnvironment},
     {"interrupted", JudgeInterruption},
@@ -77,22 +77,32 @@ constexpr RunCheck kRunChecks[] = {
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
     {"lag", JudgeLag, NameOfFirstAnomaly},
     {"schedule", JudgeSchedule},
-    {.name = "schedule-steps", .judge = JudgeSteps, .excuse = WithdrawProofOfFaults},
+    {.name = "schedule-steps", .judge = JudgeSteps, .amend = WithdrawProofOfFaults},
     {"sequences", JudgeSequences, HeadlineOfRefusals},
     {"requests", JudgeRequestsBeside},
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
     {"workload", JudgeUnsentFunctions, HeadlineOfRefusals},
-    {.name = "responses", .judge = JudgeResponses, .excuse = QuoteResponses},
+    {.name = "responses", .judge = JudgeResponses, .amend = QuoteResponses},
     {"leader-faults", JudgeAim, HeadlineOfAim},
     {"data", RequireJudgedData},
     {"servers", NoteInseparableServers},
-    {.name = "private-files", .judge = JudgePrivateFiles, .excuse = ExcuseOldData},
-    // It comes last, because it may excuse all others.
-    {.name = kFaultModel,
-     .judge = JudgeUnmodelled,
-     .excuse = ExcuseUnmodelled,
-     .needs_record = false},
+    {"private-files", JudgePrivateFiles},
+    {.name = kFaultModel, .judge = JudgeUnmodelled, .needs_record = false},
 };
+
+/// A result stays invalid while one anomaly is uncovered, and then shows only the uncovered ones.
+void ApplyDoubt(const Doubt& doubt, CheckResult* result) {
+  const auto covered = [&](const Anomaly& anomaly) { return doubt.covers(*result, anomaly); };
+  std::vector<Anomaly>& anomalies = result->anomalies;
+  if (result->verdict != Verdict::kInvalid) return;
+  if (anomalies.empty() ? covered({}) : std::ranges::all_of(anomalies, covered)) {
+    result->verdict = Verdict::kUnknown;
+    result->reason += "; the store may not be to blame: " + doubt.cause;
+    for (Anomaly& one : anomalies) one.explanation.insert(0, "The store may not be to blame. ");
+  } else if (std::erase_if(anomalies, covered) > 0) {
+    result->reason += "; some anomalies are in doubt, and are not shown: " + doubt.cause;
+  }
+}
 
 /// The one place where results become the verdict of a run.
 Verdict VerdictOfRun(const TestRecord& test, const std::vector<CheckResult>& results) {
@@ -109,8 +119,9 @@ Verdict VerdictOfRun(const TestRecord& test, const std::vector<CheckResult>& res
 
 void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* judgement,
                     const KeysOnDisks* disks) {
-  const TestRecord no_record = {};
-  const RunFacts facts = {run, run.test ? *run.test : no_record, judges, *judgement, disks};
+  const TestRecord test = run.test.value_or(TestRecord());
+  std::vector<Doubt> doubts;
+  const RunFacts facts = {run, test, judges, *judgement, disks, &doubts};
   std::vector<CheckResult>& results = judgement->results;
   for (CheckResult& result : results) {
     for (Anomaly& anomaly : result.anomalies) ExplainByOtherKey(run.history, &anomaly);
@@ -120,7 +131,10 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
     std::optional<CheckResult> result = check.judge(facts);
     if (!result) continue;
     if (result->checker.empty()) result->checker = check.name;
-    if (check.excuse != nullptr) check.excuse(facts, *result, judgement);
+    if (check.amend != nullptr) check.amend(facts, *result, judgement);
+    for (const Doubt& doubt : std::exchange(doubts, {})) {
+      for (CheckResult& earlier : results) ApplyDoubt(doubt, &earlier);
+    }
     results.insert(check.leads ? results.begin() : results.end(), std::move(*result));
   }
   for (CheckResult& result : results) {

@@ -2,6 +2,7 @@
 // function and a row in run_checks.cc.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -14,6 +15,12 @@ namespace cleave {
 
 class KeysOnDisks;
 
+/// A reason why the store may not be to blame for some anomalies of the earlier results.
+struct Doubt {
+  std::string cause;
+  std::function<bool(const CheckResult& result, const Anomaly& anomaly)> covers;
+};
+
 /// What a check may look at.
 struct RunFacts {
   const RecordedRun& run;
@@ -21,6 +28,7 @@ struct RunFacts {
   const Judges& judges;
   const Judgement& earlier;  // the results of the checkers, and of the rows above
   const KeysOnDisks* disks = nullptr;
+  std::vector<Doubt>* doubts = nullptr;  // The check adds its own here.
 };
 
 /// Adds the result of each row that has something to say, and sets the verdict of the run.
@@ -96,10 +104,9 @@ std::optional<CheckResult> SummarizeStops(const RunFacts& facts);
 
 inline constexpr char kFaultModel[] = "fault-model";
 
-/// Has a result if a node of the run has used such calls. It is unknown if the run is invalid, and
-/// one of them may break a correct store.
+/// Has a result if a node has used such calls. It doubts the anomalies that they can cause.
 std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts);
-/// Then invalid results become unknown, and keep their anomalies.
-void ExcuseUnmodelled(const RunFacts& facts, const CheckResult& model, Judgement* earlier);
+/// Has a result if a node had copies for a view, or has met old files or old data.
+std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts);
 
 }  // namespace cleave
