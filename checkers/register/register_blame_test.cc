@@ -175,5 +175,15 @@ TEST(RegisterBlame, AStaleReadBeforeAWrongCasComesFirst) {
             "stale-read: A read returned 1");
 }
 
+TEST(RegisterBlame, AStaleReadThatWasCalledALostUpdateHasItsFormerName) {
+  const auto former = [](const std::string& rest) {
+    const History history = ParseNotation("p0: w1 | p1: w2 | p0: ok | p1: ok | " + rest);
+    return CheckLinearizable(history, {}).anomalies.at(0).detail.value("former-name", "");
+  };
+  EXPECT_EQ(former("p2: r=1 | p3: c2>3 ok"), "lost-update");
+  EXPECT_EQ(former("p2: r=1 | p3: c2>3 ok | p0: w4 ok | p2: r=1"), "lost-update");
+  EXPECT_EQ(former("p2: r=1 | p3: r=2"), "");
+}
+
 }  // namespace
 }  // namespace cleave

@@ -192,7 +192,7 @@ std::string OtherFailureInWords(const Original& original, const Replays& old_bui
   known.insert(known.end(), old_build.anomalies.begin(), old_build.anomalies.end());
   const auto is_known = [&known](const SeenAnomaly& seen) {
     return std::ranges::any_of(known, [&seen](const SeenAnomaly& old) {
-      return RepeatsFailure(old, seen) && TextAt(old.needs, "fate") == TextAt(seen.needs, "fate");
+      return RepeatsFailure(old, seen) && IsWriteThatStaysAway(old) == IsWriteThatStaysAway(seen);
     });
   };
   if (new_build.anomalies.empty() || std::ranges::any_of(new_build.anomalies, is_known)) return "";

@@ -19,6 +19,10 @@ bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
   });
 }
 
+bool IsOrWasAmong(const SeenAnomaly& seen, const Patterns& patterns) {
+  return IsAmong(seen, patterns) || IsAmong(WithFormerName(seen), patterns);
+}
+
 /// A known anomaly may be ANOMALY@TEXT, so that it does not hide another bug of that name.
 std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectation,
                           const NightRun& run) {
@@ -82,14 +86,14 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   set(RunStatus::kPassed, {}, "");
   std::vector<SeenAnomaly> wrong = attempt.anomalies;
   const bool shown = std::any_of(wrong.begin(), wrong.end(), [&](const SeenAnomaly& seen) {
-    return IsAmong(seen, expectation.expect);
+    return IsOrWasAmong(seen, expectation.expect);
   });
   const bool affected = IsAffected(expectation.versions, attempt.store_version);
   std::erase_if(wrong, [&](const SeenAnomaly& seen) {
     if (IsAmong(seen, expectation.never)) return false;
     // One defect shows as many anomalies, so the expected one may have company.
-    return shown || IsAmong(seen, expectation.allow) ||
-           (!affected && IsAmong(seen, expectation.versions.instead));
+    return shown || IsOrWasAmong(seen, expectation.allow) ||
+           (!affected && IsOrWasAmong(seen, expectation.versions.instead));
   });
   if (!wrong.empty()) return Blame(std::move(wrong), expectation, run);
   if (!RefusedWorkloadOf(*run).empty()) {

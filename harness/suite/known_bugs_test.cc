@@ -10,6 +10,7 @@
 #include "harness/suite/classify.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/results/sample_night_test.h"
+#include "harness/suite/run_files.h"
 
 namespace cleave {
 namespace {
@@ -102,16 +103,50 @@ TEST_F(FindingIds, ASilentCrashNeverTakesTheIdOfAnotherCrash) {
   }
 }
 
-TEST_F(FindingIds, AWriteThatVanishedIsAnotherFindingWhichTheOldIdStillAccepts) {
-  SeenAnomaly behind = Seen("stale read");
-  behind.needs = {{"faults", {"kill"}}, {"near", {"kill"}}};
-  SeenAnomaly vanished = behind;
-  vanished.needs["fate"] = "vanished";
-  Search({{behind}, {vanished, behind}});
-  EXPECT_EQ(Left().size(), 2U);
-  EXPECT_THAT(Left({"id:stale-read-vanished-after-kill"}),
-              testing::ElementsAre(testing::ElementsAre("id:stale-read-after-kill")));
-  EXPECT_THAT(Left({"id:stale-read-after-kill"}), testing::IsEmpty());
+SeenAnomaly SeenAfterKill(const char* name, const char* fate = nullptr) {
+  SeenAnomaly seen = {name, KindOfName(name, {}), ""};
+  seen.needs = {{"faults", {"kill"}}, {"near", {"kill"}}};
+  if (fate != nullptr) seen.needs["fate"] = fate;
+  return seen;
+}
+
+TEST_F(FindingIds, HaveNoFormOfTheStory) {
+  Search({{SeenAfterKill("stale-read")},
+          {SeenAfterKill("stale-read", "vanished")},
+          {SeenAfterKill("stale-read", "on one node")}});
+  EXPECT_THAT(Left(), testing::ElementsAre(testing::ElementsAre("id:stale-read-after-kill")));
+}
+
+TEST_F(FindingIds, AFormerIdOfAMissingWriteAcceptsItsLoss) {
+  Search({{SeenAfterKill("stale-read", "not read"), SeenAfterKill("lost")}});
+  EXPECT_THAT(Left({"id:stale-read-never-seen-after-kill"}), testing::IsEmpty());
+  EXPECT_THAT(Left({"id:stale-read-vanished"}), testing::IsEmpty());
+  EXPECT_THAT(Left({"id:stale-read-vanished-after-pause", "id:stale-read-on-one-node",
+                    "id:stale-read-after-kill", "id:stale-read*", "stale-read"}),
+              testing::ElementsAre(testing::ElementsAre("id:lost-write-after-kill")));
+  Search({{SeenAfterKill("stale-read", "vanished")}});
+  EXPECT_THAT(Left({"id:stale-read-vanished-*"}), testing::IsEmpty());
+}
+
+TEST_F(FindingIds, OnlyTheFormerIdOfALagAcceptsAReadThatWasBehind) {
+  Search({{SeenAfterKill("stale-read")}});
+  EXPECT_THAT(Left({"id:stale-read-on-one-node-after-kill"}), testing::IsEmpty());
+  EXPECT_THAT(Left({"id:stale-read-vanished-after-kill"}), testing::SizeIs(1));
+}
+
+TEST_F(FindingIds, ARenamedLostUpdateAnswersToItsFormerName) {
+  const Json results = ParseJson(R"({"verdict": "invalid", "checkers": [{"checker": "linearizable",
+      "verdict": "invalid", "anomalies": [{"name": "stale-read", "kind": "stale read",
+      "detail": {"former-name": "lost-update", "needs": {"faults": ["kill"]}}}]}]})");
+  Search({AttemptOfResults(results).anomalies, {SeenAfterKill("stale-read")}});
+  for (const char* former : {"lost-update", "lost update", "id:lost-update-after-kill"}) {
+    Left({former});
+    EXPECT_EQ(night_.runs[0].status, RunStatus::kKnown) << former;
+    EXPECT_EQ(night_.runs[1].status, RunStatus::kFailed) << former;
+  }
+  expectation_.allow = {"lost-update"};
+  Left();
+  EXPECT_EQ(night_.runs[0].status, RunStatus::kPassed);
 }
 
 TEST_F(FindingIds, ABroadIdStillAcceptsItsFamilyAndTheSummaryCountsWhatItHides) {

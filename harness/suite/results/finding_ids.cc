@@ -125,9 +125,8 @@ struct FindingName {
       narrow = !needs.contains("ending");
     } else {
       const bool cycle = IsCycleOfRun(speaker);
-      stem =
-          AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
-                     : speaker.kind + " " + LogTemplate(speaker.log_line) + TextAt(needs, "fate"));
+      stem = AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
+                        : speaker.kind + " " + LogTemplate(speaker.log_line));
       faults = common.value_or(TextsAt(needs, "near"));
       requests = ShrunkRequests(run, speaker);
       const IdWords got = TextsAt(needs, "requests");
@@ -141,6 +140,19 @@ struct FindingName {
   IdWords requests, faults;
   bool narrow = true;
 };
+
+/// One release put the form of a stale read's story into its id. It read before the store had
+/// settled, so such a write now counts as lost, or a lagging node has caught up.
+IdWords StemsWithForms(const NightRun& run, const SeenAnomaly& speaker) {
+  const bool stale = speaker.kind == "stale read";
+  IdWords stems;
+  if (stale && !IsWriteThatStaysAway(speaker)) stems = {"stale-read-on-one-node"};
+  if ((stale || speaker.kind == "lost write") &&
+      std::ranges::any_of(run.first.anomalies, IsWriteThatStaysAway)) {
+    stems.insert(stems.end(), {"stale-read-never-seen", "stale-read-vanished"});
+  }
+  return stems;
+}
 
 std::string PartOfId(const char* mark, const IdWords& names) {
   return names.empty() ? "" : mark + AsId(Join(names, " and "));
@@ -175,6 +187,10 @@ std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
 }
 
 }  // namespace
+
+bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
+  return seen.needs.contains("fate") && TextAt(seen.needs, "fate") != "on one node";
+}
 
 // A crash speaks only for itself.
 const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
@@ -239,8 +255,6 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
     text = "a whole family of anomalies";
   }
   if (speaker.name == "rule-broken") text = "every breach of this rule";
-  if (speaker.needs.contains("fate"))
-    text += " of the form \"" + TextAt(speaker.needs, "fate") + "\"";
   if (!speaker.log_line.empty()) text += " with this message";
   if (!name.requests.empty()) text += " in a scope that got " + Join(name.requests, " and ");
   if (!name.faults.empty()) text += " that follows " + Join(name.faults, " and ");
@@ -250,8 +264,12 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
 
 bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen) {
   const FindingName name(run, seen);
-  if (!id.starts_with(name.stem)) return false;
-  std::string_view rest = std::string_view(id).substr(name.stem.size());
+  std::string stem = name.stem;
+  for (const std::string& former : StemsWithForms(run, name.speaker)) {
+    if (id.starts_with(former)) stem = former;
+  }
+  if (!id.starts_with(stem)) return false;
+  std::string_view rest = std::string_view(id).substr(stem.size());
   IdWords faults = TextsAt(name.speaker.needs, "faults");
   // A fault without its shape stands for every shape.
   for (const std::string& fault : IdWords(faults))
@@ -266,6 +284,12 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   const std::string broad = published.empty() ? BroadId(run, seen) : published;
   std::vector<std::string> ids = {broad, broad + "-in-" + AsId(WorkloadOfRun(run)),
                                   FindingId(run, seen)};
+  const SeenAnomaly& speaker = SpeakerOf(run, seen);
+  // A wildcard for stale reads must not accept a loss.
+  for (const std::string& stem : StemsWithForms(run, speaker)) {
+    if (speaker.kind == "stale read")
+      ids.push_back(stem + PartOfId(kAfterFaults, TextsAt(speaker.needs, "near")));
+  }
   if (!seen.bug.id.empty()) return ids;
   const SuspectFeatures features(seen);
   for (const std::string& name : features.names)
@@ -278,6 +302,10 @@ SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
   if (seen.needs.is_object()) seen.needs.erase("fate");
   seen.bug = {};  // The signature may be newer than the id that a user has accepted.
   if (seen.name == "state-differs") seen.kind = seen.name;  // Its id did not name the value.
+  if (seen.needs.contains("former-name")) {
+    seen.name = TextAt(seen.needs, "former-name");
+    seen.kind = KindOfName(seen.name, {});
+  }
   const Json former = At(seen.needs, field);
   if (!former.is_object()) return seen;
   seen.log_line = TextAt(former, "log-line");

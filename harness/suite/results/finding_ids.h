@@ -17,6 +17,9 @@ inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-n
 /// The anomaly of the run that gives this one its id, because this one follows from it.
 const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen);
 
+/// Whether it is a stale read whose write no node had at its last read.
+bool IsWriteThatStaysAway(const SeenAnomaly& seen);
+
 /// The faults that an id names; not set: those near the anomaly in its own run.
 using FaultsOfId = std::optional<std::vector<std::string>>;
 

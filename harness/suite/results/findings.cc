@@ -22,12 +22,6 @@ bool ShowsDivergence(const SeenAnomaly& of_facts, const SeenAnomaly& other) {
          (other.name == "diverged" || other.kind == "lost write");
 }
 
-/// A key counts as lost only after a wait for lagging replicas, which a short run does not last.
-bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
-  const std::string fate = TextAt(seen.needs, "fate");
-  return seen.name == "stale-read" && (fate == "never seen" || fate == "vanished");
-}
-
 bool HasMessageOfCrash(const SeenAnomaly& seen) {
   return seen.name == kCrashAnomaly && !seen.log_line.empty() && !seen.needs.contains("last-line");
 }
