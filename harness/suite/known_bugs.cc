@@ -77,12 +77,34 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun&
   return std::ranges::all_of(bug.faults, preceded) && std::ranges::all_of(bug.requests, sent);
 }
 
+/// The anomalies that an old answer can cause, and those that only a loss can. Neither invents a
+/// value, or breaks isolation.
+constexpr const char* kSymptomsOfStaleRead[] = {
+    "stale read",   "*-realtime",         "*-process",      "non-linearizable", "below-bounds",
+    "trailing-nil", "incomparable-reads", "causal-reverse", "cyclic-versions"};
+constexpr const char* kSymptomsOfLostWrite[] = {
+    "lost*",     "diverged",   "changed-by-restart", "wrong-final-read",     "incompatible-order",
+    "duplicate", "duplicates", "two holders",        "inconsistent-offsets", "value-reorders",
+    "old-token", "reordered"};
+
+/// A bug shows under another name in each workload.
+bool IsSymptom(const std::string& pattern, const NightRun& run, const SeenAnomaly& seen) {
+  const auto names_it = [&seen](const char* symptom) {
+    return seen.features.empty() &&
+           NamesAnomaly(symptom, symptom[0] == '*' ? seen.name : seen.kind);
+  };
+  const bool stale = std::ranges::any_of(kSymptomsOfStaleRead, names_it);
+  if (pattern == "symptom:stale-read") return stale && BroadId(run, seen) != "lost-writes";
+  return pattern == "symptom:lost-write" &&
+         (stale || std::ranges::any_of(kSymptomsOfLostWrite, names_it));
+}
+
 bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& run,
               const SeenAnomaly& seen) {
   const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
   const auto names_it = [&](const std::string& pattern) {
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
-           NamesAnomaly(pattern, kIdMark + BroadId(run, seen)) ||
+           IsSymptom(pattern, run, seen) || NamesAnomaly(pattern, kIdMark + BroadId(run, seen)) ||
            NamesAnomaly(pattern, kIdMark + BroadId(run, WithFormerName(seen)));
   };
   const std::string lines = seen.log_line + "\n" + WithFormerName(seen).log_line;

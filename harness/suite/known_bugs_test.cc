@@ -330,5 +330,26 @@ TEST(KnownBugs, EveryShippedFileIsReadAndItsPagesExist) {
   }
 }
 
+TEST(KnownBugs, ABugDoesNotMatchTheRestOfItsFamily) {
+  const auto bugs_of = [](const char* target, const char* options,
+                          const std::vector<const char*>& names) {
+    NightRun run;
+    for (const char* name : names) run.first.anomalies.push_back(SeenAfterKill(name));
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), options, &run);
+    std::vector<std::string> ids;
+    ids.reserve(names.size());
+    for (const SeenAnomaly& seen : run.first.anomalies) ids.push_back(seen.bug.id);
+    return ids;
+  };
+  EXPECT_THAT(
+      bugs_of("postgres", "--isolation read-committed", {"lost-update", "write skew", "G1a"}),
+      testing::ElementsAre("postgres-lost-update", "", ""));
+  EXPECT_THAT(bugs_of("etcd", "--serializable", {"G-single-realtime", "double-cas", "future-read"}),
+              testing::ElementsAre("etcd-stale-reads", "", ""));
+  EXPECT_THAT(bugs_of("etcd", "--serializable", {"stale-read", "lost"}), testing::Each(""));
+  EXPECT_THAT(bugs_of("mongodb", "--set w=1", {"lost", "stale-read", "read-of-unwritten"}),
+              testing::ElementsAre("mongodb-rollback", "mongodb-rollback", ""));
+}
+
 }  // namespace
 }  // namespace cleave
