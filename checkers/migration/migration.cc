@@ -31,7 +31,7 @@ class Migration {
     if (!history_.stayed.empty()) history_.scans[kDestination] = kNone;
   }
 
-  Shown Run(std::string* summary) {
+  Shown Run(std::string* summary, std::vector<std::string>* left_out) {
     tables_.Compare();
     for (KeyId key = 0; key < findings_.history().keys().size(); ++key) {
       JudgeRow(key, kOrders, writes_[key]);
@@ -41,7 +41,9 @@ class Migration {
     if (copy_) snapshot_.Judge(&damage_);
     tables_.ReportMissingTables();
     damage_.Report();
-    const uint64_t rows = std::max(tables_.rows(kSource), tables_.rows(kDestination));
+    const bool arrived = history_.scans[kDestination] != kNone;
+    const uint64_t rows = arrived ? tables_.compared() : tables_.rows(kSource);
+    if (arrived) *left_out = tables_.left_out();
     *summary = damage_.Summary(rows) + tables_.CutOff(copy_);
     if (history_.succeeded) *summary += ", although every step succeeded";
     return Conclude(rows);
@@ -63,9 +65,10 @@ class Migration {
     } else if (rows == 0) {
       shown.unknown = "there was no row to judge";
     }
+    // The source may have rows that the destination need not have, such as those after a copy.
     shown.valid = std::string(copy_ ? "the destination is the source as it was at one moment: "
                                     : "the destination has every row as the clients left it: ") +
-                  Grouped(rows) + " rows";
+                  Grouped(std::min(rows, tables_.rows(kDestination))) + " rows";
     return shown;
   }
 
@@ -154,10 +157,17 @@ class Migration {
 
 CheckResult CheckMigration(const History& history, const CheckOptions& options) {
   std::string summary;
+  std::vector<std::string> left_out;
   CheckResult result = Judged("migration", history, options, [&](Findings* findings) {
-    return Migration(findings).Run(&summary);
+    return Migration(findings).Run(&summary, &left_out);
   });
   if (result.verdict == Verdict::kInvalid && !summary.empty()) result.reason = summary;
+  for (const std::string& table : left_out) {
+    result.unchecked.push_back(
+        {CheckEnding::kDoesNotApply, "the table " + table, "only one store shows it"});
+  }
+  if (result.verdict == Verdict::kValid && !left_out.empty())
+    result.reason += "; not checked: " + Listed(left_out, " and ");
   return result;
 }
 

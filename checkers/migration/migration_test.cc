@@ -314,5 +314,16 @@ TEST(Migration, WatchesShowHowTheDestinationFollows) {
   EXPECT_EQ(result.data["series"][1], (Json{8, 2, 7}));
 }
 
+TEST(Migration, RowsOfATableThatNeverMovesAreNotCounted) {
+  const std::string source = R"(p0: 17.write(5) ok | p0: 18.write(6) ok
+      p8@n1: scan(source)={"orders":[17,5,18,6],"products":[1,1,2,1,3,1]}
+      p8@n2: scan(destination)={"products":null,"orders":)";
+  const CheckResult result = ResultOf("migration", source + "[17,5,18,6]}");
+  EXPECT_THAT(result.reason, testing::EndsWith(": 2 rows; not checked: products"));
+  ASSERT_EQ(result.unchecked.size(), 1U);
+  EXPECT_EQ(result.unchecked[0].subject, "the table products");
+  EXPECT_THAT(ResultOf("migration", source + "[17,5]}").reason, testing::EndsWith(", of 2"));
+}
+
 }  // namespace
 }  // namespace cleave

@@ -74,6 +74,7 @@ void Tables::CompareTable(const std::string& table) {
   const auto names = std::span(kWrittenTableNames);
   const size_t written = std::find(names.begin(), names.end(), table) - names.begin();
   Rows rows[2];
+  uint64_t most = 0;
   for (const Store store : {kSource, kDestination}) {
     rows[store] = Find(history_.scans[store], table);
     if (store == kDestination && rows[store].missing) {
@@ -82,9 +83,15 @@ void Tables::CompareTable(const std::string& table) {
     }
     const uint64_t count = rows[store].cells.size() / rows[store].width;
     rows_[store] += count;
+    most = std::max(most, count);
     if (rows[store].known) by_table_[table][store == kSource ? "source" : "destination"] = count;
     Read(history_.scans[store], rows[store], store,
          written < names.size() ? &versions_[store][written] : nullptr);
+  }
+  if (rows[kDestination].known && (rows[kSource].known || written < names.size())) {
+    compared_ += most;
+  } else if (most > 0) {
+    left_out_.push_back(Shortened(table));
   }
   for (const Rows& some : rows) {
     for (size_t i = 0; i < some.cells.size(); i += some.width) {

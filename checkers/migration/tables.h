@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "checkers/migration/damage.h"
 #include "checkers/migration/row.h"
@@ -41,6 +42,11 @@ class Tables {
   uint64_t rows(Store store) const { return rows_[store]; }
   /// The same for each table: {"orders": {"source": 9, "destination": 8}}.
   const Json& by_table() const { return by_table_; }
+  /// How many rows of the destination, present or missing, were compared with the source or with
+  /// the clients' writes.
+  uint64_t compared() const { return compared_; }
+  /// The tables with rows that could not be compared, because one store does not show them.
+  const std::vector<std::string>& left_out() const { return left_out_; }
   /// "; products has 3,416 of 20,000 rows": tables of which less than half has arrived, or "". The
   /// source of a copy has grown meanwhile, so there only tables count that no client writes.
   std::string CutOff(bool copy) const;
@@ -66,6 +72,8 @@ class Tables {
   Column<ValueId> now_[2];  // the version of each id in the present table; kNull between tables
   Column<ValueId> versions_[2][kWrittenTables];  // by key
   uint64_t rows_[2] = {};
+  uint64_t compared_ = 0;
+  std::vector<std::string> left_out_;
   Json by_table_ = Json::object();
   std::map<std::string, uint64_t> missing_;  // tables that the destination lacks, with their rows
 };

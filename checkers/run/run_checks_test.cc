@@ -271,6 +271,14 @@ TEST(Vacuous, OfAPackageOneFaultMustTakeEffect) {
   EXPECT_THAT(result.reason, HasSubstr("pause: never started"));
 }
 
+TEST(Vacuous, TheIdleFaultsOfAPackageAreNotChecked) {
+  CheckOptions options;
+  options.package_faults = {"kill", "pause"};
+  const CheckResult result = CheckVacuous(ParseNotation(Busy(9) + kKill), options);
+  ASSERT_EQ(result.unchecked.size(), 1U);
+  EXPECT_EQ(result.unchecked[0].Words(), "the fault pause (never started)");
+}
+
 TEST(Vacuous, AFaultThatTookNoEffectProvesNothing) {
   const std::string partition =
       "nemesis: info start-partition {\"shape\":\"halves\",\"evidence\":{\"dropped\":0}}\n" +

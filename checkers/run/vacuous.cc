@@ -277,6 +277,10 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
   if (!proven) {
     missing.push_back("none of the faults of a package took effect while operations were called");
   }
+  for (const auto& [problem, idle] : of_packages) {
+    for (const std::string& fault : idle)
+      result.unchecked.push_back({CheckEnding::kDoesNotApply, "the fault " + fault, problem});
+  }
   result.data = {{"ok", ok}, {"faults", spans.size()}, {"missing", missing}};
   if (missing.empty()) {
     result.reason = std::to_string(ok) + " operations were ok";
