@@ -13,7 +13,7 @@ namespace cleave {
 struct EtcdWatches {
   struct Stream {
     std::unique_ptr<EtcdGateway> gateway = nullptr;
-    std::optional<int64_t> followed = {};  // see EtcdMvccMessages::AddMessage
+    EtcdMvccMessages::Followed followed = {};
   };
   std::map<int64_t, Stream> streams;  // by id
 };
@@ -70,7 +70,8 @@ class EtcdMvccClient : public Client {
     EtcdWatches::Stream& kept = watches_->streams[value.at("id").get<int64_t>()];
     kept.gateway = std::move(stream);
     // Watches without a first revision do not all begin at the same one.
-    if (!value.contains("crowd") || !value.contains("from")) kept.followed = 0;
+    if (!value.contains("crowd") || !value.contains("from")) kept.followed.id = 0;
+    kept.followed.unconfirmed = value.value("crowd", 0);
     co_return Succeeded(std::move(answer));
   }
 

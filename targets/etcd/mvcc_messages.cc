@@ -171,22 +171,26 @@ Json EtcdMvccMessages::Event(const Json& event) const {
   return entry;
 }
 
-void EtcdMvccMessages::AddMessage(const std::string& line, std::optional<int64_t>* followed,
-                                  Json* answer) const {
+void EtcdMvccMessages::AddMessage(const std::string& line, Followed* followed, Json* answer) const {
   // The id 0 is left out, and -1 stands for all watches. A crowd's messages are not worth parsing.
   constexpr std::string_view kId = "\"watch_id\":\"";
-  if (const size_t id = line.find(kId); id != line.npos && followed->has_value()) {
+  if (const size_t id = line.find(kId); id != line.npos && followed->id) {
     const int64_t watch = std::strtoll(line.c_str() + id + kId.size(), nullptr, 10);
-    if (watch >= 0 && watch != **followed) return;
+    if (watch >= 0 && watch != followed->id) return;
   }
   const Json reply = TryParseJson(line);
   try {
     const Json& result = reply.at("result");
     const int64_t watch = EtcdNumber(result, "watch_id");
-    if (result.value("created", false)) return;
+    if (result.value("created", false)) {
+      --followed->unconfirmed;
+      return;
+    }
     const bool ends = result.value("canceled", false) || EtcdNumber(result, "compact_revision") > 0;
-    if (!followed->has_value() && !ends && watch >= 0) *followed = watch;
-    if (watch >= 0 && *followed != watch) return;
+    // The gateway may drop bytes amid the requests, and join the rest into a watch of another key
+    // or revision. Then some watches are missing, and only the first request is surely intact.
+    if (!followed->id && !ends && watch >= 0) followed->id = followed->unconfirmed > 0 ? 0 : watch;
+    if (watch >= 0 && followed->id != watch) return;
     Json message = Json::object();
     if (const int64_t compacted = EtcdNumber(result, "compact_revision")) {
       message["compacted"] = compacted;

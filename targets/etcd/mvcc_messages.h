@@ -23,12 +23,17 @@ class EtcdMvccMessages {
   /// The answers throw StoreError "nonsense" for what etcd cannot have sent.
   Json AnswerOf(const std::string& f, const Json& value, const Json& reply) const;
 
+  /// The watch that stands for a connection. The watches of a crowd are all alike, so it is the
+  /// first that delivers anything: one that etcd forgot to cancel, perhaps.
+  struct Followed {
+    std::optional<int64_t> id = {};
+    int unconfirmed = 0;  // requests of the crowd for which etcd has not created a watch
+  };
+
   /// The requests that open a watch, one on each line.
   std::string WatchRequests(const Json& value) const;
   /// Adds a message of a watch to the answer of a poll, or says there that the watch has "ended".
-  /// `followed` is the id of the watch on its connection. The watches of a crowd are all alike, so
-  /// the first that delivers anything stands for them: one that etcd forgot to cancel, perhaps.
-  void AddMessage(const std::string& line, std::optional<int64_t>* followed, Json* answer) const;
+  void AddMessage(const std::string& line, Followed* followed, Json* answer) const;
 
  private:
   std::string Key(const Json& name) const;
