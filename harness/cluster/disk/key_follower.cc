@@ -75,32 +75,57 @@ void KeyFollower::Record(KeyStep step, int64_t number, const std::string& file) 
           << std::flush;
 }
 
-void KeyFollower::Wrote(const InodePtr& file, off_t offset, std::string_view bytes) {
-  constexpr size_t kMostPlaces = 4;
-  for (const KeyInBytes& key : FindFollowedKeys(bytes)) {
-    if (synced_[key.number - kFirstKeyWrittenOnce]) continue;
-    std::vector<Place>& places = unsynced_[key.number];
-    const bool first = places.empty();
-    std::erase_if(places, [&](const Place& place) { return place.file.lock() == file; });
-    if (places.size() == kMostPlaces) places.pop_back();
-    places.push_back({file, offset + (key.bytes.data() - bytes.data()), std::string(key.bytes),
-                      file->NameOnDisk()});
-    if (first) Record(KeyStep::kWritten, key.number, places.back().name);
+void KeyFollower::Follow(const InodePtr& file, off_t offset, const KeyInBytes& key) {
+  constexpr size_t kMostPlaces = 4;  // Each snapshot has all keys again.
+  std::set<int64_t>& unsynced = unsynced_[file->number()];
+  std::vector<Place>& places = places_[key.number];
+  auto place = std::ranges::find(places, file->number(), &Place::inode);
+  if (place == places.end() && places.size() < kMostPlaces) {
+    place = places.insert(place, {file, file->number(), offset, "", file->NameOnDisk()});
+    Record(KeyStep::kWritten, key.number, place->name);
+  } else if (place == places.end()) {
+    if (std::ranges::any_of(places, &Place::synced)) return;
+    --place;
+    unsynced_[place->inode].erase(key.number);
   }
+  if (place->synced) return;
+  // A file keeps its first name, by which the reader joins its steps.
+  const std::string name = place->file.lock() == file ? place->name : file->NameOnDisk();
+  *place = {file, file->number(), offset, std::string(key.bytes), name};
+  unsynced.insert(key.number);
+}
+
+void KeyFollower::Wrote(const InodePtr& file, off_t offset, std::string_view bytes) {
+  // A key may have begun in an earlier write, because buffers and the kernel split them anywhere.
+  constexpr off_t kLongestKey = 2 * kDigitsOfKey;
+  const off_t before = std::min(offset, kLongestKey);
+  std::string seam(before, '\0');
+  if (before > 0 && pread(file->Contents(), seam.data(), before, offset - before) == before) {
+    seam += bytes.substr(0, kLongestKey);
+    for (const KeyInBytes& key : FindFollowedKeys(seam)) {
+      const off_t begin = offset - before + (key.bytes.data() - seam.data());
+      if (begin < offset && begin + std::ssize(key.bytes) > offset) Follow(file, begin, key);
+    }
+  }
+  for (const KeyInBytes& key : FindFollowedKeys(bytes))
+    Follow(file, offset + (key.bytes.data() - bytes.data()), key);
 }
 
 void KeyFollower::Synced(const Inode& file, ByteRange range) {
+  const auto keys = unsynced_.find(file.number());
+  if (keys == unsynced_.end()) {
+    if (!places_.empty() && ++other_syncs_ <= kMostFollowedKeys)
+      Record(KeyStep::kSyncedOther, 0, file.NameOnDisk());
+    return;
+  }
   const ByteRange pages = range.Pages();
-  const auto covered = [&](const Place& place) {
-    return place.file.lock().get() == &file && pages.begin <= place.offset &&
-           place.offset < pages.end;
-  };
-  std::erase_if(unsynced_, [&](const auto& key) {
-    const auto place = std::ranges::find_if(key.second, covered);
-    if (place == key.second.end()) return false;
-    synced_[key.first - kFirstKeyWrittenOnce] = true;
-    Record(KeyStep::kSynced, key.first, place->name);
-    return true;
+  std::erase_if(keys->second, [&](int64_t number) {
+    Place& place = *std::ranges::find(places_[number], file.number(), &Place::inode);
+    // With O_DSYNC, each part of a split write has its own sync, and the last one counts.
+    const off_t last = place.offset + std::ssize(place.bytes) - 1;
+    place.synced = place.file.lock().get() == &file && pages.begin <= last && last < pages.end;
+    if (place.synced) Record(KeyStep::kSynced, number, place.name);
+    return place.synced;
   });
 }
 
@@ -112,8 +137,12 @@ void KeyFollower::LostPower() {
     std::string now(place.bytes.size(), '\0');
     return pread(file->Contents(), now.data(), now.size(), place.offset) > 0 && now == place.bytes;
   };
-  for (const auto& [number, places] : std::exchange(unsynced_, {})) {
-    if (std::ranges::none_of(places, survives)) Record(KeyStep::kLost, number, places.front().name);
+  for (auto& [inode, numbers] : unsynced_) {
+    for (const int64_t number : std::exchange(numbers, {})) {
+      const auto place = std::ranges::find(places_[number], inode, &Place::inode);
+      if (!survives(*place)) Record(KeyStep::kLost, number, place->name);
+      places_[number].erase(place);
+    }
   }
 }
 

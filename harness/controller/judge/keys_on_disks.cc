@@ -53,21 +53,30 @@ KeysOnDisks::KeysOnDisks(const std::filesystem::path& directory, int nodes,
 void KeysOnDisks::Read(const std::filesystem::path& directory, int64_t origin,
                        const FollowedWrites& writes) {
   constexpr size_t kFewestWrites = 5, kLeastPercentSeen = 90;
+  if (writes.size() < kFewestWrites) return;
+  const int64_t first = writes.begin()->second.acknowledged;
+  const int64_t last = writes.rbegin()->second.acknowledged;
+  std::map<std::pair<int, std::string>, size_t> other_syncs;  // by node and file
+  size_t most_other_syncs = 0;
   for (int id = 1; id <= nodes_; ++id) {
     std::ifstream lines(FileOfKeys(directory, id));
     int64_t time = 0, number = 0;
     char step = 0;
     for (std::string file; lines >> time >> step >> number >> std::ws && getline(lines, file);) {
+      if (KeyStep{step} == KeyStep::kSyncedOther && first < time - origin && time - origin <= last)
+        most_other_syncs = std::max(most_other_syncs, ++other_syncs[{id, file}]);
       const auto write = writes.find(number);
       if (write == writes.end()) continue;
       Seen& seen = seen_[write->second.id];
       seen.steps.push_back({time - origin, KeyStep{step}, NameOfFollowedNode(id), file});
       if (KeyStep{step} == KeyStep::kSynced && time - origin <= write->second.acknowledged)
-        ++seen.synced;
+        seen.synced.insert(id);
     }
   }
-  if (writes.size() < kFewestWrites || 100 * seen_.size() < kLeastPercentSeen * writes.size())
-    seen_.clear();
+  const size_t unsynced =
+      std::ranges::count_if(seen_, [](const auto& write) { return write.second.synced.empty(); });
+  const bool other_journal = 2 * std::min(unsynced, most_other_syncs) >= writes.size();
+  if (other_journal || 100 * seen_.size() < kLeastPercentSeen * writes.size()) seen_.clear();
 }
 
 const std::vector<StepOnDisk>* KeysOnDisks::StepsOf(uint32_t write) const {
@@ -75,19 +84,22 @@ const std::vector<StepOnDisk>* KeysOnDisks::StepsOf(uint32_t write) const {
 }
 
 std::string KeysOnDisks::SyncedAtAnswer(uint32_t write) const {
-  return std::to_string(seen_.at(write).synced) + " of " + CountOf(nodes_, "node");
+  return std::to_string(seen_.at(write).synced.size()) + " of " + CountOf(nodes_, "node");
 }
 
 std::optional<CheckResult> KeysOnDisks::Durability() const {
   if (seen_.empty()) return std::nullopt;
   std::vector<std::pair<size_t, uint32_t>> counts;
   counts.reserve(seen_.size());
-  for (const auto& [write, seen] : seen_) counts.emplace_back(seen.synced, write);
+  for (const auto& [write, seen] : seen_) counts.emplace_back(seen.synced.size(), write);
   std::ranges::sort(counts);
   const auto [usual, typical_write] = counts[counts.size() / 2];
   CheckResult result;
   result.reason = "when a write was acknowledged, usually " + SyncedAtAnswer(typical_write) +
                   " had synced it, and at the least " + std::to_string(counts.front().first);
+  // The user can tell whether that is the journal.
+  if (usual == 0)
+    result.reason += "; Cleave first saw it in `" + StepsOf(typical_write)->front().file + "`";
   result.data = {{"usually", usual}, {"least", counts.front().first}, {"writes", counts.size()}};
   return result;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "harness/controller/judge/judge.h"
 #include "harness/run/record/followed_keys.h"
@@ -21,7 +22,8 @@ struct FollowedWrite {
 /// By the numbers of their keys.
 using FollowedWrites = std::map<int64_t, FollowedWrite>;
 
-/// It stays empty unless the disks have shown nearly all acknowledged writes.
+/// It stays empty unless the disks have shown nearly all acknowledged writes. It also does if
+/// the nodes keep syncing other files than those with the keys, which may then be mere logs.
 class KeysOnDisks {
  public:
   explicit KeysOnDisks(const RecordedRun& run);
@@ -38,7 +40,7 @@ class KeysOnDisks {
  private:
   struct Seen {
     std::vector<StepOnDisk> steps;
-    size_t synced = 0;  // nodes, at the acknowledgement
+    std::set<int> synced;  // nodes, at the acknowledgement
   };
 
   void Read(const std::filesystem::path& directory, int64_t origin, const FollowedWrites& writes);

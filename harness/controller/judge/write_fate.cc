@@ -7,7 +7,6 @@
 
 #include "harness/base/json_at.h"
 #include "harness/controller/judge/other_keys.h"
-#include "harness/history/faults/fault_spans.h"
 
 namespace cleave {
 namespace {
@@ -47,29 +46,79 @@ std::optional<uint32_t> ReadThatMissed(const History& history, const Anomaly& an
   return std::nullopt;
 }
 
-}  // namespace
-
-std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly) {
+/// A client or a relay that retries may apply one write twice. Then its value is read, replaced
+/// while the write is still open, and read again by `read`. The other value never comes back.
+std::optional<WriteFate> WriteUndoneByRepeat(const History& history, uint32_t read) {
   const auto ops = history.operations();
+  const Operation& again = ops[read];
+  if (again.function != kRead || again.outcome != Outcome::kOk) return std::nullopt;
+  std::optional<uint32_t> source, sight, undone;
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    const Operation& op = ops[i];
+    if (op.key != again.key || op.outcome == Outcome::kFail) continue;
+    const ValueId stored = ValueStoredBy(history, op);
+    if (stored == again.output) {
+      if (op.call < again.ret) source = i;
+    } else if (stored != kNoValue) {
+      if (sight && op.call > ops[*sight].ret && op.ret < again.call) undone = i;
+    } else if (op.function == kRead && op.outcome == Outcome::kOk) {
+      if (!sight && op.output == again.output) sight = i;
+      if (undone && op.call > again.ret && op.output == ValueStoredBy(history, ops[*undone]))
+        return std::nullopt;
+    }
+  }
+  // A cas would fail the second time.
+  if (!source || !sight || !undone || ops[*source].function != kWrite) return std::nullopt;
+  if (history.times()[*source].ret < history.times()[*undone].call) return std::nullopt;
+  return WriteFate{.write = *undone, .miss = read, .repeat = WriteFate::Repeat{*source, *sight}};
+}
+
+/// Has only the write, the read that missed it, and the repeat.
+std::optional<WriteFate> MissOfAnomaly(const History& history, const Anomaly& anomaly) {
+  if (anomaly.name == "stale-read" || anomaly.name == "lost") {
+    for (const uint32_t read : anomaly.operations) {
+      if (auto fate = WriteUndoneByRepeat(history, read)) return fate;
+    }
+  }
   const std::optional<uint32_t> miss = ReadThatMissed(history, anomaly);
   if (!miss) return std::nullopt;
-  const Operation& stale = ops[*miss];
-  const std::optional<uint32_t> write = WriteMissedBy(history, anomaly, stale);
+  const std::optional<uint32_t> write =
+      WriteMissedBy(history, anomaly, history.operations()[*miss]);
   if (!write) return std::nullopt;
+  return WriteFate{.write = *write, .miss = *miss};
+}
 
-  WriteFate fate = {WriteFate::kUntold, *write, *miss, std::nullopt, std::nullopt, *miss};
-  const ValueId value = ValueStoredBy(history, ops[*write]);
+bool FaultStartsOrEnds(const std::vector<FaultSpan>& faults, Position from, Position to) {
+  return std::ranges::any_of(faults, [&](const FaultSpan& fault) {
+    return !fault.refused && ((fault.asked.position < to && fault.begun.position > from) ||
+                              (fault.stopped.position < to && fault.healed.position > from));
+  });
+}
+
+}  // namespace
+
+std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly,
+                                           const std::vector<FaultSpan>& faults) {
+  const std::optional<WriteFate> missed = MissOfAnomaly(history, anomaly);
+  if (!missed) return std::nullopt;
+  WriteFate fate = *missed;
+  fate.last_miss = fate.miss;
+  const auto ops = history.operations();
+  const Operation &stale = ops[fate.miss], &write = ops[fate.write];
+  Position first_miss = stale.ret;
+  const ValueId value = ValueStoredBy(history, write);
   std::map<uint16_t, uint32_t> last_reads;  // by node
   std::set<ValueId> newer = {value};        // and the values of the writes after it
   bool deleted = false;
   for (uint32_t i = 0; i < ops.size(); ++i) {
     const Operation& op = ops[i];
     if (op.key != stale.key || op.outcome == Outcome::kFail) continue;
-    deleted = deleted || (op.function == kDelete && i > *write);
-    if (op.call > ops[*write].ret) newer.insert(ValueStoredBy(history, op));
+    deleted = deleted || (op.function == kDelete && i > fate.write);
+    if (op.call > write.ret) newer.insert(ValueStoredBy(history, op));
     if (op.function != kRead || op.outcome != Outcome::kOk) continue;
     last_reads[history.nodes()[i]] = i;
-    if (op.output == stale.output && i > *miss && !deleted) fate.last_miss = i;
+    if (op.output == stale.output && i > fate.miss && !deleted) fate.last_miss = i;
+    if (op.output == stale.output && op.call > write.ret) first_miss = std::min(first_miss, op.ret);
     if (op.output != value) continue;
     if (op.call < stale.ret) fate.seen_before = i;
     if (op.call > stale.ret && !fate.seen_after) fate.seen_after = i;
@@ -91,8 +140,11 @@ std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly
     fate.kind = WriteFate::kLackedByNode;
     fate.last_miss = *lacks;  // Another node may have missed it later, and then caught up.
     fate.last_sight = *shows;
+  } else if (fate.seen_before || fate.seen_after) {
+    fate.kind = WriteFate::kVanished;
   } else {
-    fate.kind = fate.seen_before || fate.seen_after ? WriteFate::kVanished : WriteFate::kNeverSeen;
+    const bool too_late = FaultStartsOrEnds(faults, write.call, first_miss);
+    fate.kind = too_late ? WriteFate::kNotRead : WriteFate::kNeverSeen;
   }
   return fate;
 }

@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
 #include "harness/history/verdict.h"
 
@@ -11,22 +12,30 @@ namespace cleave {
 
 struct WriteFate {
   enum Kind : uint8_t {
-    kNeverSeen,
+    kNeverSeen,  // a read missed it before any fault could take it
+    kNotRead,    // no read looked before the next fault
     kVanished,
     kLackedByNode,  // other nodes show it, or a later write
     kCameBack,      // the read was only behind
     kUntold,        // later writes hide whether it was lost
   };
 
+  /// An earlier write that was still open, and whose value was read before and after this one.
+  struct Repeat {
+    uint32_t write, first_sight;
+  };
+
   Kind kind = kUntold;
   uint32_t write = 0, miss = 0;
-  std::optional<uint32_t> seen_before, seen_after;  // reads, before and after `miss`
+  std::optional<uint32_t> seen_before = {}, seen_after = {};  // reads, before and after `miss`
   uint32_t last_miss = 0;                           // the last read with the result of `miss`
   uint32_t last_sight = 0;  // kLackedByNode: another node's last read, with this or a later write
+  std::optional<Repeat> repeat = {};
 };
 
-/// Nothing unless the anomaly blames one read of a register for missing one write, or says that
-/// such a write was lost. O(operations).
-std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly);
+/// Nothing unless the anomaly shows that a read of a register has missed one write, or says that
+/// such a write was lost. O(operations) for each cited operation.
+std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly,
+                                           const std::vector<FaultSpan>& faults);
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/write_fate.h"
+#include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
 #include "harness/run/record/run_effort.h"
@@ -47,12 +48,14 @@ class WriteStory {
   WriteStory(const StorySources& run, const WriteFate& fate)
       : run_(run), history_(run.history), fate_(fate), write_(history_.times()[fate.write]) {}
 
-  Json Tell() {
+  /// `lost`: a check has found that the write stays away.
+  Json Tell(bool lost) {
     AddFaultsAndLeaders();
     AddOperations();
+    if (fate_.repeat) AddRepeat(*fate_.repeat);
     AddDisks();
     std::ranges::stable_sort(steps_, {}, &Step::time);
-    Json story = {{"headline", Headline()}};
+    Json story = {{"headline", Headline(lost)}};
     if (run_.disks.StepsOf(fate_.write) != nullptr) story["followed"] = true;
     for (const Step& step : steps_) {
       story["steps"].push_back(
@@ -69,6 +72,9 @@ class WriteStory {
   };
 
   std::string NodeOf(uint32_t op) const { return history_.node_names()[history_.nodes()[op]]; }
+  std::string ValueOf(uint32_t read) const {
+    return history_.values().ToShortText(history_.operations()[read].output);
+  }
   bool Acknowledged() const { return history_.operations()[fate_.write].outcome == Outcome::kOk; }
 
   /// Compared with the writes before it.
@@ -86,8 +92,8 @@ class WriteStory {
                                  std::max(kLeastLongWait, kTimesTheUsual * waits[waits.size() / 2]);
   }
 
-  /// A run that stops early reads so soon that a slow node may not have caught up yet.
-  std::string LastReadsInWords() const {
+  /// How long the store had been left alone at the last miss, and the same in words.
+  std::pair<int64_t, std::string> CalmBeforeLastMiss() const {
     const int64_t read = history_.times()[fate_.last_miss].call;
     int64_t since = Acknowledged() ? write_.ret : write_.call;
     std::string what = Acknowledged() ? "the acknowledgement" : "the write was sent";
@@ -96,34 +102,52 @@ class WriteStory {
       since = fault.healed.time;
       what = "the last fault had ended";
     }
-    const ValueId elsewhere = history_.operations()[fate_.last_sight].output;
-    return "The last read on " + NodeOf(fate_.last_miss) + " still missed the write, " +
-           Duration(read - since) + " after " + what + ". The last read on " +
-           NodeOf(fate_.last_sight) + " returned " + history_.values().ToShortText(elsewhere) + ".";
+    return {read - since, Duration(std::max<int64_t>(read - since, 0)) + " after " + what};
   }
 
-  std::string FateInWords() const {
+  /// A read that comes soon after a fault cannot tell a loss from a lag.
+  std::string FateInWords(bool lost) const {
+    const auto [calm, when] = CalmBeforeLastMiss();
+    const bool settled = lost || calm >= kLongestLag;
+    const std::string node = NodeOf(fate_.last_miss);
+    const std::string doubt =
+        settled ? "" : " " + node + " may only lag, because its last read came " + when + ".";
     switch (fate_.kind) {
-      case WriteFate::kNeverSeen: return "The write was never seen.";
-      case WriteFate::kVanished: return "The write was seen, and then vanished.";
-      case WriteFate::kLackedByNode: return LastReadsInWords();
+      case WriteFate::kNeverSeen: return "The write was never seen." + doubt;
+      case WriteFate::kNotRead:
+        return "No read looked for the write before the fault, and none found it afterwards." +
+               doubt;
+      case WriteFate::kVanished: return "The write was seen, and then vanished." + doubt;
+      case WriteFate::kLackedByNode:
+        if (!settled)
+          return "The read was behind: " + NodeOf(fate_.last_sight) + " ended with " +
+                 ValueOf(fate_.last_sight) + "." + doubt;
+        return "The last read on " + node + " still missed the write, " + when +
+               ". The last read on " + NodeOf(fate_.last_sight) + " returned " +
+               ValueOf(fate_.last_sight) + ".";
       case WriteFate::kCameBack: return "The read was behind: the value came back.";
       case WriteFate::kUntold: break;
     }
     return "No later read tells whether the write was lost.";
   }
 
-  std::string Headline() const {
-    if (!WasOpenForLong()) return FateInWords();
-    return FateInWords() + " The write was open for " + Duration(write_.ret - write_.call) + ".";
+  std::string Headline(bool lost) const {
+    if (fate_.repeat) {
+      const Times open = history_.times()[fate_.repeat->write];
+      return "The write of " + ValueOf(fate_.miss) +
+             " seems to have happened twice, as after a retry. It was open for " +
+             Duration(open.ret - open.call) + ".";
+    }
+    if (!WasOpenForLong()) return FateInWords(lost);
+    return FateInWords(lost) + " The write was open for " + Duration(write_.ret - write_.call) +
+           ".";
   }
 
   void AddRead(uint32_t read, const char* kind, const std::string& verb) {
-    const std::string value = history_.values().ToShortText(history_.operations()[read].output);
     steps_.push_back({history_.times()[read].ret,
                       {NodeOf(read)},
                       kind,
-                      "A read on " + NodeOf(read) + verb + value + "."});
+                      "A read on " + NodeOf(read) + verb + ValueOf(read) + "."});
   }
 
   /// What follows the name of the node that got the write.
@@ -157,6 +181,18 @@ class WriteStory {
     if (fate_.last_miss != fate_.miss) AddRead(fate_.last_miss, "loss", " still returned ");
   }
 
+  void AddRepeat(const WriteFate::Repeat& repeat) {
+    const auto [call, ret] = history_.times()[repeat.write];
+    const std::string node = NodeOf(repeat.write), write = "the write of " + ValueOf(fate_.miss);
+    const bool ok = history_.operations()[repeat.write].outcome == Outcome::kOk;
+    steps_.push_back({call, {node}, "client", "A client sent " + write + " to " + node + "."});
+    AddRead(repeat.first_sight, "client", " saw ");
+    steps_.push_back({ret,
+                      {node},
+                      "client",
+                      (ok ? node + " acknowledged " : "The client gave up on ") + write + "."});
+  }
+
   /// A store may log its reads too, so the key's first read ends the search for its write.
   void AddDisks() {
     const std::vector<StepOnDisk>* all = run_.disks.StepsOf(fate_.write);
@@ -165,13 +201,17 @@ class WriteStory {
     uint32_t read = fate_.write + 1;
     while (read < fate_.miss && ops[read].key != ops[fate_.write].key) ++read;
     for (auto one = all->begin(); one != all->end(); ++one) {
-      if (one->step != KeyStep::kWritten ||
-          one->time > history_.times()[std::min(read, fate_.miss)].call)
-        continue;
-      const auto next = one + 1;
-      const auto then = [&](KeyStep step) {
-        return next != all->end() && next->node == one->node && next->step == step;
+      if (one->time > history_.times()[std::min(read, fate_.miss)].call) continue;
+      const auto same_file = [&](const StepOnDisk& other) {
+        return other.node == one->node && other.file == one->file;
       };
+      // The disk records only the first few files that get a key.
+      if (one->step == KeyStep::kSynced && std::none_of(all->begin(), one, same_file))
+        steps_.push_back(
+            {one->time, {one->node}, "disk", one->node + " synced it in `" + one->file + "`."});
+      if (one->step != KeyStep::kWritten) continue;
+      const auto next = std::find_if(one + 1, all->end(), same_file);
+      const auto then = [&](KeyStep step) { return next != all->end() && next->step == step; };
       std::string text = one->node + " wrote it to `" + one->file + "`";
       if (then(KeyStep::kSynced))
         text += ", and synced it " + Duration(next->time - one->time) + " later";
@@ -179,9 +219,13 @@ class WriteStory {
                         {one->node},
                         "disk",
                         text + (then(KeyStep::kSynced) ? "." : ", without a sync.")});
-      if (then(KeyStep::kLost))
-        steps_.push_back(
-            {next->time, {one->node}, "loss", "A power loss took it from " + one->node + "."});
+      if (!then(KeyStep::kLost)) continue;
+      const bool elsewhere = std::any_of(all->begin(), next, [&](const StepOnDisk& other) {
+        return other.node == one->node && other.file != one->file;
+      });
+      const std::string place = elsewhere ? "`" + one->file + "` on " + one->node : one->node;
+      steps_.push_back(
+          {next->time, {one->node}, "loss", "A power loss took it from " + place + "."});
     }
   }
 
@@ -226,19 +270,20 @@ class WriteStory {
 
 void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
                         std::vector<CheckResult>* results) {
-  static const std::map<WriteFate::Kind, const char*> kFatesInIds = {
+  static const std::map<WriteFate::Kind, const char*> kFatesAtEnd = {
       {WriteFate::kNeverSeen, "never seen"},
+      {WriteFate::kNotRead, "not read"},
       {WriteFate::kVanished, "vanished"},
       {WriteFate::kLackedByNode, "on one node"}};
   std::optional<StorySources> sources;
   for (CheckResult& result : *results) {
     for (Anomaly& anomaly : result.anomalies) {
-      const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly);
-      if (!fate) continue;
       if (!sources) sources.emplace(StorySources{history, disks});
-      anomaly.detail["story"] = WriteStory(*sources, *fate).Tell();
-      if (anomaly.name == "stale-read" && kFatesInIds.contains(fate->kind))
-        anomaly.detail["needs"]["fate"] = kFatesInIds.at(fate->kind);
+      const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly, sources->faults);
+      if (!fate) continue;
+      anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(anomaly.name == "lost");
+      if (anomaly.name == "stale-read" && kFatesAtEnd.contains(fate->kind))
+        anomaly.detail["needs"]["fate"] = kFatesAtEnd.at(fate->kind);
     }
     // A write that stays away says the most, and a proof with two suspects the least.
     const auto end = std::ranges::find_if(

@@ -4,7 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include "checkers/register/linearizable.h"
+#include "harness/base/temporary_directory_test.h"
 #include "harness/history/notation.h"
 
 namespace cleave {
@@ -12,9 +15,10 @@ namespace {
 
 constexpr char kBeforeFinalReads[] = R"( | nemesis: info phase {"phase":"final"} | )";
 
-Json DetailWithStory(const History& history, CheckResult result) {
+Json DetailWithStory(const History& history, CheckResult result,
+                     const KeysOnDisks& disks = KeysOnDisks("", 0, {})) {
   std::vector<CheckResult> results = {std::move(result)};
-  AddStoriesOfWrites(history, KeysOnDisks("", 0, {}), &results);
+  AddStoriesOfWrites(history, disks, &results);
   return results[0].anomalies.at(0).detail;
 }
 
@@ -35,12 +39,15 @@ TEST(WriteStories, MarkAGuessedLeaderAsAGuess) {
                                               testing::HasSubstr("n2 was seen to lead.")));
 }
 
-TEST(WriteStories, SayHowSoonTheLastReadOfALaggingNodeCame) {
+TEST(WriteStories, DoNotCallALagPermanent) {
   const std::string fault = R"(nemesis: invoke start-pause {} | nemesis: info start-pause {}
       p0@n1: w1 ok | +5000ms | nemesis: invoke stop-pause {} | nemesis: info stop-pause {})";
-  EXPECT_THAT(StoryOfStaleRead(fault + kBeforeFinalReads + "p1@n3: r=nil | p0@n1: r=1"),
-              testing::HasSubstr("The last read on n3 still missed the write, 2 ms after the last "
-                                 "fault had ended. The last read on n1 returned 1."));
+  EXPECT_THAT(
+      StoryOfStaleRead(fault + kBeforeFinalReads + "p1@n3: r=nil | p0@n1: r=1"),
+      testing::HasSubstr("The read was behind: n1 ended with 1. n3 may only lag, because its "
+                         "last read came 2 ms after the last fault had ended."));
+  EXPECT_THAT(StoryOfStaleRead(fault + kBeforeFinalReads + "p1@n3: r=nil"),
+              testing::HasSubstr("n3 may only lag"));
 }
 
 TEST(WriteStories, TellOfARestartBeforeTheLastRead) {
@@ -52,7 +59,7 @@ TEST(WriteStories, TellOfARestartBeforeTheLastRead) {
 
 TEST(WriteStories, DoNotBlameANodeThatHasCaughtUp) {
   EXPECT_THAT(StoryOfStaleRead(std::string("p0@n1: w1 ok") + kBeforeFinalReads +
-                               "p1@n3: r=nil | p2@n2: r=nil | p2@n2: r=1"),
+                               "+6000ms | p1@n3: r=nil | p2@n2: r=nil | p2@n2: r=1"),
               testing::HasSubstr("The last read on n3 still missed the write"));
 }
 
@@ -67,6 +74,62 @@ TEST(WriteStories, AreToldOfALostKeyWhoseIdStaysAsItWas) {
   EXPECT_EQ(detail["story"]["headline"], "The write was seen, and then vanished.");
   EXPECT_THAT(DumpJson(detail), testing::ContainsRegex("n2 missed it.*n2 still returned"));
   EXPECT_FALSE(detail.contains("needs"));
+}
+
+TEST(WriteStories, SayThatAnOpenWriteSeemsToHaveHappenedTwice) {
+  const std::string replaced = "p0@n1: w1 | p1@n2: r=1 | p1@n2: w2 ok | ";
+  for (const char* rest : {"p0: ok | p1@n2: r=1", "p1@n2: r=2 | p1@n2: r=1 | p0: info"}) {
+    EXPECT_THAT(StoryOfStaleRead(replaced + rest),
+                testing::ContainsRegex("write of 1 seems to have happened twice.*"
+                                       "sent the write of 1.*saw 1.*sent the write of 2"));
+  }
+}
+
+TEST(WriteStories, SeeNoRepeatIfTheWriteWasOverOrTheNewerValueComesBack) {
+  for (const char* history : {"p0: w1 ok | p1: r=1 | p1: w2 ok | p1: r=1",
+                              "p0: w1 | p1: r=1 | p1: w2 ok | p0: ok | p1: r=1 | p1: r=2"}) {
+    EXPECT_THAT(StoryOfStaleRead(history), testing::Not(testing::HasSubstr("twice")));
+  }
+}
+
+/// Ten writes, each with these steps on n1 before its acknowledgement.
+KeysOnDisks DisksWithSteps(const std::vector<std::pair<char, const char*>>& steps) {
+  std::ostringstream lines;
+  FollowedWrites writes;
+  int64_t time = 0;
+  for (uint32_t i = 0; i < 10; ++i) {
+    for (const auto& [step, file] : steps)
+      lines << ++time << ' ' << step << ' ' << (step == 'o' ? 0 : i + 1) << ' ' << file << '\n';
+    writes[i + 1] = {i, ++time};
+  }
+  const TemporaryDirectory run;
+  run.Write("nodes/n1/keys.txt", lines.str());
+  return {run, 1, writes};
+}
+
+TEST(WriteStories, DoNotJoinTheStepsOfTwoFiles) {
+  const History history = ParseNotation("p0@n1: w1 ok | p0@n1: r=nil");
+  const auto story = [&history](const KeysOnDisks& disks) {
+    return DumpJson(DetailWithStory(history, CheckLinearizable(history, {}), disks));
+  };
+  EXPECT_THAT(story(DisksWithSteps({{'w', "log"}, {'w', "wal"}, {'s', "wal"}, {'l', "log"}})),
+              testing::ContainsRegex("`log`, without a sync.*`wal`, and synced.*from `log` on n1"));
+  EXPECT_THAT(story(DisksWithSteps({{'w', "log"}, {'s', "wal"}})),
+              testing::ContainsRegex("`log`, without a sync.*n1 synced it in `wal`"));
+}
+
+std::string DurabilityOfSteps(const std::vector<std::pair<char, const char*>>& steps) {
+  return DisksWithSteps(steps).Durability().value_or(CheckResult()).reason;
+}
+
+TEST(KeysOnDisks, ALogSaysNothingOfAJournalThatHidesTheKeys) {
+  EXPECT_EQ(DurabilityOfSteps({{'w', "log"}, {'o', "wal"}}), "");
+  EXPECT_THAT(DurabilityOfSteps({{'w', "log"}}), testing::ContainsRegex("0 of 1 node.*in `log`"));
+}
+
+TEST(KeysOnDisks, ANodeCountsOnceHoweverManyFilesItSyncs) {
+  EXPECT_THAT(DurabilityOfSteps({{'s', "wal"}, {'s', "table"}, {'o', "term"}}),
+              testing::HasSubstr("usually 1 of 1 node"));
 }
 
 }  // namespace

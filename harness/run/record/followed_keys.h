@@ -12,6 +12,12 @@ inline constexpr char kFollowedKeysFile[] = "keys.txt";
 /// Only the first keys of a run are followed, which bounds the memory and the file.
 inline constexpr int64_t kMostFollowedKeys = 100'000;
 
-enum class KeyStep : char { kWritten = 'w', kSynced = 's', kLost = 'l' };
+/// A key has its steps in each file that it reaches.
+enum class KeyStep : char {
+  kWritten = 'w',
+  kSynced = 's',
+  kLost = 'l',
+  kSyncedOther = 'o',  // a file that has never shown a key; the number is 0
+};
 
 }  // namespace cleave

@@ -61,7 +61,7 @@ class Stories(Case):
                       self.lose_power(0, "syncs"))
 
     def test_a_write_without_a_sync_is_followed_to_the_power_loss(self):
-        self.assertRegex(self.lose_power(1, "forgets"), "was never seen|and then vanished")
+        self.assertRegex(self.lose_power(1, "forgets"), "No read looked|and then vanished")
         [first, *_] = json.loads(self.stored("results.json"))["checkers"][0]["anomalies"]
         story = " ".join(step["text"] for step in first["detail"]["story"]["steps"])
         self.assertRegex(story, "sent the write.*wrote it to `log`, without a sync.*0 of 1 node "
