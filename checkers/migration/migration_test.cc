@@ -121,7 +121,7 @@ TEST(Migration, ATableThatAStoreNeverHasIsNotMissing) {
   EXPECT_EQ(ResultOf("migration", R"(p8: scan(source)={"orders":[1,5],"payments":[1,5,2,5]}
                                      p8: scan(destination)={"orders":[],"payments":null})")
                 .reason,
-            "1 row is lost, of 3");
+            "1 row is lost, of 1");
 }
 
 TEST(Migration, RowsThatNobodyWritesMustEqualTheSource) {
