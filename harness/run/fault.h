@@ -19,6 +19,7 @@ using Evidence = Json;
 class ActionBoard;
 class ClientRelay;
 class CommandGuard;
+class NodeClients;
 
 inline constexpr char kProxyRole[] = "proxy";
 
@@ -48,6 +49,8 @@ struct FaultContext {
   int64_t store_timeout = 0;
   /// A fault calls this for as long as it holds back a line of the node's log. May be empty.
   std::function<void(const Node& node)> delays_log = nullptr;
+  /// Sends requests of the workload's data type. It is nullptr outside a test.
+  NodeClients* node_clients = nullptr;
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();

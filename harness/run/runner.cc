@@ -8,7 +8,6 @@
 #include "harness/base/check.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/runner_state.h"
 
 namespace cleave {
@@ -25,32 +24,6 @@ constexpr int kInvocationsAtOnce = 256;
 // Each overdue operation holds a connection, and perhaps a thread of the server. The oldest are
 // kept, because they were under way when the fault began.
 constexpr int kMostOverduePerThread = 3;
-
-Json ErrorOf(const Completion& completion) {
-  if (completion.text.empty()) return completion.error.empty() ? Json() : Json(completion.error);
-  return Json::array(
-      {completion.error.empty() ? "error" : completion.error, Redact(completion.text)});
-}
-
-bool IsEnvironmentError(const std::exception_ptr& error) {
-  if (error == nullptr) return false;
-  try {
-    std::rethrow_exception(error);
-  } catch (const EnvironmentError&) {
-    return true;
-  } catch (...) {
-    return false;
-  }
-}
-
-EventType TypeOf(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::kOk: return EventType::kOk;
-    case Outcome::kFail: return EventType::kFail;
-    case Outcome::kInfo: break;
-  }
-  return EventType::kInfo;
-}
 
 }  // namespace
 
@@ -140,8 +113,25 @@ void Runner::CloseClients() {
   for (const auto& worker : workers_) {
     if (worker->thread == kNemesis || worker->session == nullptr) continue;
     Abandon(*worker);
-    processes_[worker->thread] += config_.concurrency;
+    Retire(worker->thread, processes_[worker->thread]);
   }
+}
+
+void Runner::Retire(int32_t thread, int32_t process) {
+  do process += config_.concurrency;
+  while (threadless_.contains(process));
+  processes_[thread] = process;
+}
+
+ProcessClient Runner::GiveUpClient(const std::string& node) {
+  for (const auto& worker : workers_) {
+    if (running_ || worker->node != node || !worker->session) continue;
+    const int32_t process = processes_[worker->thread];
+    Retire(worker->thread, process);
+    return {process, std::move(std::exchange(worker->session, nullptr)->owned)};
+  }
+  const int32_t last = threadless_.empty() ? 0 : *threadless_.rbegin();
+  return {*threadless_.insert(std::max(last, std::ranges::max(processes_)) + 1).first, nullptr};
 }
 
 void Runner::PumpSoon() {
@@ -235,9 +225,8 @@ void Runner::Invoke(Step step) {
     Finish(worker, EventType::kOk);
     return;
   }
-  int64_t timeout = worker.thread < 0 ? config_.nemesis_timeout : config_.op_timeout;
-  timeout = std::max(timeout, worker.op.timeout);
-  if (worker.op.patience > 0) timeout = std::min(timeout, worker.op.patience);
+  const int64_t timeout =
+      TimeoutOf(worker.op, worker.thread < 0 ? config_.nemesis_timeout : config_.op_timeout);
   const bool listens = config_.listen && worker.thread >= 0 && worker.op.patience == 0;
   worker.listen = listens && !unrecorded_ ? config_.listen() : 0;
   worker.deadline = now + (is_invocation ? timeout : worker.op.sleep);
@@ -255,9 +244,7 @@ void Runner::Start(Worker& worker) {
         session->owned = config_.open(worker.process, worker.thread);
       } catch (...) {
         const std::exception_ptr error = std::current_exception();
-        Completion failed = Refused("open", ExceptionText(error));
-        failed.served = false;
-        Complete(worker, IsEnvironmentError(error) ? error : nullptr, std::move(failed));
+        Complete(worker, IsEnvironmentError(error) ? error : nullptr, NotOpened(error));
         return;
       }
       session->client = session->owned.get();
@@ -320,7 +307,7 @@ void Runner::Finish(Worker& worker, EventType type, bool served) {
     generator_ = generator_->Update(context_, event, generator_);
   }
   if (type == EventType::kInfo && worker.thread >= 0) {
-    processes_[worker.thread] += config_.concurrency;
+    Retire(worker.thread, worker.process);
   }
   PumpSoon();
 }
@@ -378,7 +365,7 @@ void Runner::KeepListening(Worker& worker) {
   if (config_.overdue) config_.overdue(event_);
   Finish(worker, type);
   // A process has only one open operation, so here a read ends it too.
-  processes_[worker.thread] = worker.process + config_.concurrency;
+  Retire(worker.thread, worker.process);
 }
 
 void Runner::CompleteOverdue(int32_t process, Completion completion) {
@@ -410,40 +397,31 @@ void Runner::GiveUp(Worker& worker) {
   worker.busy = false;
   --busy_;
   // Its operation stays open in the history, so nothing else may come from its process.
-  if (worker.thread >= 0) processes_[worker.thread] += config_.concurrency;
+  if (worker.thread >= 0) Retire(worker.thread, worker.process);
 }
 
 void Runner::FillEvent(const Worker& worker, EventType type, const Completion* completion,
                        int64_t now) {
-  bool nemesis = worker.thread < 0;
+  DescribeOperation(worker.op, completion, &event_);
   event_.time = now;
-  event_.process = nemesis ? kNemesis : worker.process;
+  event_.process = worker.thread < 0 ? kNemesis : worker.process;
   event_.type = type;
-  event_.f = worker.op.f;
-  event_.key = worker.op.key;
-  event_.node = worker.node;
-  event_.error = nullptr;
-  event_.has_observed = false;
-  bool has_value = completion != nullptr && !completion->value.is_null();
-  event_.value = has_value ? completion->value : worker.op.value;
-  if (event_.value.is_discarded()) event_.value = nullptr;  // a null that is meant as the result
-  if (completion != nullptr && !completion->node.empty()) event_.node = completion->node;
-  if (completion != nullptr && type != EventType::kOk) {
-    event_.error = ErrorOf(*completion);
-    event_.has_observed = type == EventType::kFail && completion->observed.has_value();
-    if (event_.has_observed) event_.observed = *completion->observed;
-  }
+  if (event_.node.empty()) event_.node = worker.node;
 }
 
 void Runner::Record(const Worker& worker, EventType type, const Completion* completion,
                     int64_t now) {
   FillEvent(worker, type, completion, now);
   if (unrecorded_ && !IsOverdue(worker.process)) return unrecorded_(event_);
-  event_.index = index_++;
-  config_.journal->Append(event_);
+  Append(&event_);
   if (config_.observe) config_.observe(event_);
-  if (worker.thread < 0) return;
-  switch (type) {
+}
+
+void Runner::Append(Event* event) {
+  event->index = index_++;
+  config_.journal->Append(*event);
+  if (event->process == kNemesis) return;
+  switch (event->type) {
     case EventType::kInvoke: ++counts_.invoked; break;
     case EventType::kOk: ++counts_.ok; break;
     case EventType::kFail: ++counts_.fail; break;
@@ -453,13 +431,12 @@ void Runner::Record(const Worker& worker, EventType type, const Completion* comp
 
 void Runner::Mark(std::string_view what, Json value) {
   event_ = Event{};
-  event_.index = index_++;
   event_.time = Now();
   event_.process = kNemesis;
   event_.type = EventType::kInfo;
   event_.f = what;
   event_.value = std::move(value);
-  config_.journal->Append(event_);
+  Append(&event_);
 }
 
 void Runner::Arm(int64_t time) {

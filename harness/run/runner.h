@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,11 @@ struct RunnerCounts {
   int64_t invoked = 0, ok = 0, fail = 0, info = 0;
 };
 
+struct ProcessClient {
+  int32_t process = 0;
+  std::unique_ptr<Client> client;  // nullptr: it is not open yet
+};
+
 class Runner {
  public:
   Runner(asio::any_io_executor executor, RunnerConfig config);
@@ -82,6 +88,11 @@ class Runner {
   /// Whether RunnerConfig::overdue has heard of the process's operation. Observers may ask this.
   bool IsOverdue(int32_t process) const { return overdue_.contains(process); }
 
+  /// For NodeClients: a process that no thread will use. Between two Runs it comes with a thread's
+  /// open client of that node, because a store may have few connections, or a client a slow start.
+  ProcessClient GiveUpClient(const std::string& node);
+  /// Gives the event its index, and writes and counts it. RunnerConfig::observe does not get it.
+  void Append(Event* event);
   /// Records what neither a client nor a fault did, e.g. that a phase of the test begins.
   void Mark(std::string_view what, Json value);
   /// Nanoseconds since the runner was made.
@@ -105,6 +116,7 @@ class Runner {
   void Start(Worker& worker);
   void Complete(Worker& worker, std::exception_ptr error, Completion completion);
   void Finish(Worker& worker, EventType type, bool served = true);
+  void Retire(int32_t thread, int32_t process);
   void Free(Worker& worker);
   void CheckDeadlines(int64_t now);
   void Expire(Worker& worker, int64_t now);
@@ -126,6 +138,7 @@ class Runner {
   Step held_;  // an operation whose time has not come; dropped when anything happens
   Context context_;
   std::vector<int32_t> processes_;
+  std::set<int32_t> threadless_;  // processes that the threads must skip
   std::vector<std::unique_ptr<Worker>> workers_;  // by thread; the nemesis last
   std::map<int32_t, std::unique_ptr<Overdue>> overdue_;  // by process
   int busy_ = 0;

@@ -46,6 +46,7 @@ RunningTest::RunningTest(TestSetup& setup, asio::any_io_executor executor)
       signals_(executor, SIGINT, SIGTERM),
       redraw_(executor),
       progress_(STDERR_FILENO, !setup.options.quiet) {
+  setup.clients = std::make_shared<NodeClients>(ConfigOfNodeClients());
   if (!HangupIsIgnored()) signals_.add(SIGHUP);
   if (setup.options.running) signals_.add(SIGQUIT);  // to clean up
 }
@@ -59,6 +60,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
   TickLater();
   crashes_.at_start = [this](const Node& node, const Program& program) {
     restarts_ += program.server && prepared_ && Phase() <= kRecovery;
+    if (program.server) setup_.clients->Close(node);
     for (const auto& part : parts_) part->ServerStarts(node, program);
   };
   for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(&crashes_);
@@ -70,6 +72,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
     co_await Guarded(&RunningTest::AfterHeal);
   }
   runner_.StopListening();
+  setup_.clients->End();
   stopping_ = true;
   co_await Guarded(&RunningTest::BeforeStop);
   co_await Guarded(&RunningTest::LookAtScene);
@@ -88,9 +91,8 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
 
 RunnerConfig RunningTest::Config() {
   RunnerConfig config = RunnerLimitsOf(setup_);
-  config.open = [this, open = WrappedClients(setup_)](int32_t process, int32_t thread) {
-    auto client = open(places_.NodeOf(thread), process);
-    return ClientOfWorkload(setup_.workload, setup_.options.value_size, std::move(client));
+  config.open = [this](int32_t process, int32_t thread) {
+    return Open(places_.NodeOf(thread), process);
   };
   config.node_of = [this](int32_t thread) { return places_.NodeOf(thread).name(); };
   config.nemesis = setup_.nemesis;
@@ -99,8 +101,26 @@ RunnerConfig RunningTest::Config() {
   config.observe = [this](const Event& event) { Observe(event); };
   config.listen = [this] { return setup_.listen && Phase() == kMain ? setup_.listen() : 0; };
   // The recovery expects only what the store has done in time, so it hears of no late answer.
-  config.overdue = [this](const Event& event) { ObserveClient(event); };
+  config.overdue = [this](const Event& event) { ObserveThread(event); };
   return config;
+}
+
+NodeClients::Config RunningTest::ConfigOfNodeClients() {
+  const auto observe = [this](const Event& event, const Node& asked) {
+    ObserveClient(event, asked);
+    Publish(event);
+  };
+  const int nodes = std::max(1, static_cast<int>(places_.nodes().size()));
+  return {.open = std::bind_front(&RunningTest::Open, this),
+          .nodes = places_.nodes(),
+          .timeout = setup_.options.op_timeout,
+          .width = std::max(1, setup_.options.concurrency / nodes),
+          .runner = &runner_,
+          .observe = observe};
+}
+
+std::unique_ptr<Client> RunningTest::Open(Node& node, int32_t process) const {
+  return ClientOfWorkload(setup_.workload, setup_.options.value_size, open_(node, process));
 }
 
 void RunningTest::Observe(const Event& event) {
@@ -110,8 +130,12 @@ void RunningTest::Observe(const Event& event) {
     crashes_.NoteFaults();
     if (setup_.workload.after_fault) setup_.workload.after_fault();
   } else if (!runner_.IsOverdue(event.process)) {
-    ObserveClient(event);
+    ObserveThread(event);
   }
+  Publish(event);
+}
+
+void RunningTest::Publish(const Event& event) {
   if (Phase() == kMain) clock_.Progress(event.time);
   for (const auto& part : parts_) part->Take(event, Phase());
   if (!setup_.online.take || !outcome_.violation.empty()) return;
@@ -139,19 +163,23 @@ void RunningTest::Violated(const std::string& what) {
   }
 }
 
-void RunningTest::ObserveClient(const Event& event) {
+void RunningTest::ObserveClient(const Event& event, const Node& asked) {
+  crashes_.TakeOperation(asked, event);
+  calls_.Take(event, asked, Phase());
+  if (Phase() == kMain) {
+    survey_.Take(event, asked);
+    writes_->Take(event, asked);
+  }
+  if (event.type != EventType::kInvoke) answers_.Take(event, asked, Phase() == kFinal);
+}
+
+void RunningTest::ObserveThread(const Event& event) {
   const Workload& workload = setup_.workload;
   const int32_t thread = event.process % setup_.options.concurrency;
-  const Node& node = places_.NodeOf(thread);
-  crashes_.TakeOperation(node, event);
-  if (Phase() == kMain) {
-    survey_.Take(event, node);
-    writes_->Take(event, node);
-  }
+  ObserveClient(event, places_.NodeOf(thread));
   if (workload.on_event) workload.on_event(event);
   if (event.type == EventType::kInvoke) return;
   if (Phase() == kMain) places_.Take(event, thread);
-  answers_.Take(event, node, Phase() == kFinal);
   if (Phase() == kFinal && !answers_.NeverWorked(true).empty()) StopSoon(kFinal);
   if (workload.on_result && event.type == EventType::kOk)
     workload.on_result(thread, event.f, event.key, event.value);
@@ -183,6 +211,7 @@ RunNotes RunningTest::Notes() {
 
 void RunningTest::StopClients() {
   if (Phase() == kMain || AtEnd()) runner_.Stop();
+  if (hurry_) setup_.clients->End();
 }
 
 void RunningTest::Enter(RunPhase phase) {
@@ -339,7 +368,7 @@ asio::awaitable<void> RunningTest::Heal() {
 asio::awaitable<void> RunningTest::AfterHeal() {
   Enter(kRecovery);
   healed_at_ = runner_.Now();
-  if (setup_.target.AfterClients()) runner_.CloseClients();
+  if (setup_.target.AfterClients()) setup_.clients->Close();
   RecoveryPhase phase{.cluster = setup_.cluster,
                       .target = setup_.target,
                       .roles = setup_.roles,
@@ -362,7 +391,7 @@ asio::awaitable<void> RunningTest::AfterHeal() {
 asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const Workload& workload = setup_.workload;
   Recovery& recovery = outcome_.recovery;
-  const LastPhase last{phase, workload, runner_, places_.nodes()};
+  const LastPhase last{phase, workload, runner_, *setup_.clients, places_, calls_};
   const std::map<std::string, std::string> unready = recovery.missing;
   co_await ChooseReplicas(last, survey_);
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);

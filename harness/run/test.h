@@ -22,6 +22,7 @@
 
 namespace cleave {
 
+class NodeClients;
 class SpareClients;
 
 /// What a test is made of. Everything that it refers to must outlive the test.
@@ -73,6 +74,7 @@ struct TestSetup {
   std::optional<int64_t> client_pause = std::nullopt;  // in place of the usual RunnerConfig::pause
   std::function<int64_t()> listen = nullptr;           // RunnerConfig::listen in the main phase
   std::vector<std::string> ends_at = {};  // anomalies that end the run at once, without final reads
+  std::shared_ptr<NodeClients> clients = nullptr;  // RunTest sets this
 };
 
 /// The caller's callbacks as one part, and then `parts`.

@@ -25,11 +25,17 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
 
  private:
   RunnerConfig Config();
+  NodeClients::Config ConfigOfNodeClients();
+  std::unique_ptr<Client> Open(Node& node, int32_t process) const;
+  /// Takes the runner's events.
   void Observe(const Event& event);
+  /// Gives any recorded event to the parts and the online check.
+  void Publish(const Event& event);
   /// Every violation comes here, whichever check has found it.
   void Violated(const std::string& what);
   void StopFor(const std::string& anomaly);
-  void ObserveClient(const Event& event);
+  void ObserveThread(const Event& event);
+  void ObserveClient(const Event& event, const Node& asked);
   /// Not at once, because the runner is recording an event now.
   void StopSoon(RunPhase phase);
   /// The target may keep them for longer than the test lives.
@@ -92,11 +98,13 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
 
   TestSetup& setup_;
   const RunParts parts_;
+  const ClientOpener open_ = WrappedClients(setup_);
   PhaseClock clock_;
   ServiceSurvey survey_{setup_.target.Traits().leader.serves_alone};
   ClientPlaces places_{setup_, survey_};
   CrashWatch crashes_;
   FinalAnswers answers_{survey_};
+  FinalCalls calls_;
   std::optional<WriteCheck> writes_;
   Journal journal_;
   Runner runner_;

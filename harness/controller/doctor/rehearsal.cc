@@ -143,6 +143,18 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
 
 }  // namespace
 
+NodeClients RehearsedStore::ClientsFor(const std::string& type,
+                                       std::chrono::nanoseconds timeout) const {
+  const auto open = [this, type](Node& node, int32_t) { return store.OpenFor(node, type); };
+  return NodeClients({open, serving, timeout.count()});
+}
+
+RehearsedStore::Clock::time_point RehearsedStore::EndOfElection() const {
+  constexpr Clock::duration kUsualLimit = std::chrono::seconds(15);
+  const Clock::duration own(plan.target->start_timeout);
+  return Clock::now() + std::max(kUsualLimit, first_service ? 2 * *first_service : own);
+}
+
 asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
   const int64_t began = SteadyNanoseconds();
   co_await stage.store.Prepare(stage.cluster);

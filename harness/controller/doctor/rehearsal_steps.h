@@ -4,18 +4,28 @@
 #include <map>
 
 #include "harness/controller/doctor/rehearsal.h"
+#include "harness/run/clients/node_clients.h"
 #include "harness/run/nodes/server_logs.h"
 #include "targets/common/user/running.h"
 
 namespace cleave {
 
 struct RehearsedStore {
+  using Clock = std::chrono::steady_clock;
+
   const Plan& plan;
   Cluster& cluster;
   DescribedStore& store;
   std::vector<Node*> serving;  // the nodes that have clients
   Rehearsal& result;
   std::map<std::string, ServerLogs>& logs;  // by node
+  Clock::time_point began = Clock::now();
+  mutable std::optional<Clock::duration> first_service = std::nullopt;  // after `began`
+
+  NodeClients ClientsFor(const std::string& type, std::chrono::nanoseconds timeout) const;
+  /// Until when to wait for a leader. The first one may take the file's "start_timeout".
+  Clock::time_point EndOfElection() const;
+  void NoteService() const { first_service = first_service.value_or(Clock::now() - began); }
 };
 
 /// Comes before all others, and makes the nodes ready. Throws if one does not get ready.

@@ -8,8 +8,6 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/clients/workload_client.h"
-#include "harness/run/faults/finish_within.h"
-#include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
 #include "workloads/types/data_types.h"
 
@@ -19,7 +17,7 @@ namespace {
 using RehearsalClock = std::chrono::steady_clock;
 
 constexpr char kAbsentKey[] = "k0";
-constexpr std::chrono::seconds kFirstElection{15}, kLongestCall{5}, kLongestLag{3};
+constexpr std::chrono::seconds kLongestCall{5}, kLongestLag{3};
 constexpr std::chrono::milliseconds kBetweenTries{200};
 
 std::string CompletionInWords(const Completion& done) {
@@ -71,25 +69,6 @@ class ClientRehearsal {
     stage_.result.Add(Rehearsal::kProblem, offer_.interface, words);
   }
 
-  asio::awaitable<Completion> Call(Node& node, const Op& op) {
-    const int64_t limit = std::chrono::nanoseconds(kLongestCall).count();
-    const Invocation call = {op.f, op.value, op.key, 0, 0, 0, limit};
-    std::unique_ptr<Client>& client = clients_[&node];
-    Completion done;
-    try {
-      if (!client) client = Open(node);
-      co_await FinishWithin(kLongestCall, KeepResult(client->Invoke(call), &done));
-    } catch (const std::exception&) {
-      done = Thrown(std::current_exception());
-      client.reset();
-    }
-    if (done.value.is_discarded()) done.value = nullptr;
-    if (done.outcome == Outcome::kOk && !stage_.result.restarted) {
-      (op.f == "read" ? stage_.result.readers : stage_.result.writers).insert(node.name());
-    }
-    co_return done;
-  }
-
   std::unique_ptr<Client> Open(Node& node) {
     std::unique_ptr<Client> client = stage_.store.OpenFor(node, offer_.interface);
     if (OfWorkload()) return ClientOfWorkload(stage_.plan.workload, 0, std::move(client));
@@ -98,12 +77,19 @@ class ClientRehearsal {
 
   /// Asks the nodes at once.
   asio::awaitable<Results> CallEach(const std::map<Node*, Op>& ops) {
+    NodeRequests requests;
+    for (Node* node : stage_.serving) {
+      if (ops.contains(node)) requests.push_back({node, ops.at(node)});
+    }
+    requests = co_await clients_.AskAll(requests);
     Results results;
-    const std::function<asio::awaitable<void>(Node&)> call =
-        [&](Node& node) -> asio::awaitable<void> {
-      if (ops.contains(&node)) co_await KeepResult(Call(node, ops.at(&node)), &results[&node]);
-    };
-    co_await ForEachNode(stage_.cluster, call);
+    for (auto& [node, op, done] : requests) {
+      if (done.value.is_discarded()) done.value = nullptr;
+      if (done.outcome == Outcome::kOk && !stage_.result.restarted) {
+        (op.f == "read" ? stage_.result.readers : stage_.result.writers).insert(node->name());
+      }
+      results[node] = done;
+    }
     co_return results;
   }
 
@@ -130,7 +116,7 @@ class ClientRehearsal {
   /// A store that is ready may still lack a leader, and its refusals may look like successes.
   /// So it writes in rounds until a read shows a write, and the round after that one counts.
   asio::awaitable<bool> AwaitWrites() {
-    const auto end = RehearsalClock::now() + kFirstElection;
+    const auto end = stage_.EndOfElection();
     Completion last;
     for (bool serves = false;;) {
       std::map<Node*, Op> ops;
@@ -143,13 +129,15 @@ class ClientRehearsal {
       }
       if ((serves && !acknowledged_.empty()) || RehearsalClock::now() > end) break;
       if (!serves) serves = co_await Serves();
+      if (serves) stage_.NoteService();
       co_await Sleep(kBetweenTries);
     }
     if (acknowledged_.empty()) {
       const bool hangs = !earlier_.empty() || last.error == "timeout";
       Problem(std::string("no node takes a write") + (earlier_.empty() ? "" : " any more") +
               "; the last one " + CompletionInWords(last) +
-              (hangs ? ". The store itself may be at fault, which `cleave test` would show" : ""));
+              (hangs ? ". The store itself may be at fault, which `cleave test` would show"
+                     : R"(. If its first election takes longer, raise "start_timeout")"));
     }
     co_return !acknowledged_.empty();
   }
@@ -162,7 +150,7 @@ class ClientRehearsal {
     const size_t recent = std::min(earlier_.size(), 2 * stage_.serving.size());
     for (const auto& write : std::span(earlier_).last(recent)) {
       const Op read = MakeOp("read", nullptr, write.second.key);
-      const Completion done = co_await Call(*write.first, read);
+      const Completion done = co_await clients_.Ask(*write.first, read);
       const std::string number = DumpJson(write.second.value);
       const std::string said = DumpJson(done.value) + done.text;
       if (said.find(number) != said.npos || said.find(Base64Encode(number)) != said.npos)
@@ -346,7 +334,8 @@ class ClientRehearsal {
   const RehearsedStore& stage_;
   const Offer& offer_;
   const DataType& type_;
-  std::map<Node*, std::unique_ptr<Client>> clients_;
+  NodeClients clients_{{.open = [this](Node& node, int32_t) { return Open(node); },
+                        .timeout = std::chrono::nanoseconds(kLongestCall).count()}};
   std::map<Node*, Op> acknowledged_;           // in the last round
   std::vector<std::pair<Node*, Op>> earlier_;  // in all rounds
   std::set<Node*> silent_;                     // a read has timed out there

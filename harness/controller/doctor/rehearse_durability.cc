@@ -7,7 +7,6 @@
 
 #include "harness/controller/doctor/rehearsal_steps.h"
 #include "harness/controller/judge/keys_on_disks.h"
-#include "harness/run/faults/finish_within.h"
 #include "harness/run/sleep.h"
 #include "workloads/types/data_types.h"
 
@@ -20,8 +19,8 @@ class SlowSyncs {
 
   asio::awaitable<void> Run() {
     constexpr size_t kEnoughWrites = 9;
-    constexpr std::chrono::seconds kUntilFirstWrite{15}, kForOtherWrites{5};
-    auto end = std::chrono::steady_clock::now() + kUntilFirstWrite;
+    constexpr std::chrono::seconds kForOtherWrites{5};
+    auto end = stage_.EndOfElection();
     for (size_t turn = 0; writes_->size() < kEnoughWrites; ++turn) {
       if (std::chrono::steady_clock::now() > end) break;
       Node* const leader = co_await ServingLeader();
@@ -38,7 +37,7 @@ class SlowSyncs {
  private:
   /// For each operation of a disk. Much more would make a store with short timeouts elect.
   static constexpr std::chrono::milliseconds kLeastDelay{10}, kSlowerPerNode{30};
-  static constexpr std::chrono::milliseconds kToCatchUp{150};
+  static constexpr std::chrono::milliseconds kToCatchUp{150}, kLongestWrite{2000};
 
   /// A slow leader would delay the acknowledgement until all others have synced. If it is unknown,
   /// the nodes take turns, so that it is seldom the slowest.
@@ -65,19 +64,9 @@ class SlowSyncs {
 
   /// Returns whether the node has acknowledged it. Only writes to slow disks are counted.
   asio::awaitable<bool> Write(Node& node) {
-    constexpr std::chrono::nanoseconds kLongestWrite = std::chrono::seconds(2);
     const int64_t number = kFirstKeyWrittenOnce + sent_++;
-    const Invocation call = {"write", sent_, "k" + std::to_string(number), 0,
-                             0,       0,     kLongestWrite.count()};
-    std::unique_ptr<Client>& client = clients_[&node];
-    Completion done;
-    try {
-      if (!client) client = stage_.store.OpenFor(node, stage_.plan.workload.interface);
-      co_await FinishWithin(kLongestWrite, KeepResult(client->Invoke(call), &done));
-    } catch (const std::exception&) {
-      client.reset();
-      co_return false;
-    }
+    const Op write = MakeOp("write", sent_, "k" + std::to_string(number));
+    const Completion done = co_await clients_.Ask(node, write);
     if (done.outcome != Outcome::kOk) co_return false;
     const int64_t now = std::chrono::system_clock::now().time_since_epoch().count();
     if (serves_) (*writes_)[number] = {static_cast<uint32_t>(sent_), now};
@@ -86,7 +75,7 @@ class SlowSyncs {
 
   const RehearsedStore& stage_;
   FollowedWrites* const writes_;
-  std::map<Node*, std::unique_ptr<Client>> clients_;
+  NodeClients clients_ = stage_.ClientsFor(stage_.plan.workload.interface, kLongestWrite);
   int64_t sent_ = 0;
   bool serves_ = false;
 };

@@ -95,6 +95,11 @@ void SetUpStorms(const LiveRun& run) {
   context.mark = [&run](const std::string& what, Json value) {
     run.setup.mark(what, std::move(value));
   };
+  const auto share_clients = [&run]() -> asio::awaitable<void> {
+    run.nemesis.context().node_clients = run.setup.clients.get();
+    co_return;
+  };
+  run.setup.parts.push_back(PartOf({.before_clients = share_clients}));
   context.directory = run.setup.directory.path();
   const Workload& workload = run.plan.workload;
   context.spare_keys = !workload.file && TakesBursts(run.setup.target, workload.interface);

@@ -5,8 +5,6 @@
 #include <array>
 #include <boost/asio/experimental/awaitable_operators.hpp>
 
-#include "harness/run/clients/answers.h"
-#include "harness/run/faults/finish_within.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
 
@@ -15,7 +13,7 @@ namespace {
 
 /// Many stores refuse a request after five seconds without a majority.
 constexpr std::chrono::milliseconds kLongestCall{5500}, kBetweenTries{50};
-constexpr std::chrono::seconds kFirstElection{15}, kPatience{2};
+constexpr std::chrono::seconds kPatience{2};
 
 class ClientExperiment {
  public:
@@ -30,13 +28,13 @@ class ClientExperiment {
   ClientExperiment& operator=(const ClientExperiment&) = delete;
 
   asio::awaitable<void> Run() {
-    co_await WatchCalmStore(kFirstElection);
+    co_await WatchCalmStore(stage_.EndOfElection());
     if (shown_.size() < 2) co_return;
     Node& struck = *writers_.front();
     if (stage_.cluster.nodes().size() > 1) {
       co_await CutOff(struck);
       // Another node may lead now, which shows the fields that only name the leader or the term.
-      co_await WatchCalmStore(kPatience);
+      co_await WatchCalmStore(Clock::now() + kPatience);
     }
     co_await Restart(struck);
   }
@@ -130,8 +128,7 @@ class ClientExperiment {
   }
 
   /// A store that is ready may still lack a leader.
-  asio::awaitable<void> Settle(std::chrono::seconds limit) {
-    const auto end = Clock::now() + limit;
+  asio::awaitable<void> Settle(Clock::time_point end) {
     const size_t first = writes_.size();
     writers_.clear();
     for (auto pause = kBetweenTries; writers_.empty() && Clock::now() < end; pause += pause / 2) {
@@ -145,10 +142,11 @@ class ClientExperiment {
   }
 
   /// A field that changes by chance needs many rounds to show that. A slow client gets fewer.
-  asio::awaitable<void> WatchCalmStore(std::chrono::seconds limit) {
+  asio::awaitable<void> WatchCalmStore(Clock::time_point limit) {
     constexpr size_t kFewestRounds = 2, kMostRounds = 8;
     co_await Settle(limit);
     if (writers_.empty()) co_return;
+    stage_.NoteService();
     calm_ = true;
     const auto end = Clock::now() + kPatience;
     for (size_t round = 0; round < kFewestRounds || (round < kMostRounds && Clock::now() < end);
@@ -208,7 +206,7 @@ class ClientExperiment {
     }
     // The first responses matter most, so it does not wait for "ready".
     const size_t before = calls_.size();
-    const auto end = Clock::now() + kFirstElection;
+    const auto end = stage_.EndOfElection();
     while (calls_.size() == before && silent_.empty() && node.Running() && Clock::now() < end) {
       co_await Sleep(kBetweenTries / 5);
       co_await Read(node, known_key_);
@@ -234,28 +232,23 @@ class ClientExperiment {
 
 asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
                                         const char* function, std::string key, Json value) {
-  const int64_t limit = std::chrono::nanoseconds(kLongestCall).count();
-  const Invocation call = {function, value, key, 0, 0, 0, limit};
-  const auto client = stage.store.OpenFor(node, stage.store.file().offers.front().interface);
-  Completion done;
-  try {
-    co_await FinishWithin(kLongestCall, KeepResult(client->Invoke(call), &done));
-  } catch (const std::exception&) {
-    done = Thrown(std::current_exception());
-  }
-  co_return done;
+  NodeClients clients = stage.ClientsFor(stage.store.file().offers.front().interface, kLongestCall);
+  const Op op = MakeOp(function, value, key);
+  co_return co_await clients.Ask(node, op);
 }
 
 asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key) {
   const Json none, value = kValueOfWriter;
   const std::string name(key);
-  const auto end = std::chrono::steady_clock::now() + kFirstElection;
+  const auto end = stage.EndOfElection();
   while (std::chrono::steady_clock::now() < end) {
     for (Node* node : stage.serving) {
       const Completion write = co_await CallOnStage(stage, *node, "write", name, value);
       if (write.outcome != Outcome::kOk) continue;
       const Completion read = co_await CallOnStage(stage, *node, "read", name, none);
-      if (read.outcome == Outcome::kOk && read.value == value) co_return node;
+      if (read.outcome != Outcome::kOk || read.value != value) continue;
+      stage.NoteService();
+      co_return node;
     }
     co_await Sleep(kBetweenTries);
   }

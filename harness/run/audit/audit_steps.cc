@@ -406,7 +406,7 @@ class StepsOnStore : public AuditSteps {
   /// The answers to the final reads stand in for a dump. They are filed under the first node.
   asio::awaitable<Dumps> ReadAsDumps() {
     Dumps dumps;
-    Dump dump = co_await memory_.ReadAgain(phase_, setup_.options.concurrency);
+    Dump dump = co_await memory_.ReadAgain(phase_);
     dumps[phase_.nodes.front()->name()] = std::move(dump);
     co_return dumps;
   }

@@ -42,7 +42,7 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
   // Its warnings would blame a fault, and the record says the rest.
   recovery.warn = [&setup](const std::string& what) { setup.directory.log().Write(what); };
   // A server may wait for its clients before it ends.
-  if (how == AuditPlan::kStop) restart.phase.runner.CloseClients();
+  if (how == AuditPlan::kStop) restart.phase.clients.Close();
   const bool must_end_cleanly =
       how == AuditPlan::kStop && !setup.target.Traits().stops_by_kill;
   const auto nodes = setup.cluster.nodes();

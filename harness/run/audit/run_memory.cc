@@ -81,29 +81,16 @@ void RunMemory::TakeFault(const Event& event) {
   restart_ = fault->Has(kKillsServers) ? AuditPlan::kKill : AuditPlan::kStop;
 }
 
-asio::awaitable<Dump> RunMemory::ReadAgain(const LastPhase& phase, int threads) const {
-  std::vector<GeneratorPtr> each;
-  for (const auto& [name, op] : reads_) each.push_back(gen::Once(op));
-  std::map<int32_t, std::string> open;
+asio::awaitable<Dump> RunMemory::ReadAgain(const LastPhase& phase) const {
+  std::vector<Op> reads;
+  reads.reserve(reads_.size());
+  for (const auto& [name, op] : reads_) reads.push_back(op);
+  const NodeRequests answered =
+      co_await phase.clients.AskEach(phase.nodes, reads, kTimeOfRepeatedReads);
   std::map<std::string, std::map<std::string, Json>> answers;
-  std::set<int32_t> refusing;
-  const std::function<void(const Event&)> take = [&](const Event& event) {
-    if (event.type == EventType::kInvoke) {
-      open[event.process] = NameOfRead(event.f, event.key, event.value);
-    } else if (event.type == EventType::kOk) {
-      const Json value = InOneOrder(event.value);
-      answers[open[event.process]][DumpJson(value)] = value;
-    } else if (!StoreAnswered(event)) {
-      refusing.insert(event.process % threads);
-    }
-  };
-  // Thread i talks to node i. A node that refuses, as a follower may, is not asked again.
-  for (int32_t thread = 0; thread < std::min<int64_t>(threads, std::ssize(phase.nodes)); ++thread) {
-    const auto asks = [thread](int32_t other) { return other == thread; };
-    const auto goes_on = [&refusing, thread](const Op&) { return !refusing.contains(thread); };
-    const GeneratorPtr all = gen::TimeLimit(
-        kTimeOfRepeatedReads, gen::OnThreads(asks, gen::Filter(goes_on, gen::Sequence(each))));
-    if (!*phase.recovery.give_up) co_await phase.runner.RunUnrecorded(all, take);
+  for (const auto& [node, op, done] : answered) {
+    const Json value = InOneOrder(EventOf(op, &done).value);
+    answers[NameOfRead(op.f, op.key, op.value)][DumpJson(value)] = value;
   }
   std::string text;
   for (const auto& [name, values] : answers) {

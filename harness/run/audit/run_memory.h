@@ -30,7 +30,7 @@ class RunMemory {
 
   /// Repeats the final reads through every node, outside the history. Each read that was answered
   /// is an object of the result. If the nodes disagree, its value has all their answers.
-  asio::awaitable<Dump> ReadAgain(const LastPhase& phase, int threads) const;
+  asio::awaitable<Dump> ReadAgain(const LastPhase& phase) const;
 
   const LateWrites& late_writes() const { return late_; }
 

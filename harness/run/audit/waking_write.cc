@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "harness/run/generators/generator_parts.h"
-
 namespace cleave {
 namespace {
 
@@ -28,18 +26,12 @@ bool HasRisen(const CopyDifference& change) {
 
 asio::awaitable<bool> SendWakingWrite(const LastPhase& phase) {
   constexpr int64_t kUnusedNumber = 2'000'000'000;
-  bool acknowledged = false;
-  const std::function<void(const Event&)> take = [&](const Event& event) {
-    acknowledged = acknowledged || event.type == EventType::kOk;
-  };
-  for (int32_t thread = 0; thread < std::ssize(phase.nodes) && !acknowledged; ++thread) {
-    if (*phase.recovery.give_up) break;
-    const Op write = phase.workload.write_again(kUnusedNumber).front();
-    const auto only = [thread](int32_t other) { return other == thread; };
-    const GeneratorPtr once = gen::TimeLimit(kSecond, gen::OnThreads(only, gen::Once(write)));
-    co_await phase.runner.RunUnrecorded(once, take);
+  const Op write = phase.workload.write_again(kUnusedNumber).front();
+  for (Node* node : phase.nodes) {
+    const Completion done = co_await phase.clients.Ask(*node, write);
+    if (done.outcome == Outcome::kOk) co_return true;
   }
-  co_return acknowledged;
+  co_return false;
 }
 
 std::vector<CopyDifference> ChangesDespiteWrite(std::vector<CopyDifference> before,

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/run/logins/secrets.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -33,6 +34,12 @@ bool DeeperThan(const Json& json, int deepest) {
     level.swap(next);
   }
   return false;
+}
+
+Json ErrorOf(const Completion& completion) {
+  if (completion.text.empty()) return completion.error.empty() ? Json() : Json(completion.error);
+  return Json::array(
+      {completion.error.empty() ? "error" : completion.error, Redact(completion.text)});
 }
 
 }  // namespace
@@ -75,6 +82,56 @@ Completion Thrown(const std::exception_ptr& error) {
   } catch (...) {  // it says nothing about the outcome
   }
   return completion;
+}
+
+Completion NotOpened(const std::exception_ptr& error) {
+  Completion failed = Refused("open", ExceptionText(error));
+  failed.served = false;
+  return failed;
+}
+
+bool IsEnvironmentError(const std::exception_ptr& error) {
+  if (error == nullptr) return false;
+  try {
+    std::rethrow_exception(error);
+  } catch (const EnvironmentError&) {
+    return true;
+  } catch (...) {
+    return false;
+  }
+}
+
+EventType TypeOf(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::kOk: return EventType::kOk;
+    case Outcome::kFail: return EventType::kFail;
+    case Outcome::kInfo: break;
+  }
+  return EventType::kInfo;
+}
+
+int64_t TimeoutOf(const Op& op, int64_t usual) {
+  const int64_t timeout = std::max(usual, op.timeout);
+  return op.patience > 0 ? std::min(timeout, op.patience) : timeout;
+}
+
+void DescribeOperation(const Op& op, const Completion* completion, Event* event) {
+  const bool done = completion != nullptr;
+  event->type = done ? TypeOf(completion->outcome) : EventType::kInvoke;
+  event->f = op.f;
+  event->key = op.key;
+  event->node = done ? completion->node : "";
+  event->value = done && !completion->value.is_null() ? completion->value : op.value;
+  if (event->value.is_discarded()) event->value = nullptr;  // a null that is meant as the result
+  event->error = done && event->type != EventType::kOk ? ErrorOf(*completion) : Json();
+  event->has_observed = done && event->type == EventType::kFail && completion->observed;
+  if (event->has_observed) event->observed = completion->observed.value_or(Json());
+}
+
+Event EventOf(const Op& op, const Completion* completion) {
+  Event event;
+  DescribeOperation(op, completion, &event);
+  return event;
 }
 
 Completion Decide(const std::string& f, const Json& value, Completion completion) {

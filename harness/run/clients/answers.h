@@ -25,6 +25,19 @@ Completion Unanswered(std::string error, std::string text = "");
 /// The completion of an operation whose client threw this.
 Completion Thrown(const std::exception_ptr& error);
 
+/// The completion of an operation whose client could not be opened, so that nothing was sent.
+Completion NotOpened(const std::exception_ptr& error);
+bool IsEnvironmentError(const std::exception_ptr& error);
+
+/// The nanoseconds that an operation may take, if most may take `usual`.
+int64_t TimeoutOf(const Op& op, int64_t usual);
+
+EventType TypeOf(Outcome outcome);
+/// Sets all but the event's index, time and process. Without a completion, it is the invocation.
+/// The event has a node only if the client has named one.
+void DescribeOperation(const Op& op, const Completion* completion, Event* event);
+Event EventOf(const Op& op, const Completion* completion);
+
 /// What is recorded when an operation ended with this completion. An answer that cannot be data is
 /// no answer. A read whose outcome is unknown has failed, because a read changes nothing.
 Completion Decide(const std::string& f, const Json& value, Completion completion);

@@ -23,6 +23,15 @@ Node& ClientPlaces::NodeOf(int32_t thread) const {
   return away != away_.end() ? *away->second : *nodes_[static_cast<size_t>(thread) % nodes_.size()];
 }
 
+Node& ClientPlaces::NodeOf(const Event& event) const {
+  return NodeOf(event.process % setup_.options.concurrency);
+}
+
+std::vector<Node*> ClientPlaces::WithoutThread() const {
+  return {std::ranges::next(nodes_.begin(), setup_.options.concurrency, nodes_.end()),
+          nodes_.end()};
+}
+
 void ClientPlaces::Take(const Event& event, int32_t thread) {
   if (!described_ || OnlyConverges(setup_.options.consistency)) return;
   const bool answered = AnsweredWrite(event);

@@ -19,6 +19,9 @@ class ClientPlaces {
   ClientPlaces(const TestSetup& setup, const ServiceSurvey& survey);
 
   Node& NodeOf(int32_t thread) const;
+  Node& NodeOf(const Event& event) const;
+  /// The nodes that take requests, but for which there are too few threads.
+  std::vector<Node*> WithoutThread() const;
   /// Takes each completion of the main phase. Only this thread can move then.
   void Take(const Event& event, int32_t thread);
   /// The phases after the main phase ask each node through its own clients.

@@ -58,6 +58,21 @@ TEST_F(FinalAnswersTest, AFormerLeaderNeedNotAnswerIfOnlyLeadersDo) {
   EXPECT_THAT(recovery.silent, testing::ElementsAre("n1", "n3"));
 }
 
+TEST_F(FinalAnswersTest, ALeaderWithoutAThreadGetsTheFinalReads) {
+  setup_.options.concurrency = 2;
+  const Recovery recovery =
+      RunWith([](const std::string& node, bool final) { return node == (final ? "n3" : "n1"); });
+  EXPECT_TRUE(recovery.missing.empty());
+  EXPECT_EQ(Count("read", "ok"), 1);
+}
+
+TEST_F(FinalAnswersTest, ANodeIsNotCheckedIfOnlyThreadsCanMakeTheFinalReads) {
+  setup_.options.concurrency = 2;
+  setup_.workload.on_event = [](const Event&) {};
+  EXPECT_THAT(RunWith([](const std::string&, bool) { return true; }).unchecked,
+              testing::Contains(testing::HasSubstr("final reads on n3")));
+}
+
 TEST_F(FinalAnswersTest, AStoreThatServesLateHasTheWholeRecoveryTime) {
   setup_.options.recovery_time = 3'600 * kSecond;
   int refusals = 5;

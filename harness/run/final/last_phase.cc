@@ -16,6 +16,25 @@ KeyCoverage KeysCovered(const Workload& workload) {
   return workload.coverage ? workload.coverage() : KeyCoverage{};
 }
 
+/// A workload that follows its answers may keep a position for each client, or its own state.
+bool AnyClientMayRead(const Workload& workload) {
+  return workload.repeatable_reads || (!workload.on_event && !workload.on_result);
+}
+
+/// The nodes that the workload's own final reads do not reach, although they have their own data.
+std::vector<Node*> NodesBeyondThreads(const LastPhase& phase) {
+  if (phase.workload.convergence || phase.recovery.target.ClientsFollowLeader()) return {};
+  return phase.places.WithoutThread();
+}
+
+asio::awaitable<void> ReadBeyondThreads(const LastPhase& phase) {
+  for (Node* node : NodesBeyondThreads(phase)) {
+    const std::vector<Node*> one(1, node);
+    const std::vector<Op> reads = phase.calls.UnreadOn(*node);
+    co_await phase.clients.AskEach(one, reads, phase.workload.final_time, Recorded::kYes);
+  }
+}
+
 /// Returns how much of the recovery time had passed before the last round.
 asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAnswers& answers,
                                            int64_t begin) {
@@ -27,6 +46,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
     if (std::ranges::all_of(phase.nodes, hopeless)) co_return waited;
     GeneratorPtr round = gen::TimeLimit(workload.final_time, gen::Clients(reads));
     co_await phase.runner.Run(round);
+    if (AnyClientMayRead(workload)) co_await ReadBeyondThreads(phase);
     co_await ReadOverdueKeys(phase);
     if (!answers.NeverWorked(false).empty()) co_return waited;
     std::set<const Node*> owing = answers.Owing(phase.recovery.target);
@@ -37,7 +57,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
     co_await phase.BeforeNextRound(owing);
     if (*phase.recovery.give_up) co_return waited;
     const auto asked = [&phase, owing, all](int32_t thread) {
-      return all || owing.contains(phase.nodes[static_cast<size_t>(thread) % phase.nodes.size()]);
+      return all || owing.contains(&phase.places.NodeOf(thread));
     };
     reads = gen::OnThreads(asked, workload.final_generator);
   }
@@ -62,6 +82,11 @@ asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers
   recovery->untested = Redact(answers.NeverWorked(false));
   if (!recovery->untested.empty()) co_return;
   NoteUnreadReplicas(phase, recovery);
+  for (const Node* node : NodesBeyondThreads(phase)) {
+    if (AnyClientMayRead(phase.workload) && !phase.calls.reads().empty()) break;
+    recovery->LeaveOut({CheckEnding::kDoesNotApply, "final reads on " + node->name(),
+                        "there are fewer clients than nodes"});
+  }
   Target& target = phase.recovery.target;
   std::optional<std::string> leader;
   if (target.ClientsFollowLeader()) leader = co_await target.Leader();

@@ -4,7 +4,10 @@
 
 #include <vector>
 
+#include "harness/run/clients/client_places.h"
+#include "harness/run/clients/node_clients.h"
 #include "harness/run/final/final_answers.h"
+#include "harness/run/final/final_calls.h"
 #include "harness/run/final/recovery.h"
 #include "harness/run/runner.h"
 #include "harness/run/workload.h"
@@ -14,8 +17,11 @@ namespace cleave {
 struct LastPhase {
   const RecoveryPhase& recovery;
   const Workload& workload;
-  Runner& runner;
-  std::vector<Node*> nodes;  // that have clients: thread i talks to nodes[i % nodes.size()]
+  Runner& runner;  // for the workload's own generators
+  NodeClients& clients;
+  const ClientPlaces& places;
+  const FinalCalls& calls;
+  const std::vector<Node*>& nodes = clients.nodes();
 
   /// Pauses between two rounds, and starts those of the nodes whose servers have ended.
   asio::awaitable<void> BeforeNextRound(const std::set<const Node*>& owing) const;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/nodes/nodes.h"
@@ -82,49 +83,36 @@ class UsedKeys {
       recovery->LeaveOut({CheckEnding::kDoesNotApply, "writes to the keys that were in use",
                           may_fill ? "they could fill the store" : "the workload has none"});
     }
-    std::vector<GeneratorPtr> each;
-    each.reserve(ops.size());
-    for (const Op& op : ops) each.push_back(gen::Once(op));
-    std::map<int64_t, size_t> open;  // by process
+    std::vector<Node*> nodes = phase_.nodes;
+    std::erase_if(nodes, [&](const Node* node) { return !writable.contains(node); });
+    const size_t at_once = nodes.size() * phase_.clients.width();
+    const int64_t end = phase_.runner.Now() + kTimeForUsedKeys;
     std::vector<size_t> failed;
-    size_t next = 0;
-    const std::function<void(const Event&)> take = [&](const Event& event) {
-      if (event.type == EventType::kInvoke) open[event.process] = next++;
-      if (event.type != EventType::kInvoke && !AnsweredWrite(event)) {
-        failed.push_back(open.at(event.process));
+    for (size_t first = 0; first < ops.size() && phase_.runner.Now() < end; first += at_once) {
+      NodeRequests writes;
+      for (size_t i = first; i < std::min(ops.size(), first + at_once); ++i) {
+        writes.push_back({nodes[i % nodes.size()], ops[i]});
       }
-    };
-    const auto takes_writes = [&](int32_t thread) {
-      return thread >= 0 && writable.contains(phase_.nodes[thread % phase_.nodes.size()]);
-    };
-    const GeneratorPtr all = gen::TimeLimit(
-        kTimeForUsedKeys, gen::OnThreads(takes_writes, gen::Sequence(std::move(each))));
-    co_await phase_.runner.RunUnrecorded(all, take);
+      writes = co_await phase_.clients.AskAll(writes);
+      for (size_t i = 0; i < writes.size(); ++i) {
+        if (!AnsweredWrite(EventOf(writes[i].op, &writes[i].done))) failed.push_back(first + i);
+      }
+    }
     co_return failed;
   }
 
+  /// It asks one node after the other, because writes at the same time may abort each other.
   asio::awaitable<bool> WriteOne(size_t place) {
-    bool written = false;
-    const std::function<void(const Event&)> take = [&](const Event& event) {
-      if (event.type == EventType::kInvoke) return;
-      written = AnsweredWrite(event);
-      if (written) return;
-      errors_[place].push_back(ErrorInOneLine(event.error));
-      if (WaitedInVain(event)) waited_in_vain_.insert(errors_[place].back());
-    };
-    // One node after the other, because writes at the same time may abort each other.
-    for (int32_t thread = 0; thread < Asked() && !written && !*phase_.recovery.give_up; ++thread) {
+    for (Node* node : phase_.nodes) {
       Op op = NewWrites().at(place);
       op.timeout = std::min(phase_.recovery.limit, kPatienceWithWrites);
-      const auto only = [thread](int32_t other) { return other == thread; };
-      const GeneratorPtr one = gen::OnThreads(only, gen::Once(std::move(op)));
-      co_await phase_.runner.RunUnrecorded(one, take);
+      const Completion done = co_await phase_.clients.Ask(*node, op);
+      const Event event = EventOf(op, &done);
+      if (AnsweredWrite(event)) co_return true;
+      errors_[place].push_back(ErrorInOneLine(event.error));
+      if (WaitedInVain(event)) waited_in_vain_.insert(errors_[place].back());
     }
-    co_return written;
-  }
-
-  int32_t Asked() const {
-    return std::min(options_.concurrency, static_cast<int32_t>(phase_.nodes.size()));
+    co_return false;
   }
 
   void Blame(size_t place, size_t more, Recovery* recovery) {
@@ -142,7 +130,6 @@ class UsedKeys {
       return phase_.recovery.target.MustRecover(*node);
     };
     if (!std::ranges::all_of(phase_.nodes, must)) excuses.emplace_back("it may need an operator");
-    if (Asked() < std::ssize(phase_.nodes)) excuses.emplace_back("not every node was asked");
     if (options_.running && waited_in_vain_.contains(error)) {
       excuses.emplace_back("a session that was cut off may still hold a lock");
     }
@@ -162,7 +149,7 @@ asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions&
   const Workload& workload = phase.workload;
   std::string why_not = workload.why_no_writes;
   try {
-    co_await writes.Run(phase, options.concurrency, recovery);
+    co_await writes.Run(phase, recovery);
     if (!recovery->missing.empty() || *phase.recovery.give_up) co_return;
     if (writes.writable().empty() && why_not.empty())
       why_not = "the workload made none that was ok";
@@ -189,7 +176,7 @@ asio::awaitable<void> ProbeAgain(const LastPhase& phase, std::map<std::string, s
                                  Recovery* recovery) {
   const RecoveryPhase& with = phase.recovery;
   if (unready.empty()) co_return;
-  phase.runner.CloseClients();  // A probe needs a connection.
+  phase.clients.Close();  // A probe needs a connection.
   const std::vector<Node*> waiting = co_await WaitUntilReady(
       with.cluster, with.target, std::min(with.limit, kTimeForLastProbe), with.give_up, true);
   for (const Node* node : waiting) {
@@ -215,7 +202,7 @@ asio::awaitable<void> EndRecovery(const LastPhase& phase, const TestOptions& opt
     co_await JudgeLastWrites(phase, options, *writes, recovery);
     if (well()) co_await ProbeAgain(phase, std::move(unready), recovery);
     reachable = true;
-    if (!recovery->missing.empty()) phase.runner.CloseClients();  // A probe needs a connection.
+    if (!recovery->missing.empty()) phase.clients.Close();  // A probe needs a connection.
     for (Node* node : phase.nodes) {
       if (!reachable || !recovery->missing.contains(node->name())) continue;
       reachable = co_await phase.recovery.target.Ready(*node);

@@ -108,8 +108,7 @@ asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) 
     if (workload_.on_event) workload_.on_event(event);
     const auto call = std::ranges::find(calls_, event.f, &Call::f);
     if (!Writes(event) || call == calls_.end()) return;
-    const auto thread = static_cast<size_t>(event.process % threads_);
-    failed |= !Note(*call, event, phase.nodes[thread % phase.nodes.size()]);
+    failed |= !Note(*call, event, &phase.places.NodeOf(event));
   };
   const auto patient = [timeout](Op op) {
     op.timeout = std::max(op.timeout, timeout);
@@ -121,36 +120,30 @@ asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) 
 }
 
 asio::awaitable<void> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int64_t timeout) {
-  std::map<int32_t, std::vector<Op>> ops;  // by thread: the first one of each node
-  for (int32_t thread = 0; thread < std::ssize(phase.nodes); ++thread) {
-    if (nodes.contains(phase.nodes[thread])) ops[thread] = phase.workload.write_again(number_++);
+  std::map<Node*, std::vector<Op>> ops;
+  for (Node* node : phase.nodes) {
+    if (nodes.contains(node)) ops[node] = phase.workload.write_again(number_++);
   }
   for (size_t i = 0; i < calls_.size() && !ops.empty() && !*phase.recovery.give_up; ++i) {
     Call& call = calls_[i];
     if (call.before.empty()) break;
-    std::vector<GeneratorPtr> each;
-    for (auto& [thread, own] : ops) {
+    NodeRequests writes;
+    for (auto& [node, own] : ops) {
       own[i].timeout = timeout;
-      const auto only = [mine = thread](int32_t other) { return other == mine; };
-      each.push_back(gen::OnThreads(only, gen::Once(own[i])));
+      writes.push_back({node, own[i]});
     }
-    const std::function<void(const Event&)> take = [&](const Event& event) {
-      if (event.type == EventType::kInvoke) return;
-      const int32_t thread = event.process % threads_;
-      if (!Note(call, event, phase.nodes[thread])) ops.erase(thread);
-    };
-    const GeneratorPtr all = gen::Any(std::move(each));
-    co_await phase.runner.RunUnrecorded(all, take);
+    writes = co_await phase.clients.AskAll(writes);
+    for (const auto& [node, op, done] : writes) {
+      if (!Note(call, EventOf(op, &done), node)) ops.erase(node);
+    }
   }
 }
 
-asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, int threads, Recovery* recovery) {
+asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, Recovery* recovery) {
   const Target& target = phase.recovery.target;
   const int64_t begin = phase.runner.Now(), limit = phase.recovery.limit;
-  threads_ = threads;
   number_ = phase.runner.counts().invoked + 1;
-  asked_.insert(phase.nodes.begin(),
-                phase.nodes.begin() + std::min<ptrdiff_t>(threads, std::ssize(phase.nodes)));
+  asked_.insert(phase.nodes.begin(), phase.nodes.end());
   int64_t waited = 0;
   int idle = 0;
   // If only one thread of a workload writes, it takes a round for each node to try them all.
@@ -169,7 +162,7 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, int threads, Recov
     // A client may cling to a former leader, so it is replaced, but ever more rarely: a new one may
     // be slow to start. Without final reads, clients may still hold locks of the main phase.
     const bool renew = round == 0 ? !phase.workload.final_generator : std::has_single_bit(round);
-    if (renew && !owing.empty()) phase.runner.CloseClients();
+    if (renew && !owing.empty()) phase.clients.Close();
     if (round > 0 && !owing.empty()) waited = phase.runner.Now() - begin;
     const int64_t before = passes_, timeout = round == 0 ? 0 : std::min(limit, kPatienceWithWrites);
     if (workload_.go_on) {
@@ -199,8 +192,7 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
           (node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
       if (!target.MustRecover(*node)) excuses.insert("it may need an operator");
       const bool any_would_do = survey_.WritesSideBySide(call.f) || target.ClientsFollowLeader();
-      const size_t asked = workload_.go_on ? call.errors.size() : asked_.size();
-      if (asked < phase.nodes.size() && !any_would_do) {
+      if (workload_.go_on && call.errors.size() < phase.nodes.size() && !any_would_do) {
         excuses.insert("not every node was asked");
       }
     }

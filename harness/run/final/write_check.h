@@ -24,8 +24,8 @@ class WriteCheck {
   /// Takes every event of a client in the main phase. `asked` is the node of its thread.
   void Take(const Event& event, const Node& asked);
   /// Repeats Workload::write_again or go_on, for the recovery time at most. Adds the nodes that
-  /// still owe an answer to Recovery::missing. `threads` is the number of clients.
-  asio::awaitable<void> Run(const LastPhase& phase, int threads, Recovery* recovery);
+  /// still owe an answer to Recovery::missing.
+  asio::awaitable<void> Run(const LastPhase& phase, Recovery* recovery);
   /// The nodes through which a write was ok in Run.
   const std::set<const Node*>& writable() const { return writable_; }
   /// The functions that have written in the main phase, and that Run does not call. Also the
@@ -61,7 +61,6 @@ class WriteCheck {
   std::set<std::string> left_out_;
   Nodes asked_, writable_;
   int turn_ = 0;  // the next one for Workload::go_on
-  int32_t threads_ = 1;
   int64_t number_ = 0;  // the next one for Workload::write_again
   int64_t passes_ = 0;
 };

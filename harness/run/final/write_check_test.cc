@@ -83,12 +83,12 @@ TEST_F(WriteCheckTest, AReadOnlyPrimaryIsBlamedAndNotItsReplicas) {
   EXPECT_THAT(recovery.excuses, IsEmpty());
 }
 
-TEST_F(WriteCheckTest, ANewLeaderWithoutAClientExcusesTheStore) {
+TEST_F(WriteCheckTest, ANewLeaderWithoutAThreadIsAskedToo) {
   setup_.options.concurrency = 2;
   const auto takes = [](const std::string& node, bool again) {
     return node == (again ? "n3" : "n1");
   };
-  EXPECT_THAT(RunWith(takes).excuses, ElementsAre("not every node was asked"));
+  EXPECT_THAT(RunWith(takes).missing, IsEmpty());
 }
 
 TEST_F(WriteCheckTest, AStoreThatTakesWritesLateHasTheWholeRecoveryTime) {

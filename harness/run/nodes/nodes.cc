@@ -58,11 +58,17 @@ fs::path NewestLog(const Node& node) {
 
 asio::awaitable<void> ForEachNode(Cluster& cluster,
                                   std::function<asio::awaitable<void>(Node&)> work) {
+  std::vector<asio::awaitable<void>> each;
+  for (const auto& node : cluster.nodes()) each.push_back(work(*node));
+  co_await AwaitAll(std::move(each));
+}
+
+asio::awaitable<void> AwaitAll(std::vector<asio::awaitable<void>> work) {
   auto executor = co_await asio::this_coro::executor;
   auto joint = std::make_shared<Joint>(executor);
-  for (const auto& node : cluster.nodes()) {
+  for (asio::awaitable<void>& one : work) {
     ++joint->running;
-    asio::co_spawn(executor, work(*node), [joint](std::exception_ptr error) {
+    asio::co_spawn(executor, std::move(one), [joint](std::exception_ptr error) {
       if (error && !joint->error) joint->error = error;
       if (--joint->running == 0) joint->done.cancel();
     });

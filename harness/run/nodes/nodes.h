@@ -11,8 +11,9 @@
 
 namespace cleave {
 
-/// Does `work` on every node at the same time and waits for all of them. Throws the first
-/// exception.
+/// Runs the coroutines at the same time, and waits for all of them. Throws the first exception.
+asio::awaitable<void> AwaitAll(std::vector<asio::awaitable<void>> work);
+/// The same for `work` on every node.
 asio::awaitable<void> ForEachNode(Cluster& cluster,
                                   std::function<asio::awaitable<void>(Node&)> work);
 
