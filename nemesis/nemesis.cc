@@ -127,6 +127,16 @@ asio::awaitable<Completion> Nemesis::Invoke(const Invocation& invocation) {
   co_return completion;
 }
 
+asio::awaitable<Json> Nemesis::InvokeForAudit(const Op& op) {
+  for_audit_ = true;
+  cues_ = nullptr;
+  Invocation invocation = {op.f, op.value, op.key, kNemesis, kNemesis};
+  invocation.time = (std::chrono::steady_clock::now() - context_.epoch).count();
+  const Completion done = co_await Invoke(invocation);
+  if (!done.error.empty()) throw FaultError("the audit's " + op.f + " failed: " + done.text);
+  co_return done.value;
+}
+
 void Nemesis::TellActions() const {
   ActionBoard* const board = context_.actions;
   if (board == nullptr) return;
@@ -162,7 +172,7 @@ Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
 }
 
 asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
-  parameters = co_await names_.PutNodes(context_, std::move(parameters));
+  if (!for_audit_) parameters = co_await names_.PutNodes(context_, std::move(parameters));
   if (state.row->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
   if (std::ranges::count(keep_majority_, state.info->name) > 0) {
@@ -199,7 +209,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   if (failure) co_return Complete(Json::object(), failure);
   const std::chrono::nanoseconds patience = TimeToAsk(invocation);
   const bool aimed = parameters.contains("shape") && parameters["shape"] == "leader";
-  if (!aimed && names_.leader().empty() && patience.count() > 0) {
+  if (!aimed && !for_audit_ && names_.leader().empty() && patience.count() > 0) {
     co_await leaders_.Ask(context_, schedule_.faults.size(), patience);
   }
   co_await Record(invocation, parameters);
@@ -299,6 +309,7 @@ asio::awaitable<Evidence> Nemesis::TryObserve(State& state) {
 }
 
 asio::awaitable<void> Nemesis::Record(const Invocation& invocation, const Json& value) {
+  if (for_audit_) co_return;
   int64_t time = invocation.time;
   if (cues_ != nullptr) {
     using std::chrono::nanoseconds;

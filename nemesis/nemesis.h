@@ -38,6 +38,7 @@ class Nemesis : public NemesisDriver {
           NodeNameRoles names = {});
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override;
+  asio::awaitable<Json> InvokeForAudit(const Op& op) override;
   std::vector<Op> HealOps() const override;
   std::vector<std::string> Active() const override;
   std::vector<Excuse> ExcusesOf(const std::string& node) const override { return fatal_.On(node); }
@@ -112,6 +113,7 @@ class Nemesis : public NemesisDriver {
   std::string schedule_error_;  // why the schedule could not be written, or ""
   Schedule schedule_;
   int64_t epoch_ = 0;
+  bool for_audit_ = false;  // all faults of the run itself are over
   Cues *cues_ = nullptr, *told_of_end_ = nullptr;
   std::chrono::steady_clock::time_point invoked_;  // the last operation
   std::chrono::steady_clock::time_point began_;    // its work, after the wait for its time

@@ -3,6 +3,7 @@
 
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
+#include "harness/run/record/run_effort.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -81,6 +82,27 @@ std::string WithoutBackticks(std::string text) {
   return text;
 }
 
+static void AddFaultsOfAudit(const History& history, std::vector<FaultSpan>* faults) {
+  std::map<std::string, FaultSpan> away;  // by node
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    if (name != kHandoverMark && name != kHandoverEndedMark) continue;
+    const Json value = history.values().ToJson(event.value);
+    FaultSpan& span = away[TextAt(value, "node")];
+    if (name == kHandoverMark) {
+      span.fault = TextAt(value, "fault");
+      span.nodes = {TextAt(value, "node")};
+      span.asked = span.begun = {event.position, event.time};
+      span.injected = value;
+    } else if (span.begun) {
+      span.stopped = span.healed = {event.position, event.time};
+      span.removed = value;
+      span.effective = At(At(value, "evidence"), "effective") == true;
+      faults->push_back(span);
+    }
+  }
+}
+
 std::vector<FaultSpan> FaultsAsStruck(const History& history) {
   std::vector<FaultSpan> faults = FaultSpans(history);
   const auto times = history.times();
@@ -101,6 +123,7 @@ std::vector<FaultSpan> FaultsAsStruck(const History& history) {
         next == times.end() ? kNever : history.operations()[next - times.begin()].call;
     fault.asked = fault.begun = {std::min(call, latest.position), time};
   }
+  AddFaultsOfAudit(history, &faults);
   return faults;
 }
 

@@ -71,6 +71,12 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands,
                    {"read", DraftRequest(read, &draft)}};
   // Such a read returns all keys. The experiment finds the true path.
   if (read.find("{key") == read.npos) requests["read"]["value"] = "$.{key}";
+  const auto has_no_address = [](const Json& request) {
+    return request.contains("command") && !RE2::PartialMatch(DumpJson(request), R"(\{(port|ip)\})");
+  };
+  if (layout.nodes.size() > 1 && std::ranges::any_of(requests, has_no_address)) {
+    draft.json["client_chooses_node"] = true;
+  }
   draft.json["client"]["register"] = requests;
   draft.comments["write"] =
       R"(After any other response, the outcome is unknown. "answers" can name definite errors.)";

@@ -20,6 +20,7 @@ class ActionBoard;
 class ClientRelay;
 class CommandGuard;
 class NodeClients;
+class StoreView;
 
 inline constexpr char kProxyRole[] = "proxy";
 
@@ -49,8 +50,11 @@ struct FaultContext {
   int64_t store_timeout = 0;
   /// A fault calls this for as long as it holds back a line of the node's log. May be empty.
   std::function<void(const Node& node)> delays_log = nullptr;
-  /// Sends requests of the workload's data type. It is nullptr outside a test.
+  /// Both are nullptr outside a test. The clients speak the workload's data type.
   NodeClients* node_clients = nullptr;
+  StoreView* view = nullptr;
+  /// Healing calls this before it stops servers that may still run. May be empty.
+  std::function<asio::awaitable<void>(std::vector<Node*>)> before_restart = nullptr;
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();

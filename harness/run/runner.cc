@@ -419,7 +419,10 @@ void Runner::Record(const Worker& worker, EventType type, const Completion* comp
 
 void Runner::Append(Event* event) {
   event->index = index_++;
+  std::string node;
+  if (!config_.records_nodes) node.swap(event->node);
   config_.journal->Append(*event);
+  if (!config_.records_nodes) node.swap(event->node);
   if (event->process == kNemesis) return;
   switch (event->type) {
     case EventType::kInvoke: ++counts_.invoked; break;

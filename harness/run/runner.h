@@ -50,6 +50,8 @@ struct RunnerConfig {
   std::function<int64_t()> listen;
   /// Gets the completion that such an operation would have had at its timeout. May be empty.
   std::function<void(const Event&)> overdue;
+  /// false: the journal gets no nodes, because clients choose their own. Observers still get them.
+  bool records_nodes = true;
 };
 
 /// How many operations of clients were recorded so far.

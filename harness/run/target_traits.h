@@ -40,6 +40,7 @@ struct TargetTraits {
   std::vector<uint16_t> ports = {};
 
   bool users_client = false;           // unlike a built-in client, it may not find the leader
+  bool client_chooses_node = false;    // so nobody knows which node gets a request
   bool process_per_operation = false;  // so the load must be light
   /// The data types whose clients write registers, and open without a process or a login.
   std::set<std::string> types_for_bursts = {};

@@ -32,12 +32,18 @@ constexpr auto kStopTime = std::chrono::milliseconds(2'000);
 /// A machine on which the nodes need long to start needs long for their recovery, too.
 constexpr int64_t kRecoveryPerStart = 10, kRecoveryBesideHopeless = 15 * kSecond;
 
+StoreView& ViewOf(TestSetup& setup) {
+  if (!setup.view) setup.view = std::make_shared<StoreView>(setup.cluster, setup.target);
+  return *setup.view;
+}
+
 }  // namespace
 
 RunningTest::RunningTest(TestSetup& setup, asio::any_io_executor executor)
     : setup_(setup),
       parts_(PartsOf(setup)),
       clock_(setup),
+      view_(ViewOf(setup)),
       crashes_(
           setup.target, setup.nemesis, [this](Json exit) { NoteExit(std::move(exit)); },
           IsLocal(setup.options) ? setup.directory.path() : ""),
@@ -125,7 +131,7 @@ std::unique_ptr<Client> RunningTest::Open(Node& node, int32_t process) const {
 
 void RunningTest::Observe(const Event& event) {
   if (event.process == kNemesis) {
-    survey_.Close();
+    view_.FaultBegins();
     nemesis_works_ = event.type == EventType::kInvoke;
     crashes_.NoteFaults();
     if (setup_.workload.after_fault) setup_.workload.after_fault();
@@ -167,7 +173,7 @@ void RunningTest::ObserveClient(const Event& event, const Node& asked) {
   crashes_.TakeOperation(asked, event);
   calls_.Take(event, asked, Phase());
   if (Phase() == kMain) {
-    survey_.Take(event, asked);
+    view_.Take(event, asked);
     writes_->Take(event, asked);
   }
   if (event.type != EventType::kInvoke) answers_.Take(event, asked, Phase() == kFinal);
@@ -294,7 +300,7 @@ asio::awaitable<void> RunningTest::Body() {
   for (const auto& node : setup_.cluster.nodes()) crashes_.Served(*node);
   co_await setup_.target.BeforeClients(Notes());
   for (const auto& part : parts_) co_await part->BeforeClients();
-  writes_.emplace(setup_.workload, survey_);  // It may have changed just now.
+  writes_.emplace(setup_.workload, view_.survey());  // It may have changed just now.
   prepared_ = true;
   Enter(kMain);
   main_at_ = runner_.Now();
@@ -393,7 +399,7 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   Recovery& recovery = outcome_.recovery;
   const LastPhase last{phase, workload, runner_, *setup_.clients, places_, calls_};
   const std::map<std::string, std::string> unready = recovery.missing;
-  co_await ChooseReplicas(last, survey_);
+  co_await ChooseReplicas(last, view_.survey());
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);
   if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
   co_await AtRest(last, RunPart::kBeforeLastWrites);

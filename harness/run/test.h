@@ -24,6 +24,7 @@ namespace cleave {
 
 class NodeClients;
 class SpareClients;
+class StoreView;
 
 /// What a test is made of. Everything that it refers to must outlive the test.
 struct TestSetup {
@@ -75,6 +76,7 @@ struct TestSetup {
   std::function<int64_t()> listen = nullptr;           // RunnerConfig::listen in the main phase
   std::vector<std::string> ends_at = {};  // anomalies that end the run at once, without final reads
   std::shared_ptr<NodeClients> clients = nullptr;  // RunTest sets this
+  std::shared_ptr<StoreView> view = nullptr;       // and this, unless the caller has
 };
 
 /// The caller's callbacks as one part, and then `parts`.

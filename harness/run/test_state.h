@@ -100,10 +100,10 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   const RunParts parts_;
   const ClientOpener open_ = WrappedClients(setup_);
   PhaseClock clock_;
-  ServiceSurvey survey_{setup_.target.Traits().leader.serves_alone};
-  ClientPlaces places_{setup_, survey_};
+  StoreView& view_;
+  ClientPlaces places_{setup_, view_.survey()};
   CrashWatch crashes_;
-  FinalAnswers answers_{survey_};
+  FinalAnswers answers_{view_.survey()};
   FinalCalls calls_;
   std::optional<WriteCheck> writes_;
   Journal journal_;

@@ -71,13 +71,16 @@ class DiskFault : public Fault {
 
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
-    for (const auto& [name, before] : before_) FindNode(context.cluster, name).HealDisk(kind_);
-    for (const auto& [name, before] : before_) {
-      Node& node = FindNode(context.cluster, name);
-      // Some servers refuse to work after a failed write until somebody starts them again.
-      const bool failed = kind_ == DiskTrouble::kErrors || kind_ == DiskTrouble::kFull;
-      if (failed) co_await context.target.Stop(node, kGrace);
-      if (!node.Running()) co_await context.target.Start(node);
+    std::vector<Node*> nodes;
+    nodes.reserve(before_.size());
+    for (const auto& [name, before] : before_) nodes.push_back(&FindNode(context.cluster, name));
+    for (Node* node : nodes) node->HealDisk(kind_);
+    // Some servers refuse to work after a failed write until somebody starts them again.
+    const bool failed = kind_ == DiskTrouble::kErrors || kind_ == DiskTrouble::kFull;
+    if (failed && context.before_restart) co_await context.before_restart(nodes);
+    for (Node* node : nodes) {
+      if (failed) co_await context.target.Stop(*node, kGrace);
+      if (!node->Running()) co_await context.target.Start(*node);
     }
   }
 

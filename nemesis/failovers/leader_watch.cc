@@ -8,7 +8,6 @@
 #include "harness/run/nodes/replica_probe.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/spawn.h"
-#include "nemesis/failovers/leader_guess.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -29,25 +28,24 @@ std::chrono::milliseconds ShortestPauseOfWatch(bool eager, bool running) {
 }  // namespace
 
 LeaderWatch::LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target,
-                         bool eager, bool running, Mark mark)
+                         StoreView& view, bool eager, bool running, Mark mark)
     : executor_(std::move(executor)),
       cluster_(cluster),
       target_(target),
+      view_(view),
       eager_(eager),
       shortest_pause_(ShortestPauseOfWatch(eager, running)),
       mark_(std::move(mark)),
       service_(Faults()) {}
-
-void LeaderWatch::Guess() {
-  guess_ = std::make_shared<LeaderGuess>(cluster_, target_.Traits().leader.serves_alone);
-}
 
 void LeaderWatch::Take(const Event& event) {
   if (!std::exchange(begun_, true) && cluster_.nodes().size() > 1) {
     Spawn(executor_, "the watch of the leader", Watch());
   }
   // Later, because the runner is still recording this event.
-  if (guess_ && guess_->Take(event)) asio::post(executor_, [this] { NoteGuess(); });
+  if (view_.guesses() && event.type == EventType::kOk && view_.leader().node != guessed_) {
+    asio::post(executor_, [this] { NoteGuess(); });
+  }
   if (event.type == EventType::kInvoke) return;
   written_ = written_ || (event.type == EventType::kOk && !IsRead(event.f, event.value));
   if (event.process == kNemesis) {
@@ -87,7 +85,8 @@ asio::awaitable<void> LeaderWatch::Watch() {
     const bool calm = !eager_ && !hurried_ && faults_ <= 0 && now > troubled_ + kAftermath;
     // The first question may have come before the first election.
     const bool too_early = leader_.empty() && written_ && !asked_since_write;
-    if (!calm || guess_ || answer_ == "none yet" || too_early || now > asked + kRestInCalm) {
+    const bool unknown = view_.guesses() || answer_ == "none yet" || too_early;
+    if (!calm || unknown || now > asked + kRestInCalm) {
       asked = now;
       asked_since_write = written_;
       try {
@@ -110,24 +109,19 @@ std::chrono::nanoseconds LeaderWatch::Pause() const {
 }
 
 asio::awaitable<std::optional<std::string>> LeaderWatch::Ask() {
-  const int64_t question = ++asked_;
-  const std::optional<std::string> named = co_await target_.Leader();
-  // A slow answer must not undo that of a later question.
-  if (question > answered_) {
-    answered_ = question;
-    Note(named);
-  }
-  if (!named && guess_) co_return NoteGuess();
-  co_return named;
+  const StoreView::Leader leader = co_await view_.AskLeader();
+  std::optional<std::string> name;
+  if (leader.node != nullptr) name = leader.node->name();
+  Note(leader.guessed ? std::nullopt : name);
+  NoteGuess();
+  co_return name;
 }
 
-std::optional<std::string> LeaderWatch::NoteGuess() {
-  std::optional<std::string> node = guess_->Leader();
-  if (!node || *node == guessed_ || !begun_ || ended_) return node;
-  changes_ += !guessed_.empty();
-  guessed_ = *node;
-  mark_(kGuessedLeaderMark, {{"node", guessed_}});
-  return node;
+void LeaderWatch::NoteGuess() {
+  const auto [node, guessed] = view_.leader();
+  if (!guessed || node == nullptr || node == guessed_ || !begun_ || ended_) return;
+  changes_ += std::exchange(guessed_, node) != nullptr;
+  mark_(kGuessedLeaderMark, {{"node", node->name()}});
 }
 
 void LeaderWatch::Note(const std::optional<std::string>& named) {

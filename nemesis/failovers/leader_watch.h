@@ -4,7 +4,7 @@
 //   leader    {"node": "n2"}, or null while the store names none
 //   rejoined  {"node": "n1"}: a former leader follows again
 //
-// If the store cannot tell, the watch may guess. The event "guessed-leader" proves no anomaly.
+// If the store cannot tell, the view may guess. The event "guessed-leader" proves no anomaly.
 #pragma once
 
 #include <functional>
@@ -16,10 +16,9 @@
 
 #include "harness/run/fault.h"
 #include "harness/run/live/service_watch.h"
+#include "harness/run/live/store_view.h"
 
 namespace cleave {
-
-class LeaderGuess;
 
 class LeaderWatch {
  public:
@@ -28,11 +27,9 @@ class LeaderWatch {
   /// `cluster` has only the store's nodes. With `eager` a schedule waits for the answers. Otherwise
   /// a `running` store, which is a user's, is asked at most once a second, since each question is a
   /// login. All must outlive the run of the executor, and so must this object.
-  LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target, bool eager,
-              bool running, Mark mark);
+  LeaderWatch(asio::any_io_executor executor, Cluster& cluster, Target& target, StoreView& view,
+              bool eager, bool running, Mark mark);
 
-  /// Call it before the first event, if the store never names its leader.
-  void Guess();
   /// Gets every invocation and completion. The first one begins the watch.
   void Take(const Event& event);
   void End() { ended_ = true; }
@@ -56,19 +53,19 @@ class LeaderWatch {
   asio::awaitable<void> Watch();
   std::chrono::nanoseconds Pause() const;
   void Note(const std::optional<std::string>& named);
-  std::optional<std::string> NoteGuess();
+  void NoteGuess();
   asio::awaitable<void> AskFollowers();
   asio::awaitable<bool> Follows(Node& node);
 
   const asio::any_io_executor executor_;
   Cluster& cluster_;
   Target& target_;
+  StoreView& view_;
   const bool eager_;
   const std::chrono::milliseconds shortest_pause_;
   const Mark mark_;
   ServiceWatch service_;
-  std::shared_ptr<LeaderGuess> guess_;  // may be null
-  std::string guessed_;                 // the last guess
+  const Node* guessed_ = nullptr;  // the last guess
   std::chrono::steady_clock::time_point troubled_;  // the last fault, or operation without answer
   std::chrono::nanoseconds quickest_ = std::chrono::hours(1);  // of all questions
   Json answer_ = "none yet";
@@ -79,8 +76,7 @@ class LeaderWatch {
   int good_looks_ = 0, writes_ = 0;  // in a row, and since the first of them
   int faults_ = 0;                   // in force
   int changes_ = 0;
-  int64_t asked_ = 0, answered_ = 0;  // numbers of the latest questions
-  bool written_ = false;              // a write has succeeded
+  bool written_ = false;             // a write has succeeded
   bool begun_ = false, ended_ = false, checking_ = false, hurried_ = false;
 };
 

@@ -258,6 +258,8 @@ asio::awaitable<void> PointHunt::End() {
   }
   Target& target = setup_.context.target;
   if (failed_file_) {
+    const std::vector<Node*> victims(1, victim_);
+    if (setup_.context.before_restart) co_await setup_.context.before_restart(victims);
     if (!victim_->Running()) evidence_["ended"] = victim_->ExitDescription();
     // Some servers refuse to work after a failed write until somebody starts them again.
     co_await target.Stop(*victim_, kGrace);

@@ -43,7 +43,8 @@ struct Waiting {
   RecordingCluster cluster{3};
   RecordingTarget target;
   NamedNodes names;
-  LeaderWatch watch{io.get_executor(), cluster, target, false, false, [](const auto&, Json) {}};
+  StoreView view{cluster, target};
+  LeaderWatch watch{io.get_executor(), cluster, target, view, false, false, [](auto&, Json) {}};
   Cues cues;
 };
 
@@ -122,7 +123,8 @@ TEST(Cues, ANewLeaderRestsAsLongAsTheSlowestFailoverTook) {
   RecordingTarget target;
   target.leader = "n1";
   NamedNodes names;
-  LeaderWatch watch(io.get_executor(), cluster, target, true, false, [](const auto&, Json) {});
+  StoreView view(cluster, target);
+  LeaderWatch watch(io.get_executor(), cluster, target, view, true, false, [](auto&, Json) {});
   Cues cues(io.get_executor(), schedule, cluster, target, names);
   cues.Watch(&watch);
   cues.Begin(0);

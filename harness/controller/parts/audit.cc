@@ -25,10 +25,8 @@ void SetUpAudit(const LiveRun& run) {
   const std::string& level = plan.options.consistency;
   audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
   audit.only_check = only_check;
-  if (!audit.dump && !audit.reads_may_lag && plan.workload.repeatable_reads &&
-      run.setup.target.Traits().leader.serves_alone == true) {
-    audit.handover = HandoverOfRun(plan.options, plan.target->avoid);
-  }
+  audit.reads_replicas = !audit.dump && !audit.reads_may_lag && plan.workload.repeatable_reads;
+  if (audit.reads_replicas) audit.handover = HandoverOfRun(plan.options, plan.target->avoid);
   run.setup.parts.push_back(std::make_shared<Audit>(std::move(audit), run.setup, Faults()));
 }
 

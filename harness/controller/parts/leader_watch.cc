@@ -26,10 +26,13 @@ bool MayGuessLeader(const TestOptions& options, const Leadership& leader) {
 void SetUpLeaderWatch(const LiveRun& run) {
   TestSetup* const setup = &run.setup;
   const bool failovers = setup->options.failovers > 0;
+  const bool guesses = MayGuessLeader(setup->options, setup->target.Traits().leader);
+  setup->view = std::make_shared<StoreView>(setup->cluster, setup->target, guesses);
+  run.nemesis.context().view = setup->view.get();
   const auto watch = std::make_shared<LeaderWatch>(
-      run.io.get_executor(), setup->cluster, setup->target, failovers, setup->options.running,
+      run.io.get_executor(), setup->cluster, setup->target, *setup->view, failovers,
+      setup->options.running,
       [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
-  if (MayGuessLeader(setup->options, setup->target.Traits().leader)) watch->Guess();
   run.cues.Watch(watch.get());
   run.nemesis.context().ask_for_leader = [watch = watch.get()] { return watch->Ask(); };
   setup->parts.push_back(ListeningPart(watch));

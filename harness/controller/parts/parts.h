@@ -29,7 +29,7 @@ using SetUpPart = void(const LiveRun& run);
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
-    SetUpLateAnswers, SetUpBuildWatch;
+    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -40,7 +40,7 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpSequences,  // replaces the faults
     SetUpFirstWrite,  SetUpSpareClients, SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,        SetUpLateAnswers,
+    SetUpActions,     SetUpRelay,        SetUpLateAnswers,  SetUpLastLook,
     SetUpOvertime,  // needs the final faults and the final workload
     SetUpScene,       SetUpLeaderWatch,  SetUpReplicaWatch, SetUpStorms, SetUpResponses,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too

@@ -46,8 +46,8 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
     working_ = true;
     co_await steps_->Look();
     const auto stop = [&] { return HasFailedOtherwise(*outcome) || *phase.recovery.give_up; };
-    const LeaderTour tour = {setup_, phase, tour_notes_, plan_.handover, stop};
-    touring_ = tour.how != AuditPlan::Handover::kNone;
+    const LeaderTour tour = {setup_, phase, plan_.handover, stop};
+    touring_ = plan_.reads_replicas;
     if (touring_) co_await ReadEveryReplica(tour, steps_->record());
     touring_ = false;
     working_ = false;

@@ -19,7 +19,6 @@ class Audit : public RunPart {
 
   void Take(const Event& event, RunPhase phase) override {
     memory_.Take(event, phase == RunPhase::kFinal);
-    if (plan_.handover != AuditPlan::Handover::kNone) tour_notes_.Take(event, phase);
   }
   void TakeUnrecorded(const Event& event) override { memory_.Take(event, false); }
   /// Sets `outcome->audit`, unless there is nothing to audit or the run has failed already.
@@ -38,7 +37,6 @@ class Audit : public RunPart {
   const AuditPlan plan_;
   const TestSetup& setup_;
   RunMemory memory_;
-  TourNotes tour_notes_;
   std::shared_ptr<AuditSteps> steps_;
   bool working_ = false, touring_ = false;
 };

@@ -35,6 +35,7 @@ struct AuditPlan {
   int64_t patience = 20'000'000'000;  // nanoseconds for which copies may differ without progress
   bool reads_may_lag = false;         // the store's promise allows stale reads
   bool only_check = false;            // no model judges the answers, as in the workload api
+  bool reads_replicas = false;        // final reads stand in for the dump: see leader_tour.h
   Handover handover = Handover::kNone;
 };
 

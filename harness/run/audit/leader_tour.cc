@@ -1,16 +1,15 @@
-// See leader_tour.h. Its faults do not go through the nemesis, because a replay makes its own tour,
-// and because they must not count as the proof that a requested fault took effect.
+// See leader_tour.h. The history has its faults as marks, because they must not count as the proof
+// that a requested fault took effect.
 #include "harness/run/audit/leader_tour.h"
 
 #include <algorithm>
-#include <deque>
 
 #include "harness/base/words.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/record/run_effort.h"
 #include "harness/run/sleep.h"
-#include "workloads/types/written_once.h"
 
 namespace cleave {
 namespace {
@@ -18,221 +17,210 @@ namespace {
 using namespace std::chrono_literals;
 using Handover = AuditPlan::Handover;
 
-/// The final reads begin with the newest keys, and go on with a sample of all ages. So the first
-/// ones will do if they are many or slow, and the tour stays short beside the run.
-constexpr size_t kMostReadsOfTour = 2000;
-constexpr int64_t kShortestTimeOfSample = 3 * kSecond, kRunPerSample = 6;
-constexpr int64_t kTimeToReadReplica = 20 * kSecond;
+constexpr int64_t kTimeToReadReplica = 10 * kSecond;
 constexpr int64_t kElectionsAwaited = 4;
 constexpr int64_t kShortestWaitForLeader = 4 * kSecond, kLongestWaitForLeader = 40 * kSecond;
-
-const char* FaultOfHandover(Handover how) {
-  constexpr const char* kNames[] = {"none", "partition", "pause", "kill", "shutdown"};
-  return kNames[static_cast<int>(how)];
-}
-
-bool IsWrittenOnce(const Json& key) {
-  return key.is_string() && IsKeyWrittenOnce(key.get_ref<const std::string&>());
-}
+/// Chance decides each election if all nodes must be back before the leader shows.
+constexpr size_t kTurnsPerNode = 2, kTurnsPerNodeByChance = 4;
 
 class TourOfLeaders {
  public:
-  explicit TourOfLeaders(const LeaderTour& tour) : tour_(tour), nodes_(tour.phase.nodes) {}
+  explicit TourOfLeaders(const LeaderTour& tour) : tour_(tour) {}
+
+  bool Applies() const { return followers_refuse_ ? CanHandOver() : view_.HasLeader(); }
 
   asio::awaitable<void> VisitAll() {
-    const auto first = std::ranges::find(nodes_, tour_.notes.leader(), &Node::name);
-    Node* leader = first == nodes_.end() ? nullptr : *first;
-    for (size_t turn = 0; leader != nullptr && turn < 2 * nodes_.size(); ++turn) {
-      if (!IsRead(leader)) co_await ReadOn(leader);
-      if (tour_.stop() || AllAreRead()) co_return;
-      // Otherwise it has lost the lead by itself.
-      if (IsRead(leader)) co_await TakeAway(leader);
-      leader = co_await AwaitLeader();
+    if (!CanHandOver()) {
+      const Node* const leader = view_.leader().node;
+      if (leader != nullptr) answers_[leader] = phase_.calls.reads().size();
+      Attribute(leader);
+      why_not_ = "a follower may pass its reads on, and this run cannot make it lead";
+      co_return;
     }
-    if (leader == nullptr) why_not_ = "no other node took the lead within " + Duration(Patience());
+    Attribute(nullptr);
+    Node* leader = co_await AwaitLeader();
+    const size_t turns = phase_.nodes.size() * (by_guess_ ? kTurnsPerNodeByChance : kTurnsPerNode);
+    for (size_t turn = 0; leader != nullptr && turn < turns; ++turn) {
+      why_not_ = "several elections brought no lasting lead there";
+      if (!answers_.contains(leader)) co_await ReadOn(leader);
+      if (tour_.stop() || answers_.size() == phase_.nodes.size()) co_return;
+      // If it has not been read, it has lost the lead by itself.
+      auto next = answers_.contains(leader) ? Replace(leader) : AwaitLeader();
+      leader = co_await std::move(next);
+      if (leader == nullptr) why_not_ = "no other node took the lead within " + Duration(patience_);
+    }
   }
 
   asio::awaitable<void> Heal() {
-    if (away_.empty()) co_return;
+    if (!struck_) co_return;
     while (!away_.empty()) co_await BringBack();
-    co_await CutLinks();
-    tour_.phase.runner.CloseClients();  // Their servers may have ended.
+    phase_.clients.Close();  // Their servers may have ended.
     // The checks that follow expect a store at rest.
-    const RecoveryPhase& with = tour_.phase.recovery;
-    co_await WaitUntilReady(with.cluster, with.target, Patience(), with.give_up, true);
-    co_await AwaitLeader();
+    const RecoveryPhase& with = phase_.recovery;
+    co_await WaitUntilReady(with.cluster, with.target, patience_, with.give_up, true);
+    co_await AwaitService();
   }
 
   void Report(AuditRecord* record) const {
-    std::vector<std::string> read, unread, unasked;
-    for (size_t i = 0; i < nodes_.size(); ++i) {
-      auto& without_answers = i < Asked() ? unread : unasked;
-      (IsRead(nodes_[i]) ? read : without_answers).push_back(nodes_[i]->name());
+    std::vector<std::string> read, unread;
+    size_t fewest = SIZE_MAX;
+    for (const Node* node : phase_.nodes) {
+      (answers_.contains(node) ? read : unread).push_back(node->name());
+      if (answers_.contains(node)) fewest = std::min(fewest, answers_.at(node));
     }
     if (read.size() > 1) {
-      record->Passed(Join(read) + " led in turn, and each answered " +
-                     CountOf(tour_.notes.reads().size(), "final read"));
+      record->Passed(Join(read) + " led in turn" + (by_guess_ ? ", as their packets suggest" : "") +
+                     ", and each answered " + CountOf(fewest, "final read"));
     }
     if (!unread.empty()) record->NotOffered("the data of " + Join(unread), why_not_);
-    if (!unasked.empty()) {
-      record->NotOffered("the data of " + Join(unasked), "there are fewer clients than nodes");
-    }
   }
 
  private:
-  /// Thread i talks to node i, so only this many nodes can be asked.
-  size_t Asked() const { return std::min<size_t>(nodes_.size(), tour_.setup.options.concurrency); }
-  Node* NodeOf(int64_t process) const {
-    return nodes_[process % tour_.setup.options.concurrency % nodes_.size()];
+  /// Fewer than three nodes have no majority without their leader.
+  bool CanHandOver() const { return tour_.how != Handover::kNone && phase_.nodes.size() >= 3; }
+  size_t AnswersThrough(const Node* node) const {
+    return phase_.calls.reads().size() - phase_.calls.UnreadOn(*node).size();
   }
-  bool IsAway(const Node* node) const { return std::ranges::count(away_, node) > 0; }
-  bool IsRead(const Node* node) const { return tour_.notes.UnreadOn(node->name()).empty(); }
-  bool AllAreRead() const {
-    return std::ranges::all_of(std::span(nodes_).first(Asked()),
-                               [this](const Node* node) { return IsRead(node); });
+  bool FollowersRefuse() const {
+    const Target& target = tour_.setup.target;
+    if (target.ClientsFollowLeader() || target.Traits().client_chooses_node) return false;
+    const auto answered = [this](const Node* node) { return AnswersThrough(node) > 0; };
+    return view_.serving() == StoreView::Serving::kLeaderOnly ||
+           std::ranges::count_if(phase_.nodes, answered) == 1;
   }
-  int64_t Patience() const {
-    return std::clamp(kElectionsAwaited * tour_.notes.UsualElection(), kShortestWaitForLeader,
-                      kLongestWaitForLeader);
+  std::vector<Node*> Present() const {
+    std::vector<Node*> nodes = phase_.nodes;
+    std::erase_if(nodes, [this](Node* node) { return std::ranges::count(away_, node) > 0; });
+    return nodes;
+  }
+  bool Waits(int64_t since) const {
+    return phase_.runner.Now() - since < patience_ && !tour_.stop();
+  }
+  void Attribute(const Node* leader) const {
+    if (followers_refuse_) return;
+    tour_.setup.mark(kAnsweredByMark, {{"node", leader ? Json(leader->name()) : Json()}});
   }
 
-  asio::awaitable<void> ReadOn(const Node* node) {
-    std::vector<GeneratorPtr> each;
-    for (const Op* op : tour_.notes.UnreadOn(node->name())) each.push_back(gen::Once(*op));
-    const auto of_node = [&](int32_t thread) { return thread >= 0 && NodeOf(thread) == node; };
-    // After a failure, the node probably leads no more.
-    const int64_t failures = tour_.phase.runner.counts().fail;
-    const auto goes_on = [&](const Op&) { return tour_.phase.runner.counts().fail == failures; };
-    const GeneratorPtr reads = gen::TimeLimit(
-        kTimeToReadReplica, gen::OnThreads(of_node, gen::Filter(goes_on, gen::Sequence(each))));
-    co_await tour_.phase.runner.Run(reads);
+  /// The node counts as read if it has led until all reads were answered, or their time was over.
+  asio::awaitable<void> ReadOn(Node* node) {
+    const std::vector<Node*> one(1, node);
+    const std::vector<Op> reads =
+        followers_refuse_ ? phase_.calls.UnreadOn(*node) : phase_.calls.reads();
+    const int64_t end = phase_.runner.Now() + kTimeToReadReplica;
+    const NodeRequests ok =
+        co_await phase_.clients.AskEach(one, reads, kTimeToReadReplica, Recorded::kYes);
+    const bool whole = ok.size() == reads.size() || (!ok.empty() && phase_.runner.Now() >= end);
+    const Node* leader = node;
+    if (!followers_refuse_) leader = co_await AwaitLeader();
+    Attribute(leader == node ? node : nullptr);
+    if (!whole || leader != node) co_return;
+    answers_[node] = followers_refuse_ ? AnswersThrough(node) : ok.size();
   }
 
   /// Returns a node that is not away and answers a read; nullptr if none does in time.
-  asio::awaitable<Node*> AwaitLeader() {
+  asio::awaitable<Node*> AwaitService() {
     // A leader that has just returned may answer until it hears of its successor.
     constexpr int kAnswersOfFormerLeader = 3;
-    Op probe = tour_.notes.reads().front();
-    probe.patience = std::max(kSecond / 10, 2 * tour_.notes.slowest_read());
-    std::map<Node*, int> answers;
-    Node* leader = nullptr;
-    const std::function<void(const Event&)> take = [&](const Event& event) {
-      if (event.type == EventType::kInvoke) return;
-      Node* const node = NodeOf(event.process);
-      answers[node] = event.type == EventType::kOk ? answers[node] + 1 : 0;
-      if (answers[node] >= (IsRead(node) ? kAnswersOfFormerLeader : 1)) leader = node;
-    };
-    const auto asks = [this](int32_t thread) {
-      return thread >= 0 && std::cmp_less(thread, Asked()) && !IsAway(NodeOf(thread));
-    };
-    Runner& runner = tour_.phase.runner;
-    const int64_t end = runner.Now() + Patience();
-    while (leader == nullptr && runner.Now() < end && !tour_.stop()) {
+    Op probe = phase_.calls.reads().front();
+    probe.patience = std::max(kSecond / 10, 2 * phase_.calls.slowest_read());
+    NodeRequests probes;
+    for (Node* node : Present()) probes.push_back({node, probe});
+    std::map<Node*, int> in_a_row;
+    for (const int64_t since = phase_.runner.Now(); Waits(since);) {
+      probes = co_await phase_.clients.AskAll(probes);
+      for (NodeRequest& one : probes) {
+        int& count = in_a_row[one.node];
+        count = one.done.outcome == Outcome::kOk ? count + 1 : 0;
+        if (count >= (answers_.contains(one.node) ? kAnswersOfFormerLeader : 1)) co_return one.node;
+        one.op.patience += one.op.patience / 2 * (one.done.error == "timeout");  // A slow start?
+      }
       co_await Sleep(20ms);
-      const GeneratorPtr probes = gen::OnThreads(asks, gen::EachThread(gen::Once(probe)));
-      co_await runner.RunUnrecorded(probes, take);
     }
-    co_return leader;
+    co_return nullptr;
+  }
+
+  asio::awaitable<Node*> AwaitLeader() {
+    for (const int64_t since = phase_.runner.Now(); Waits(since);) {
+      Node* const serving = co_await AwaitService();
+      if (followers_refuse_ || serving == nullptr) co_return serving;
+      const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
+      if (std::ranges::count(Present(), leader.node) > 0) co_return leader.node;
+      if (by_guess_) break;  // The view has waited already.
+      co_await Sleep(50ms);
+    }
+    co_return nullptr;
+  }
+
+  /// Returns the next leader; nullptr if there is none in time.
+  asio::awaitable<Node*> Replace(Node* old) {
+    co_await TakeAway(old);
+    if (serves_without_election_) co_await Sleep(std::chrono::nanoseconds(patience_));
+    auto wait = by_guess_ ? AwaitService() : AwaitLeader();
+    Node* const found = co_await std::move(wait);
+    if (followers_refuse_ || (found != nullptr && !by_guess_)) co_return found;
+    // Packets show a leader only among three nodes, and a probe may believe one that is cut off.
+    while (!away_.empty()) co_await BringBack();
+    Node* const leader = co_await AwaitLeader();
+    if (leader != old) co_return leader;
+    if (found == nullptr || std::exchange(serves_without_election_, true)) co_return nullptr;
+    co_return old;
   }
 
   asio::awaitable<void> TakeAway(Node* leader) {
-    const size_t minority = (nodes_.size() - 1) / 2;
+    const size_t minority = (phase_.nodes.size() - 1) / 2;
     if (away_.size() == minority) co_await BringBack();
     away_.push_back(leader);
-    Json mark;
-    mark["node"] = leader->name();
-    mark["fault"] = FaultOfHandover(tour_.how);
-    tour_.setup.mark("handover", std::move(mark));
-    if (tour_.how == Handover::kPause) leader->Pause();
-    if (tour_.how == Handover::kKill) co_await leader->Kill();
-    if (tour_.how == Handover::kShutdown) co_await tour_.setup.target.Stop(*leader, 20s);
-    co_await leader->Settle();
-    co_await CutLinks();
+    struck_ = true;
+    co_await Strike(*leader, true);
   }
 
-  /// Its links stay cut until the next call of CutLinks.
   asio::awaitable<void> BringBack() {
-    Node& node = *away_.front();
+    const Node& node = *away_.front();
     away_.pop_front();
-    if (tour_.how == Handover::kPause) node.Resume();
-    if (!node.Running()) co_await tour_.setup.target.Start(node);
-    co_await node.Settle();
+    co_await Strike(node, false);
   }
 
-  asio::awaitable<void> CutLinks() {
-    if (tour_.how != Handover::kPartition) co_return;
-    const auto all = tour_.setup.cluster.nodes();
-    std::vector<Link> links;
-    for (int from = 0; from < std::ssize(all); ++from) {
-      for (int to = 0; to < std::ssize(all); ++to) {
-        if (IsAway(all[from].get()) != IsAway(all[to].get())) links.emplace_back(from, to);
-      }
+  /// Each node has a fault of its own, but one partition cuts off all that are away.
+  asio::awaitable<void> Strike(const Node& node, bool leaves) {
+    constexpr const char* kFaults[] = {"none", "partition", "pause", "kill", "shutdown"};
+    const std::string fault = kFaults[static_cast<int>(tour_.how)];
+    const bool cuts = tour_.how == Handover::kPartition;
+    Json value, mark;
+    if (!cuts) value["nodes"].push_back(node.name());
+    for (const auto& one : tour_.setup.cluster.nodes()) {
+      if (cuts) value["groups"][1 - std::ranges::count(away_, one.get())].push_back(one->name());
     }
-    Network& network = tour_.setup.cluster.network();
-    network.Cut(links);
-    co_await network.Settle();
+    const std::string label = cuts ? "" : node.name();
+    const Op stop = MakeOp(FaultOperation{false, fault, label}.name());
+    const Op start = MakeOp(FaultOperation{true, fault, label}.name(), value);
+    NemesisDriver& nemesis = *tour_.setup.nemesis;
+    if (!leaves || (cuts && away_.size() > 1)) mark = co_await nemesis.InvokeForAudit(stop);
+    if (leaves || (cuts && !away_.empty())) value = co_await nemesis.InvokeForAudit(start);
+    if (leaves) mark = value;
+    mark["node"] = node.name();
+    mark["fault"] = fault;
+    tour_.setup.mark(leaves ? kHandoverMark : kHandoverEndedMark, std::move(mark));
   }
 
   const LeaderTour& tour_;
-  const std::vector<Node*>& nodes_;
-  std::deque<Node*> away_;  // in the order in which they left
-  std::string why_not_ = "several elections brought no lasting lead there";
+  const LastPhase& phase_ = tour_.phase;
+  StoreView& view_ = *tour_.setup.view;
+  const int64_t patience_ = std::clamp(kElectionsAwaited * view_.election_time(),
+                                       kShortestWaitForLeader, kLongestWaitForLeader);
+  const bool followers_refuse_ = FollowersRefuse();
+  const bool by_guess_ = !followers_refuse_ && view_.guesses();
+  std::deque<Node*> away_;                 // in the order in which they left
+  std::map<const Node*, size_t> answers_;  // of the nodes that have been read
+  std::string why_not_ = "a follower may pass its reads on, and no leader showed at the end";
+  bool struck_ = false, serves_without_election_ = false;
 };
 
 }  // namespace
 
-void TourNotes::Take(const Event& event, RunPhase phase) {
-  if (event.process == kNemesis) return;
-  if (answered_at_ < 0) answered_at_ = event.time;
-  if (event.type == EventType::kOk) {
-    if (event.node != leader_) elections_.push_back(event.time - answered_at_);
-    leader_ = event.node;
-    answered_at_ = event.time;
-    const bool shows_value = !IsRead(event.f, event.value) || !event.value.is_null();
-    if (shows_value && IsWrittenOnce(event.key)) stored_.insert(event.key.get<std::string>());
-  }
-  if (phase != RunPhase::kFinal && phase != RunPhase::kAudit) return;
-  if (event.type == EventType::kInvoke) {
-    open_[event.process] = {MakeOp(event.f, event.value, event.key), event.time};
-    return;
-  }
-  const auto call = open_.extract(event.process);
-  if (!call || event.type != EventType::kOk) return;
-  const Op& op = call.mapped().op;
-  if (!IsRead(op.f, op.value)) return;
-  // A follower has probably refused this write, so no replica needs to have it.
-  if (IsWrittenOnce(op.key) && !stored_.contains(op.key.get<std::string>())) return;
-  slowest_read_ = std::max(slowest_read_, event.time - call.mapped().time);
-  const std::string name = op.f + DumpJson(op.key) + DumpJson(op.value);
-  if (!places_.contains(name)) {
-    if (reads_.empty()) {
-      sample_ends_ = event.time + std::max(kShortestTimeOfSample, event.time / kRunPerSample);
-    }
-    if (reads_.size() == kMostReadsOfTour || event.time > sample_ends_) return;
-    places_[name] = reads_.size();
-    reads_.push_back(op);
-  }
-  answered_.emplace(event.node, places_.at(name));
-}
-
-std::vector<const Op*> TourNotes::UnreadOn(const std::string& node) const {
-  std::vector<const Op*> unread;
-  for (size_t place = 0; place < reads_.size(); ++place) {
-    if (!answered_.contains({node, place})) unread.push_back(&reads_[place]);
-  }
-  return unread;
-}
-
-int64_t TourNotes::UsualElection() const {
-  std::vector<int64_t> sorted = elections_;
-  std::ranges::sort(sorted);
-  return sorted.empty() ? 0 : sorted[sorted.size() / 2];
-}
-
 asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* record) {
-  // Fewer nodes have no majority without their leader.
-  if (tour.notes.reads().empty() || tour.phase.nodes.size() < 3) co_return;
   TourOfLeaders leaders(tour);
+  if (tour.phase.calls.reads().empty() || tour.phase.nodes.size() < 2) co_return;
+  if (!leaders.Applies()) co_return;
   std::exception_ptr error;
   try {
     co_await leaders.VisitAll();

@@ -32,6 +32,11 @@ class NemesisDriver : public Client {
   virtual void MainPhaseBegan(int64_t time) = 0;
   /// No fault will start any more.
   virtual void MainPhaseEnded() {}
+  /// Starts or stops a fault on exactly the nodes that `op` names, and returns its completion's
+  /// value. It stays out of the schedule, because a replay has its own audit. Throws if it fails.
+  virtual asio::awaitable<Json> InvokeForAudit(const Op& op) {
+    throw std::logic_error("this nemesis cannot " + op.f + " for the audit");
+  }
   /// The operations that heal whatever is active now, in the order to do them; empty when all is
   /// well.
   virtual std::vector<Op> HealOps() const = 0;

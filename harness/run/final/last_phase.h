@@ -9,6 +9,7 @@
 #include "harness/run/final/final_answers.h"
 #include "harness/run/final/final_calls.h"
 #include "harness/run/final/recovery.h"
+#include "harness/run/live/store_view.h"
 #include "harness/run/runner.h"
 #include "harness/run/workload.h"
 

@@ -1,7 +1,7 @@
 // See run_effort.h.
 #include "harness/run/record/run_effort.h"
 
-#include <set>
+#include <map>
 
 #include "harness/base/json_at.h"
 #include "harness/history/faults/fault_spans.h"
@@ -15,6 +15,7 @@ constexpr std::pair<const char*, uint64_t RunEffort::*> kFiguresOfEffort[] = {
     {"restarts", &RunEffort::restarts},
     {"writes", &RunEffort::writes},
     {"read-back", &RunEffort::read_back},
+    {"read-on-fewer", &RunEffort::read_on_fewer},
     {"nodes", &RunEffort::nodes},
     {"nodes-read", &RunEffort::nodes_read}};
 
@@ -36,23 +37,35 @@ void ForEachAccessOf(const History& history, const Operation& op, const Take& ta
   }
 }
 
-void CountWritesReadBack(const History& history, RunEffort* effort) {
+void CountWritesReadBack(const History& history, const std::map<Position, std::string>& answered_by,
+                         RunEffort* effort) {
   const Position final = FinalPhase(history);
   const auto ops = history.operations();
-  std::set<std::pair<ValueId, ValueId>> returned;  // keys with values, and with their elements
-  std::set<std::string> nodes;
+  // Each node has a bit. It has returned keys with values, and with their elements.
+  std::map<std::string, uint64_t> nodes;
+  std::map<std::pair<ValueId, ValueId>, uint64_t> returned;
+  uint64_t all = 0;
+  const auto bit_of = [&](size_t i) -> uint64_t {
+    const auto mark = answered_by.upper_bound(ops[i].call);
+    const std::string node = mark == answered_by.end() ? OnNode(history, i) : mark->second;
+    return node.empty() ? 0 : nodes.try_emplace(node, 1ULL << nodes.size() % 64).first->second;
+  };
   // It goes backwards, so that the final reads come before the writes.
   for (size_t i = ops.size(); i-- > 0;) {
     if (ops[i].outcome != Outcome::kOk) continue;
     const bool is_final = ops[i].call > final;
-    if (is_final) nodes.insert(OnNode(history, i));
+    const uint64_t node = is_final ? bit_of(i) : 0;
+    all |= node;
     ForEachAccessOf(history, ops[i], [&](bool reads, ValueId key, ValueId value) {
       if (!reads) {
         ++effort->writes;
-        effort->read_back += returned.erase({key, value});
-      } else if (is_final && returned.emplace(key, value).second &&
-                 history.values().IsList(value)) {
-        for (const ValueId one : history.values().Elements(value)) returned.emplace(key, one);
+        const auto read = returned.extract({key, value});
+        effort->read_back += !read.empty();
+        effort->read_on_fewer += read && read.mapped() != all;
+      } else if (is_final) {
+        returned[{key, value}] |= node;
+        if (!history.values().IsList(value)) return;
+        for (const ValueId one : history.values().Elements(value)) returned[{key, one}] |= node;
       }
     });
   }
@@ -67,9 +80,11 @@ void RunEffort::Add(const RunEffort& other) {
 
 std::string RunEffort::Words() const {
   std::string text = CountOf(leader_changes, "leader change") + ", " + CountOf(restarts, "restart");
+  if (read_back > 0) text += ", " + CountOf(read_back, "write") + " read back";
   if (nodes_read == 0) return text;
   // The final reads of a counter or a bank show no single write.
-  text += read_back > 0 ? ", " + CountOf(read_back, "write") + " read back" : ", final reads";
+  if (read_back == 0) text += ", final reads";
+  if (read_on_fewer > 0) text += ", " + Grouped(read_back - read_on_fewer) + " of them";
   return text + " on " + Grouped(nodes_read) + " of " + CountOf(nodes, "node");
 }
 
@@ -77,9 +92,13 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
   RunEffort effort = {.nodes = static_cast<uint64_t>(nodes)};
   bool counted = false;
   std::string leader;
+  std::map<Position, std::string> answered_by;
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
     if (event.value == kNoValue) continue;
+    if (name == kAnsweredByMark) {
+      answered_by[event.position] = TextAt(history.values().ToJson(event.value), "node");
+    }
     if (name != "phase" && name != "leader" && name != kGuessedLeaderMark) continue;
     const Json value = history.values().ToJson(event.value);
     counted = counted || value.contains("restarts");
@@ -90,7 +109,7 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
     leader = node;
   }
   if (!counted) return std::nullopt;
-  CountWritesReadBack(history, &effort);
+  CountWritesReadBack(history, answered_by, &effort);
   return effort;
 }
 

@@ -12,6 +12,11 @@ namespace cleave {
 
 /// The history has this event, with {"node": NAME}, when Cleave's guess of the leader changes.
 inline constexpr char kGuessedLeaderMark[] = "guessed-leader";
+/// The audit takes the leader "node" away by a "fault", and brings it back.
+inline constexpr char kHandoverMark[] = "handover", kHandoverEndedMark[] = "handover-ended";
+/// The final reads since the last such event show only the data of the leader "node", whichever
+/// node got them. null: the leader is unknown.
+inline constexpr char kAnsweredByMark[] = "answered-by";
 
 struct RunEffort {
   uint64_t leader_changes = 0;  // that were seen in the main phase
@@ -19,7 +24,8 @@ struct RunEffort {
   uint64_t writes = 0;          // that were acknowledged
   uint64_t read_back = 0;       // those of them that a final read has returned
   uint64_t nodes = 0;
-  uint64_t nodes_read = 0;  // that have answered a final read
+  uint64_t nodes_read = 0;     // that have themselves answered a final read
+  uint64_t read_on_fewer = 0;  // writes of `read_back` that only some of these nodes have returned
 
   /// Adds the figures of another run.
   void Add(const RunEffort& other);

@@ -8,7 +8,7 @@
 namespace cleave {
 namespace {
 
-TEST(RunEffort, AWriteThatWasOverwrittenIsNotReadBack) {
+TEST(RunEffort, AWriteIsReadBackOnlyOnTheReplicasThatHaveReturnedIt) {
   std::string text;
   const auto mark = [&text](const char* f, const Json& value) {
     text += DumpJson({{"process", "nemesis"}, {"type", "info"}, {"f", f}, {"value", value}}) + "\n";
@@ -35,7 +35,11 @@ TEST(RunEffort, AWriteThatWasOverwrittenIsNotReadBack) {
   const RunEffort effort = EffortOfRun(ReadHistoryText(text, "history.jsonl"), 3).value();
   EXPECT_EQ(effort.writes, 3u);
   EXPECT_EQ(EffortFromJson(ToJson(effort)).value().Words(),
-            "1 leader change, 4 restarts, 2 writes read back on 2 of 3 nodes");
+            "1 leader change, 4 restarts, 2 writes read back, 1 of them on 2 of 3 nodes");
+
+  mark(kAnsweredByMark, {{"node", "n2"}});
+  EXPECT_EQ(EffortOfRun(ReadHistoryText(text, "history.jsonl"), 3).value().Words(),
+            "1 leader change, 4 restarts, 2 writes read back on 1 of 3 nodes");
 }
 
 }  // namespace

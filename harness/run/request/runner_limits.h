@@ -22,6 +22,8 @@ inline RunnerConfig RunnerLimitsOf(const TestSetup& setup) {
   config.pause = setup.client_pause.value_or(config.pause);
   // Somebody else's store must not be flooded with logins while it is in trouble.
   if (options.running) config.longest_pause = kSecond;
+  // The check of convergence goes by the last read through each node.
+  config.records_nodes = !setup.target.Traits().client_chooses_node || setup.workload.convergence;
   config.seed = options.seed;
   return config;
 }

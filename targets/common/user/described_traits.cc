@@ -40,6 +40,7 @@ TargetTraits DescribedTraits(const UserDescription& file) {
   }
 
   traits.users_client = file.json.contains("client");
+  traits.client_chooses_node = At(file.json, "client_chooses_node") == true;
   for (const TableFunction& function : file.table) {
     const auto commands =
         std::ranges::count(function.probe.requests(), Transport::kCommand, &RequestForm::transport);

@@ -179,7 +179,8 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
 
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
   if (in.Find("leader") != nullptr) out->leader = ReadProbe(in, "leader", *out);
-  in.Flag("leader_only");  // DescribedTraits reads it.
+  in.Flag("leader_only");  // DescribedTraits reads these two.
+  in.Flag("client_chooses_node");
   out->consensus_terms = in.Flag("consensus_terms");
   if (out->consensus_terms && !out->HasLeader()) {
     in.Fail(R"("consensus_terms" needs a command "leader" that prints the term)");
@@ -370,6 +371,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
       "localhost", "start_in_order", "copy", "inseparable_ports", "logs_to_output",
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
+      "client_chooses_node",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands"};
   // clang-format on
   return kFields;

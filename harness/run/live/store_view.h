@@ -1,0 +1,73 @@
+// The run's one view of who leads and who serves. The test gives it the clients' events, and every
+// question for the leader goes through it.
+//
+// If the store does not name its leader, the view may guess. If only one node serves, the guess is
+// the node that has acknowledged the newest write. Otherwise it is the node that sends the most
+// packets, because a leader talks to all others. A guess aims faults, and never proves an anomaly.
+#pragma once
+
+#include <unordered_map>
+
+#include "harness/run/final/service_survey.h"
+
+namespace cleave {
+
+/// The index of the node that has sent clearly more than any other; nothing if none has.
+std::optional<size_t> LoudestNode(const std::vector<uint64_t>& packets);
+
+class StoreView {
+ public:
+  struct Leader {
+    Node* node = nullptr;  // nullptr: none is known
+    bool guessed = false;
+  };
+  /// With kAll, the followers may well pass their requests on to a leader.
+  enum class Serving : uint8_t { kUnknown, kAll, kLeaderOnly };
+
+  /// `cluster` has only the store's nodes. It and `target` must outlive the view.
+  StoreView(Cluster& cluster, Target& target, bool may_guess = false);
+
+  /// Takes each event of a client in the main phase.
+  void Take(const Event& event, const Node& asked);
+  void FaultBegins() { survey_.Close(); }
+
+  /// The latest knowledge, which costs no question.
+  Leader leader() const;
+  /// Asks the store, or renews the guess. Throws what Target::Leader throws.
+  asio::awaitable<Leader> AskLeader();
+  /// The same for a store without load. It never throws, and a guess uses only the packets from now
+  /// on, which may take seconds. While a node is away, the packets of the others may show nothing.
+  asio::awaitable<Leader> AskLeaderAtRest();
+  /// Whether the store has declared, named or shown a leader.
+  bool HasLeader() const;
+  bool guesses() const { return may_guess_; }
+
+  Serving serving() const;
+  const ServiceSurvey& survey() const { return survey_; }
+  /// The median of the nanoseconds for which nobody was served before a new leader; 0 if unknown.
+  int64_t election_time() const;
+
+ private:
+  Node* Latest() const;
+  Node* NodeNamed(const std::string& name) const;
+  std::vector<uint64_t> PacketsSent() const;
+  void CountPackets();
+
+  Cluster& cluster_;
+  Target& target_;
+  const bool may_guess_;
+  ServiceSurvey survey_;
+  Node *named_ = nullptr, *writer_ = nullptr, *loudest_ = nullptr;
+  bool ever_named_ = false;
+  int64_t asked_ = 0, answered_ = 0;              // numbers of the latest questions
+  std::unordered_map<int32_t, int64_t> writing_;  // when each process has invoked its open write
+  int64_t written_at_ = -1;                       // when the write of `writer_` was invoked
+  std::vector<uint64_t> sent_;                    // packets of each node until `counted_at_`
+  std::chrono::steady_clock::time_point counted_at_;
+  int64_t samples_ = 0, steady_samples_ = 0;  // steady: the same node was loudest before
+  const Node* served_under_ = nullptr;       // the leader at the last ok operation
+  int64_t served_at_ = -1, longest_gap_ = 0;  // between ok operations, since that leader's first
+  std::vector<int64_t> elections_;
+};
+
+}  // namespace cleave
