@@ -8,6 +8,7 @@
 #include "checkers/no_index.h"
 #include "checkers/run/run_checkers.h"
 #include "harness/history/convergence.h"
+#include "harness/history/settled_reads.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -37,10 +38,12 @@ std::unordered_map<ValueId, uint32_t> AbsentKeys(const History& history) {
   const auto ops = history.operations();
   std::unordered_map<ValueId, uint32_t> keys;
   LastReads last(history);
+  const SettledReads settled(history);
   for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
     EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
       if (!writes && !last.IsLast(i, key)) return;
-      keys.try_emplace(key, i);
+      const uint32_t latest = keys.try_emplace(key, i).first->second;
+      if (latest == kPresent || settled.Between(ops[i], ops[latest])) return;
       const bool empty = value == kNull || (values.IsList(value) && values.Elements(value).empty());
       if (!empty) keys[key] = kPresent;
     });
@@ -70,10 +73,12 @@ std::unordered_map<ValueId, FinalValue> FinalValues(const History& history) {
   const auto ops = history.operations();
   std::unordered_map<ValueId, FinalValue> keys;
   LastReads last(history);
+  const SettledReads settled(history);
   for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
     EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
       if (!writes && !last.IsLast(i, key)) return;
       FinalValue& known = keys.try_emplace(key, FinalValue{value, i}).first->second;
+      if (settled.Between(ops[i], ops[known.read])) return;
       const bool lists = values.IsList(value) && values.IsList(known.value);
       const bool same =
           lists ? std::ranges::equal(values.Elements(value), values.Elements(known.value))
@@ -101,6 +106,46 @@ CheckResult LostResult(Anomaly first, uint64_t count, const std::string& what) {
       nullptr};
 }
 
+std::string WhoEndedWithout(const History& history) {
+  return SettledReads(history).any() ? "Every node that still answered" : "Every node";
+}
+
+/// Finds registers that have settled on a value which was there before an acknowledged write began.
+std::optional<CheckResult> FindUndoneWrites(const History& history) {
+  const SettledReads settled(history);
+  if (!settled.any()) return std::nullopt;
+  const ValueTable& values = history.values();
+  const auto ops = history.operations();
+  std::unordered_map<ValueId, FinalValue> keys = FinalValues(history);
+  std::erase_if(keys, [](const auto& key) { return key.second.value == kNull; });
+  uint64_t count = 0;
+  Anomaly first;
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    const Operation& op = ops[i];
+    if (op.key == kNoKey || op.outcome != Outcome::kOk) continue;
+    const ValueId key = history.keys()[op.key];
+    if (!keys.contains(key)) continue;
+    FinalValue& final = keys.at(key);
+    const bool swaps =
+        op.function == kCas && values.IsList(op.input) && values.Elements(op.input).size() == 2;
+    const ValueId stored = swaps ? values.Elements(op.input)[1] : op.input;
+    const bool writes = swaps || op.function == kWrite;
+    if (writes ? stored == final.value : op.function == kRead && op.output == final.value) {
+      final.written = std::min(final.written, op.ret);
+    } else if (writes && final.written < op.call && settled.Between(op, ops[final.read]) &&
+               TimeBetween(history, i, final.read) >= kLongestLag) {
+      if (++count > 1) continue;
+      first.operations = {i, final.read};
+      first.explanation = "The store lost the write of " + values.ToShortText(stored) + " to key " +
+                          values.ToShortText(key) + ".\n" + WhoEndedWithout(history) +
+                          " ended with an older value, the last read " +
+                          HowLongAfter(history, i, final.read) + " the write was acknowledged.";
+    }
+  }
+  if (count == 0) return std::nullopt;
+  return LostResult(std::move(first), count, " of the acknowledged writes");
+}
+
 }  // namespace
 
 std::optional<CheckResult> FindLostKeys(const History& history) {
@@ -116,12 +161,12 @@ std::optional<CheckResult> FindLostKeys(const History& history) {
       absent.erase(found);
       if (++count > 1) return;
       first.operations = {i, read};
-      first.explanation = "The store lost key " + history.values().ToShortText(key) +
-                          ".\nEvery node ended without it, the last read " +
+      first.explanation = "The store lost key " + history.values().ToShortText(key) + ".\n" +
+                          WhoEndedWithout(history) + " ended without it, the last read " +
                           HowLongAfter(history, i, read) + " a write to it was acknowledged.";
     });
   }
-  if (count == 0) return std::nullopt;
+  if (count == 0) return FindUndoneWrites(history);
   return LostResult(std::move(first), count, " of the keys with acknowledged writes");
 }
 

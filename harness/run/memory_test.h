@@ -99,7 +99,7 @@ class MemoryTarget : public Target {
     co_return (node.Running() || always_ready) && node.name() != never_ready && !hangs;
   }
   bool MustRecover(const Node&) const override { return must_recover; }
-  asio::awaitable<std::optional<std::string>> Leader() override { co_return std::nullopt; }
+  asio::awaitable<std::optional<std::string>> Leader() override { co_return leader; }
   bool ClientsFollowLeader() const override { return follow_leader; }
   std::unique_ptr<Client> Open(Node& node, int32_t) override {
     if (open) return open(node);
@@ -118,6 +118,7 @@ class MemoryTarget : public Target {
   std::function<void()> on_read;
   std::function<std::unique_ptr<Client>(Node&)> open;  // empty: every operation is ok
   bool follow_leader = false;
+  std::optional<std::string> leader;
 
  private:
   bool prepared_ = false;

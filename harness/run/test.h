@@ -77,6 +77,7 @@ struct TestSetup {
   std::vector<std::string> ends_at = {};  // anomalies that end the run at once, without final reads
   std::shared_ptr<NodeClients> clients = nullptr;  // RunTest sets this
   std::shared_ptr<StoreView> view = nullptr;       // and this, unless the caller has
+  bool fresh_reads = false;  // the store promises that a read shows all earlier writes
 };
 
 /// The caller's callbacks as one part, and then `parts`.

@@ -1,4 +1,5 @@
-// The state of RunTest. test.cc has its phases, and test_watch.cc what goes on beside them.
+// The state of RunTest. test.cc has its phases, test_events.cc passes on its events, and
+// test_watch.cc has what goes on beside them.
 #pragma once
 
 #include "harness/history/journal.h"
@@ -78,6 +79,8 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   asio::awaitable<void> Heal();
   asio::awaitable<void> AfterHeal();
   asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase);
+  /// A run that has stopped at a violation may not have seen the failover that caused it.
+  asio::awaitable<void> NoteLastLeader();
   asio::awaitable<void> BeforeStop();
   asio::awaitable<void> StopNodes();
   /// Whoever judges the run again must know what its history does not show.
@@ -105,6 +108,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   CrashWatch crashes_;
   FinalAnswers answers_{view_.survey()};
   FinalCalls calls_;
+  MissedWrites missed_{setup_.fresh_reads};
   std::optional<WriteCheck> writes_;
   Journal journal_;
   Runner runner_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/history/convergence.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
@@ -85,7 +86,9 @@ void RunningTest::SpareTimeOfSearch() {
   }
   if (violation_.empty() || healed_at_ == 0 || setup_.accepts_failures) return;
   const int64_t patience = std::max(kWaitAfterFailure, kWaitsPerStart * start_time_);
-  if (now - std::max(healed_at_, violated_at_) < patience) return;
+  // The name of the failure depends on whether a missed write comes back.
+  const int64_t settled_at = missed_.first_miss() > 0 ? missed_.first_miss() + kLongestLag : 0;
+  if (now - std::max({healed_at_, violated_at_, settled_at}) < patience) return;
   Log("has failed already: waits no longer for the store");
   hurry_ = true;
   StopClients();

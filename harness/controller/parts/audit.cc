@@ -1,6 +1,4 @@
 // Gives the audit at the end of a run the target's commands.
-#include "checkers/promise.h"
-#include "checkers/transactions/consistency_models.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/plan_audit.h"
 #include "harness/run/audit/audit.h"
@@ -22,8 +20,7 @@ void SetUpAudit(const LiveRun& run) {
   // A single node can only be compared with itself, so even a short run of api needs those steps.
   if (plan.options.audit || (only_check && plan.options.nodes == 1)) options.time_limit = INT64_MAX;
   AuditPlan audit = AuditPlanOf(*plan.target, options, run.setup.target, run.setup.cluster);
-  const std::string& level = plan.options.consistency;
-  audit.reads_may_lag = FindConsistencyModel(level) == nullptr || !ForbidsStaleReads({level});
+  audit.reads_may_lag = !run.setup.fresh_reads;
   audit.only_check = only_check;
   audit.reads_replicas = !audit.dump && !audit.reads_may_lag && plan.workload.repeatable_reads;
   if (audit.reads_replicas) audit.handover = HandoverOfRun(plan.options, plan.target->avoid);

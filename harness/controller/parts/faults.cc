@@ -5,6 +5,7 @@
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/request/run_place.h"
 #include "nemesis/calm.h"
 #include "nemesis/first_write.h"
@@ -52,6 +53,19 @@ std::shared_ptr<RunPart> GatePart(auto gate, const std::function<bool()>& is_ope
       {.take = [gate](const Event& event) { gate->Take(event); }, .wrap_faults = hold_back});
 }
 
+/// The reads of last_look.cc must not bring the schedule's next step forward.
+std::shared_ptr<RunPart> CuesPart(Cues* cues) {
+  const auto take = [cues, looks = false](const Event& event) mutable {
+    if (event.process == kNemesis) {
+      const auto step = FaultOperation::Parse(event.f);
+      const FaultInfo* const healed = step && !step->starts ? FindFault(step->fault) : nullptr;
+      looks = event.type == EventType::kInvoke && healed != nullptr && healed->Has(kHealsByRestart);
+    }
+    if (!looks || !IsRead(event.f, event.value)) cues->Take(event);
+  };
+  return PartOf({.take = take});
+}
+
 /// A store that keeps its clients waiting at its start is probably holding its first election. A
 /// storm would need many rounds to find so long a timeout by itself.
 std::shared_ptr<RunPart> FirstElectionPart(FaultContext* context) {
@@ -71,7 +85,7 @@ void SetUpFaults(const LiveRun& run) {
   const TestOptions& options = run.plan.options;
   run.setup.nemesis_generator = NemesisGeneratorOf(run);
   if (!run.plan.schedule.faults.empty()) {
-    run.setup.parts.push_back(ListeningPart(&run.cues));
+    run.setup.parts.push_back(CuesPart(&run.cues));
   } else if (run.setup.nemesis_generator != nullptr) {
     const auto gate = std::make_shared<ServiceGate>(FaultsByName(options), options.recovery_time);
     run.setup.parts.push_back(GatePart(gate, [gate, &run] {

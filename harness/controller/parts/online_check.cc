@@ -1,5 +1,7 @@
 // Judges the history while the run goes on.
 #include "checkers/online/online.h"
+#include "checkers/promise.h"
+#include "checkers/transactions/consistency_models.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/clients/large_values.h"
@@ -42,6 +44,8 @@ TestSetup::Online JudgeOnline(const std::shared_ptr<OnlineChecker>& checker, boo
 void SetUpOnlineCheck(const LiveRun& run) {
   const TestOptions& options = run.plan.options;
   const Workload& workload = run.plan.workload;
+  run.setup.fresh_reads = FindConsistencyModel(options.consistency) != nullptr &&
+                          ForbidsStaleReads({options.consistency});
   if (!options.online || !workload.usual_values) return;
   const Judges judges =
       workload.follows_promise ? JudgesOf(workload.checkers, {options.consistency}) : Judges{};

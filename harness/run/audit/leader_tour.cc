@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/final/settling.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/sleep.h"
@@ -110,6 +111,7 @@ class TourOfLeaders {
     const NodeRequests ok =
         co_await phase_.clients.AskEach(one, reads, kTimeToReadReplica, Recorded::kYes);
     const bool whole = ok.size() == reads.size() || (!ok.empty() && phase_.runner.Now() >= end);
+    co_await AwaitMissedWrites(phase_, Present());
     const Node* leader = node;
     if (!followers_refuse_) leader = co_await AwaitLeader();
     Attribute(leader == node ? node : nullptr);

@@ -8,6 +8,7 @@
 #include "harness/run/clients/node_clients.h"
 #include "harness/run/final/final_answers.h"
 #include "harness/run/final/final_calls.h"
+#include "harness/run/final/missed_writes.h"
 #include "harness/run/final/recovery.h"
 #include "harness/run/live/store_view.h"
 #include "harness/run/runner.h"
@@ -22,6 +23,7 @@ struct LastPhase {
   NodeClients& clients;
   const ClientPlaces& places;
   const FinalCalls& calls;
+  MissedWrites& missed;
   const std::vector<Node*>& nodes = clients.nodes();
 
   /// Pauses between two rounds, and starts those of the nodes whose servers have ended.
