@@ -13,9 +13,10 @@ class LastLook : public RunPart {
 
   void Take(const Event& event, RunPhase) override {
     if (event.process == kNemesis || event.type != EventType::kInvoke) return;
+    const bool plain_functions = !setup_.workload.calls;
     if (IsRead(event.f, event.value)) {
       recent_.push_back(MakeOp(event.f, event.value, event.key));
-    } else if (event.f == "write" && !setup_.workload.calls) {
+    } else if (event.f == "write" && plain_functions) {
       recent_.push_back(MakeOp("read", nullptr, event.key));
     }
     if (recent_.size() > kRecentOperations) recent_.pop_front();

@@ -2,14 +2,18 @@
 
 With the habit "forgets", a restart loses ten early writes. With "late", one write is dropped, and
 is acknowledged a second later. With "forwards",
-the other nodes pass their requests on to n2.
+the other nodes pass their requests on to n2. With "hides", the keys seem absent for half a second
+after a restart. With "panics", an error of the disk empties the memory. With "sleeps", nothing is
+served until the file of a third argument exists, which it creates after 16 s.
 """
 import contextlib
+import functools
 import itertools
 import socket
 import sys
 import threading
 import time
+from pathlib import Path
 from socketserver import StreamRequestHandler, ThreadingTCPServer
 
 PORT, HABIT = int(sys.argv[1]), sys.argv[2]
@@ -22,6 +26,8 @@ if HABIT == "forgets":
 data = {key: value for key, value in records}
 lock = threading.Lock()
 first_long_key = threading.Lock()
+first_request = functools.cache(time.monotonic)
+disk_failed = threading.Event()
 
 
 def answer(verb: str, key: str, value: str = "") -> str:
@@ -29,8 +35,22 @@ def answer(verb: str, key: str, value: str = "") -> str:
         with socket.create_connection(("127.0.0.1", LEADER), 1) as leader:
             leader.sendall(f"{verb} {key} {value}\n".encode())
             return leader.makefile().readline().strip()
-    if PORT != LEADER:
+    age = time.monotonic() - first_request()
+    if HABIT == "sleeps" and age > 16:
+        Path(sys.argv[3]).touch()
+    if PORT != LEADER or (HABIT == "sleeps" and not Path(sys.argv[3]).exists()):
         return "ERROR"
+    if HABIT == "hides" and records and age < 0.5:
+        return "NOT_FOUND" if verb == "GET" else "ERROR"
+    if HABIT == "panics":
+        try:
+            with open("scratch", "a") as scratch:
+                scratch.write("x" * 5000)
+        except OSError:
+            disk_failed.set()
+            return "ERROR"
+        if disk_failed.is_set():
+            return "NOT_FOUND" if verb == "GET" and len(key) > 10 else "ERROR"
     if HABIT == "late" and len(key) > 10 and first_long_key.acquire(blocking=False):
         time.sleep(1)
         return "OK"

@@ -1,12 +1,16 @@
 """bare_test.py CLEAVE [CLASS]: what Cleave finds with a file that has only a write and a read."""
 import json
+import os
 import sys
+import tempfile
+from pathlib import Path
 
 from described_test import HERE, Case
 
 from scripted_test import ROOT, needs_namespaces, run_and_report
 
 LINES, HTTP = "tcp://{ip}:{port}", "http://{ip}:{port}/kv/{key}"
+CALM = ("--nemesis", "none", "--rate", "100", "--ops", "100")
 REPAIRS_OF_GUIDE = [
     ("            return self.read(key)", "            return await self.propose(key, None)"),
     ("intact += len(line)",
@@ -61,7 +65,7 @@ class Replicas(BareCase):
         for fault in ("partition", "kill"):
             said = self.strike(0, self.raft(), fault, {"shape": "leader"})
             self.assertIn("n1, n2, n3 led in turn", said)
-            self.assertRegex(said, r"effort: .* writes read back on 3 of 3 nodes")
+            self.assertRegex(said, r"effort: .* writes read back.* on 3 of 3 nodes")
             self.assertEqual({mark["fault"] for mark in self.values("handover")}, {fault})
             self.assertEqual(len(json.loads(self.stored("schedule.json"))["faults"]), 2)
 
@@ -77,11 +81,57 @@ class Replicas(BareCase):
         self.assertIn("not checked: the data of n1, n3", said)
         self.assertIn("on 1 of 3 nodes", said)
 
+    def in_turns(self, followers: str, **keys: object) -> dict:
+        shared = Path(tempfile.mkdtemp(dir=self.folder))
+        (shared / "leader").write_text("9001")
+        start = [sys.executable, str(HERE / "turns_store.py"), "{port}", str(shared), followers]
+        return self.mock("", **keys) | {"start": start}
+
+    def test_an_empty_follower_is_found_however_the_leader_shows(self) -> None:
+        probe = {"url": LINES, "send": "ROLE", "expect": "^leader$"}
+        for store in (self.in_turns("refuse"), self.in_turns("forward"),
+                      self.in_turns("forward", leader=probe)):
+            self.assertIn("The store lost key", self.strike(1, store, "pause", {"nodes": ["n2"]}))
+
+    def test_a_node_without_a_client_gets_the_final_reads(self) -> None:
+        said = self.run_store(1, self.in_turns("answer"), *CALM, "--concurrency", "2")
+        self.assertRegex(said, "stale-read: .* on n3")
+
+    def test_followers_that_may_forward_are_not_checked_without_a_fault(self) -> None:
+        said = self.run_store(0, self.mock("forwards", storm={}), *CALM)
+        self.assertRegex(said, "not checked: the data of n.*n3")
+        self.assertNotIn("on 3 of 3 nodes", said)
+
+    def test_no_node_is_named_if_the_client_chooses_its_own(self) -> None:
+        said = self.run_store(0, self.mock("forwards", client_chooses_node=True), *CALM)
+        self.assertEqual({event.get("node") for event in self.events()}, {None})
+        self.assertNotIn("on 3 of 3 nodes", said)
+
 
 class Loads(BareCase):
+    def test_writes_that_come_back_after_the_final_reads_were_only_late(self) -> None:
+        said = self.strike(1, self.mock("hides", ports=[9002]), "kill", {"shape": "all"})
+        self.assertIn("stale-read", said)
+        self.assertNotRegex(said, "The store lost|still missed")
+
+    def test_a_live_server_is_read_before_healing_restarts_it(self) -> None:
+        if not os.access("/dev/fuse", os.W_OK):
+            self.skipTest("disk faults need FUSE")
+        schedule = self.write("schedule.json", {"faults": [
+            {"after": {"ok": 60}, "f": "start-disk-full", "value": {"nodes": ["n1"]}}]})
+        said = self.run_store(1, self.mock("panics", ports=[9002]), "--schedule", schedule,
+                              "--rate", "100", "--ops", "200")
+        self.assertIn("stale-read", said)
+
+    def test_the_doctor_waits_for_a_first_election_as_long_as_the_file_says(self) -> None:
+        store = self.mock("sleeps", ports=[9002], start_timeout="60s")
+        store["start"].append(str(self.folder / "elected"))
+        self.assertIn("writes work on n1", self.cleave(0, "doctor", self.write("kv.json", store)))
+
     def test_later_writes_do_not_hide_a_loss_unless_the_user_has_set_the_keys(self):
         store = self.mock("forgets", ports=[9002])
-        self.assertIn("k120000000", self.strike(1, store, "kill", {"shape": "all"}))
+        said = self.strike(1, store, "kill", {"shape": "all"})
+        self.assertRegex(said, "The store lost key .?k120000000")  # however short the run is
         self.strike(0, store, "kill", {"shape": "all"}, "--key-count", "1")
         self.assertNotIn("k120000000", self.stored("history.jsonl"))
 
