@@ -156,7 +156,8 @@ void Nemesis::TellActions() const {
 
 void Nemesis::State::Select(const Json& requested) {
   const FaultInfo* const last = std::exchange(row, &SelectedRow(*info, requested));
-  if (row != last && (row->separate || last->separate)) fault = row->make();
+  const auto own = [](const FaultInfo* one) { return one->separate || one->Has(kSendsRequests); };
+  if (row != last && (own(row) || own(last))) fault = row->make();
 }
 
 Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {

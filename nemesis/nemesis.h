@@ -49,6 +49,7 @@ class Nemesis : public NemesisDriver {
   const Schedule& schedule() const { return schedule_; }
   FaultContext& context() { return context_; }
   PointBook& points() { return points_; }
+  FatalFaults& fatal() { return fatal_; }
   NamedNodes& names() { return names_; }
   /// Tells `cues` when the main phase ends. If `planned`, operations take effect when `cues` has
   /// planned them. It must outlive the last operation.

@@ -136,6 +136,7 @@ class Package : public Generator {
       return op;
     }
     op.value = stream.shape.parameters;
+    if (SelectedRow(*stream.row, op.value).Has(kSendsRequests)) stream.due = INT64_MAX / 2;
     stream.recovered = INT64_MAX;
     stream.missing = stream.shape.nodes;
     if (stream.action == nullptr) return op;

@@ -11,6 +11,7 @@
 #include "nemesis/choice.h"
 #include "nemesis/exit_signs.h"
 #include "nemesis/faults.h"
+#include "nemesis/leaders/leader_storm.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/storm/storm.h"
 
@@ -72,7 +73,7 @@ FaultInfo StormRow() {
       .make = MakeStorm,
       .strikes = Strikes::kPackets,
       .needs = kPacketSockets,
-      .only_named = {kMembersStorm, kKillStorm, kPowerStorm},
+      .only_named = {kMembersStorm, kKillStorm, kPowerStorm, kLeadersStorm, kSnapshotsStorm},
       .only_by_name = true,
       .traits = kForcesElections | kNeedsLocalCluster | kNeedsAllMembers};
   AddSelectorRow(&row, kMembersStorm).traits |= kChangesMembers;
@@ -80,6 +81,11 @@ FaultInfo StormRow() {
   FaultInfo& power = AddSelectorRow(&row, kPowerStorm);
   power.traits |= kEndsServers | kKillsServers;
   power.also_needs = kFuse;
+  for (const char* shape : {kLeadersStorm, kSnapshotsStorm}) {
+    FaultInfo& scripted = AddSelectorRow(&row, shape);
+    scripted.traits |= kEndsServers | kKillsServers | kSendsRequests;
+    scripted.make = NewLeaderStorm;
+  }
   return row;
 }
 

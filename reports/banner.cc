@@ -44,6 +44,7 @@ std::string VerdictInWords(const std::string& verdict) {
 std::string Consequence(const ReportInput& input, const FirstViolation& first) {
   const std::string store = input.test ? input.test->target : "The store";
   if (first.checker == "recovery") return store + " did not recover.";
+  if (first.checker == "majorities") return store + " stopped serving.";
   if (first.checker == "crashes") return store + " crashed.";
   if (first.checker == "audit") return store + " failed the audit of its data.";
   const std::string broken = TextAt(DataOf(input.results, first.checker), "broken");

@@ -17,6 +17,9 @@ constexpr int64_t kRecentGroups = 6;
 /// At first, one of so many operations writes a key once, so that even a short stretch of a log has
 /// one. All are read at the end, so the gap grows: n operations leave at most 7 √n such keys.
 constexpr int64_t kFirstGapOfWritesOnce = 6, kKeysPerLongerGap = 25;
+/// A node that is away must learn of deletes too, perhaps from a snapshot. So after a fault, one of
+/// so many operations deletes an old key. Most keys stay, because a deleted one shows no loss.
+constexpr int64_t kDeleteAfterFault = 30, kKeysPerDelete = 3;
 constexpr int64_t kSweepTime = 120 * kSecond;
 
 struct ReadBackState {
@@ -25,6 +28,7 @@ struct ReadBackState {
   uint64_t seed = 0;
   int64_t invoked = 0, alert = 0;  // alert: answers until the last fault is no longer recent
   int64_t writes_once = 0, write_once_at = kFirstGapOfWritesOnce;  // the latter counts as `invoked`
+  size_t deleted = 0;
 };
 using SharedReadBack = std::shared_ptr<ReadBackState>;
 
@@ -37,6 +41,7 @@ class Revisits : public gen::Wrapper {
   Step Next(const Context& context, const GeneratorPtr& self) const override {
     if (!context.free.empty()) {
       if (std::optional<Op> op = DueRevisit()) return gen::Emit(context, std::move(*op), self);
+      if (std::optional<Op> op = DueDelete()) return gen::Emit(context, std::move(*op), self);
       if (std::optional<Op> op = DueWriteOnce()) return gen::Emit(context, std::move(*op), self);
     }
     Step step = gen::Ask(g_, context);
@@ -51,6 +56,10 @@ class Revisits : public gen::Wrapper {
       state_->sweep.Note(*event.op);
     }
     if (event.type == EventType::kOk) --state_->alert;
+    if (event.type == EventType::kOk && event.op->f == "delete") {
+      const std::optional<Op> due = DeleteOfOldKey();
+      state_->deleted += due && due->key == event.op->key;
+    }
     if (state_->sweep.WritesOnce(*event.op)) NoteWriteOnce(event);
     return Wrapper::Update(context, event, self);
   }
@@ -68,6 +77,19 @@ class Revisits : public gen::Wrapper {
     const bool recent = state_->alert > 0 && old > kRecentGroups && random.Chance(0.5);
     const int64_t place = random.Between(recent ? old - kRecentGroups : 0, old - 1);
     return sweep.Read(once ? sweep.written_once()[place] : place);
+  }
+
+  /// The next one, until a node has acknowledged it.
+  std::optional<Op> DeleteOfOldKey() const {
+    const FinalSweep& sweep = state_->sweep;
+    const size_t place = kKeysPerDelete * state_->deleted;
+    if (!sweep.how().remove || place >= sweep.written_once().size() / 2) return std::nullopt;
+    return sweep.how().remove(sweep.written_once()[place]);
+  }
+
+  std::optional<Op> DueDelete() const {
+    const bool due = state_->alert > 0 && state_->invoked % kDeleteAfterFault == 1;
+    return due ? DeleteOfOldKey() : std::nullopt;
   }
 
   std::optional<Op> DueWriteOnce() const {
@@ -121,6 +143,13 @@ void AddReadBack(const WorkloadOptions& options, ReadBack how, Workload* workloa
   workload->final_time = kSweepTime;
   workload->after_fault = [state] { state->alert = kAnswersAfterFault; };
   workload->coverage = [state] { return state->sweep.Coverage(); };
+  if (!state->sweep.how().write_once) return;
+  workload->write_once = [state] {
+    return state->sweep.how().write_once(kFirstKeyWrittenOnce + state->writes_once++);
+  };
+  workload->read_at_end = [state](const std::string& key) {
+    state->sweep.KeepWrittenOnce(MakeOp("write", nullptr, key));
+  };
 }
 
 void WriteUsedKeys(std::function<Op(int64_t key, int64_t n)> write, Workload* workload) {

@@ -17,6 +17,8 @@ struct ReadBack {
   bool by_refusal = false;
   /// If it is set, some operations write a key that nothing else writes. It needs a width of 1.
   std::function<Op(int64_t key)> write_once = nullptr;
+  /// If it is set too, some of those keys are deleted after faults.
+  std::function<Op(int64_t key)> remove = nullptr;
 };
 
 /// The final reads of a longer run are a sample of this many groups.

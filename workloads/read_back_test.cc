@@ -143,6 +143,20 @@ TEST(ReadBack, SomeKeysAreWrittenOnceAllThroughTheRunAndReadOnEveryNode) {
     EXPECT_LT(std::stoll(op.key.get<std::string>().substr(1)), 40);
 }
 
+TEST(ReadBack, AfterAFaultSomeOldKeysAreDeleted) {
+  for (const bool fault : {false, true}) {
+    const Workload workload =
+        FindWorkload("register")->make({.concurrency = 10, .writes_once = true});
+    if (fault) workload.after_fault();
+    auto deletes = Invocations(workload, 500);
+    std::erase_if(deletes, [](const SimulatedEvent& event) {
+      return event.op.f != "delete" || !IsKeyWrittenOnce(event.op.key.get<std::string>());
+    });
+    EXPECT_EQ(KeyNumbers(deletes).size() > 5, fault);
+    EXPECT_LT(deletes.size(), fault ? 20u : 1u);
+  }
+}
+
 TEST(ReadBack, AKeyThatIsWrittenOnceIsRecognisedByItsName) {
   const int64_t end = kFirstKeyWrittenOnce + kMostKeysWrittenOnce;
   for (const int64_t key : {kFirstKeyWrittenOnce, end - 1})

@@ -222,6 +222,9 @@ Workload MakeRegister(const WorkloadOptions& options) {
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
   ReadBack read_back = {.live = keys_at_once};
   if (options.writes_once) read_back.write_once = WriteOfFreshKey;
+  if (mix.deletes) {
+    read_back.remove = [](int64_t key) { return MakeOp("delete", nullptr, KeyName(key)); };
+  }
   AddReadBackOfRegisters(options, std::move(read_back), &workload);
   workload.write_again = [mix](int64_t n) {
     std::vector<Op> ops = {MakeOp("write", 1, KeyName(n))};

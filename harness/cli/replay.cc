@@ -11,6 +11,7 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
+#include "harness/run/record/severity.h"
 #include "harness/shrink/fix_verdict.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/night_builds.h"
@@ -105,7 +106,7 @@ class Replays {
                               const Say& say) {
     options.keep_all = true;
     options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
-      const auto stalls = [](const SeenAnomaly& seen) { return seen.name == kNoRecoveryAnomaly; };
+      const auto stalls = [](const SeenAnomaly& seen) { return IsStandstill(seen.name); };
       if (shares_machine && end == TrialEnd::kOther &&
           std::ranges::all_of(attempt.anomalies, stalls)) {
         end = TrialEnd::kUndecided;

@@ -27,6 +27,7 @@
 #include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_files.h"
 #include "harness/controller/plan/plan_points.h"
+#include "harness/controller/plan/plan_storm.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_look.h"
@@ -67,9 +68,15 @@ TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
   return outcome;
 }
 
+std::vector<std::string> FaultsWithIngredients(const Plan& plan) {
+  std::vector<std::string> faults = FaultsToEquip(plan);
+  std::ranges::move(EquipLeaderStorm(plan).faults, std::back_inserter(faults));
+  return faults;
+}
+
 /// Throws if this machine lacks a mechanism that a fault needs.
 void RequireMechanisms(const Plan& plan) {
-  for (const std::string& word : FaultsToEquip(plan)) {
+  for (const std::string& word : FaultsWithIngredients(plan)) {
     const FaultInfo& fault = *ResolveFault(word);
     std::string why = WhyImpossible(fault);
     if (why.empty()) {
@@ -90,7 +97,8 @@ std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
   if (remote) return remote;
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
   ReplaceFiles(plan.replaced_files);
-  LocalClusterOptions nodes = ClusterFor(FaultsToEquip(plan), plan.options.nodes, directory.path());
+  LocalClusterOptions nodes =
+      ClusterFor(FaultsWithIngredients(plan), plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
   nodes.core_files = plan.options.core_files;

@@ -5,9 +5,12 @@
 #include <iostream>
 
 #include "harness/base/suggest.h"
+#include "harness/controller/plan/plan_storm.h"
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
+#include "harness/explore/trial_faults.h"
 #include "harness/suite/results/refused_workload.h"
+#include "nemesis/registry.h"
 #include "reports/html.h"
 #include "targets/common/tuning/tuning.h"
 #include "workloads/own/api/api_plan.h"
@@ -28,6 +31,10 @@ class Explorer : public RunSearch {
     if (memory_.runs == 0) {
       for (const NightRun& run : earlier) memory_.Add(run);
       for (const NightRun& run : resumed) memory_.Add(run);
+    }
+    if (space_.setup().continues && resumed.empty()) {
+      tonight_.earlier_runs = memory_.runs;
+      tonight_.earlier = memory_.tries;
     }
     for (const NightRun& run : resumed) {
       if (DropRefusedChoice(run)) continue;
@@ -142,6 +149,11 @@ class Explorer : public RunSearch {
     try {
       const TestRequest options = space_.setup().parse(finding.words);
       const auto allowed = [this](const GivenOption& given) { return MayChoose(given); };
+      const TestOptions& chosen = options.options();
+      for (const std::string& avoided : AvoidedInStorm(space_.setup().avoid)) {
+        const bool has = std::ranges::count(chosen.storm_without, avoided) == 0;
+        if (has && AnyFaultHas(chosen.nemesis, kSendsRequests)) return false;
+      }
       return std::ranges::all_of(options.given(), allowed) && space_.Refusal(options).empty();
     } catch (const UsageError&) {
       return false;
@@ -165,6 +177,9 @@ class Explorer : public RunSearch {
       bundles.push_back(space_.RareVariant(one.first));
     bundles.push_back(space_.Variant(space_.base().target->storms.variant));
     for (const auto& one : space_.Values("load")) bundles.push_back(SearchSpace::Load(one.first));
+    for (const char* kind : {kLeadersKind, kSnapshotsKind}) {
+      if (space_.Has("order", kind)) bundles.push_back(OptionsOfLeaderStorm(space_, kind));
+    }
     for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {
         if (own == &option && text == given.text) return true;
@@ -172,7 +187,7 @@ class Explorer : public RunSearch {
     }
     if (option.Sets(&TestOptions::time_limit) || option.Sets(&TestOptions::rounds) ||
         option.Sets(&TestOptions::nemesis_interval) || option.Sets(&TestOptions::keep_going) ||
-        option.Sets(&TestOptions::skip_requests)) {
+        option.Sets(&TestOptions::skip_requests) || option.Sets(&TestOptions::recovery_time)) {
       return true;
     }
     constexpr int kMostClients = 20;  // Those of `api` follow the nodes, and are no dimension.

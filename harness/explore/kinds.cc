@@ -13,14 +13,16 @@ namespace cleave {
 
 const SearchPreferences& PreferencesOfSearch() {
   static const SearchPreferences preferences = {
-      // A storm has more elections and restarts in a second than any other run, and each sequence
-      // has shown bugs of real stores. So these two get half of the time. Crash points come next,
-      // because a store has dozens, and each takes a restart.
-      .kinds = {kMixedStormKind, kWrittenKind,  kStormKind,       kComposedKind, kMixedStormKind,
-                kPointsKind,     kWrittenKind,  kMaintenanceKind, kStormKind,    kWrittenKind,
-                kLargeValuesKind,
-                kMixedStormKind, kComposedKind, kRequestsKind,    kPointsKind,   kWrittenKind,
-                kRandomKind,     kPointsKind,   kMixedStormKind,  kCalmKind,     kRecoveryKind},
+      // A storm of leaders finds the most bugs of consensus, and its long runs get about
+      // half of the time. A store that cannot have it gets plain storms instead. Each sequence has
+      // shown bugs of real stores. Crash points come next, because a store has dozens, and each
+      // takes a restart.
+      .kinds = {kLeadersKind,     kWrittenKind,    kSnapshotsKind,   kLeadersKind,  kMixedStormKind,
+                kStormKind,       kComposedKind,   kLeadersKind,     kPointsKind,   kSnapshotsKind,
+                kWrittenKind,     kLeadersKind,    kMaintenanceKind, kStormKind,    kWrittenKind,
+                kLargeValuesKind, kLeadersKind,    kMixedStormKind,  kComposedKind, kRequestsKind,
+                kSnapshotsKind,   kPointsKind,     kWrittenKind,     kLeadersKind,  kRandomKind,
+                kPointsKind,      kMixedStormKind, kCalmKind,        kLeadersKind,  kRecoveryKind},
       // Three take a second each, and show whether a store keeps its basic promises. Two reach code
       // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Four
       // strike where no other replica repairs the damage. Then each other sequence runs once, and
@@ -37,13 +39,15 @@ const SearchPreferences& PreferencesOfSearch() {
                 .most_seconds = 10,
                 .work_per_overhead = 0.5,
                 .sequences = 3,
-                .composed = 2},
+                .composed = 2,
+                .rounds = 40},
       .late = {.seconds = 10,
                .seconds_at_points = 24,
                .most_seconds = 75,
                .work_per_overhead = 3,
                .sequences = 5,
-               .composed = 5},
+               .composed = 5,
+               .rounds = 100},
       // Restarts, absences and admin operations make nodes need snapshots. The others keep the
       // store from committing, so they are rarer. The first run has the likely ones.
       .storm = {.members = 0.3,
@@ -80,6 +84,21 @@ const RunKind& RunKindNamed(const std::string& name) {
        .clients = {10, 5, 20},
        .timeouts = {"2s", "500ms"},
        .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kBallastLoad, kBurstLoad}},
+      // These two send their own requests. The clients only make the final reads.
+      {.name = kLeadersKind,
+       .workloads = {},
+       .thresholds = {kVaried, kSmall},
+       .nodes = {3, 3, 3, 3, 3, 3, 3, 5, 5, 4},
+       .rates = {300},
+       .clients = {20},
+       .timeouts = {"2s"}},
+      {.name = kSnapshotsKind,
+       .workloads = {},
+       .thresholds = {kSmall},
+       .nodes = {3},
+       .rates = {300},
+       .clients = {20},
+       .timeouts = {"2s"}},
       // A follower needs a snapshot only if the log grows while it is away.
       {.name = kMixedStormKind,
        .workloads = {kKeepsWrites},

@@ -21,6 +21,8 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kRequestsKind[] = "requests", kStormKind[] = "storms",
                       kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
                       kLargeValuesKind[] = "large-values";
+/// Each is also the selector of its storm.
+inline constexpr char kLeadersKind[] = "leaders", kSnapshotsKind[] = "snapshots";
 inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
                       kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
 
@@ -44,7 +46,10 @@ struct RunKind {
   std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
   InTurn<int> value_sizes = {};        // bytes; empty: the workload's own values
 
-  bool IsStorm() const { return name == kStormKind || name == kMixedStormKind; }
+  bool SendsOwnRequests() const { return name == kLeadersKind || name == kSnapshotsKind; }
+  bool IsStorm() const {
+    return name == kStormKind || name == kMixedStormKind || SendsOwnRequests();
+  }
 };
 
 /// Any other name is taken for a run whose faults do not vary.
@@ -55,6 +60,7 @@ struct RunLength {
   double most_seconds;                // of faults that may end at any time, on a quick store
   double work_per_overhead;           // Starting, stopping and judging are the overhead.
   size_t sequences, composed;         // in one run, at least
+  int rounds;                         // of a storm of leaders
 };
 
 /// The chances of a mixed storm's ingredients.

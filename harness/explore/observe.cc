@@ -13,6 +13,7 @@
 #include "harness/suite/run_files.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "nemesis/storm/storm.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
 
@@ -70,6 +71,10 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     if (no_election && choice.starts_with("order=") && RunKindNamed(value).IsStorm()) continue;
     const std::string fault = RequestedFault(value).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
+  }
+  for (const Json& unseen : ListAt(DataOf(results, "snapshots"), "unseen")) {
+    if (unseen == StormWord(kSnapshotsStorm)) covered.erase(std::string("order=") + kSnapshotsKind);
+    if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
   }
   if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 

@@ -8,6 +8,7 @@
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/explore/kinds.h"
 #include "harness/explore/store_traits.h"
+#include "harness/explore/trial_faults.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/target.h"
@@ -370,8 +371,9 @@ std::vector<std::string> SearchSpace::SurvivedStorms() const {
   if (!GetsStorms(base_) || !survived("partition") || !survived("hold")) return {};
   std::vector<std::string> words;
   for (const std::string& shape : StormShapes()) {
-    const std::string word = kStorm + (":" + shape);
+    const std::string word = StormWord(shape);
     const FaultInfo& row = *ResolveFault(word);
+    if (row.Has(kSendsRequests)) continue;  // It is a kind of run, and mixes with no other fault.
     if (row.Has(kChangesMembers) && !(storms.changes_members && survived("membership"))) continue;
     if (row.Has(kKillsServers) && !(survived("kill") && survived(shape))) continue;
     words.push_back(word);
@@ -462,7 +464,12 @@ void SearchSpace::AddLargeValues() {
 
 void SearchSpace::AddFocusedKinds() {
   const bool storms = Has("fault", kStorm);
-  AddKind(kStormKind, storms);
+  for (const char* kind : {kLeadersKind, kSnapshotsKind}) {
+    AddKind(kind, storms && !IsAvoided(limits_.avoid, kStorm, kind) &&
+                      (Fixed("workload") || Has("workload", TestOptions().workload)) &&
+                      Refusal(OptionsOfLeaderStorm(*this, kind)).empty());
+  }
+  AddKind(kStormKind, storms && !Has("order", kLeadersKind));
   AddKind(kMixedStormKind, storms);
   if (const std::string& variant = base_.target->storms.variant; storms && !variant.empty()) {
     const std::string why_not = Refusal(Variant(variant));

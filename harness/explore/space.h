@@ -24,6 +24,7 @@ struct ExploreSetup {
   std::filesystem::path memory;
   std::vector<KnownBug> bugs;  // of the target
   bool favour_new = false;
+  bool continues = false;  // the earlier searches, which a given seed must not do
   bool has_known_failures = false;
   bool nested = false;  // the request has a rare variant, or a single node
   /// The planner and the parser of `cleave test`. Both throw UsageError. Only variants and the

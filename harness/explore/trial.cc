@@ -135,6 +135,9 @@ class Trial {
 
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
+    if (kind.SendsOwnRequests()) {
+      return TraitsOfWorkload(turns_.PickListed(space_, "workload", {TestOptions().workload}));
+    }
     const WorkloadClass wanted = WantedWorkloads();
     // The space knows only of this workload that it takes large values.
     const auto fits = [&](const std::string& one) {
@@ -226,7 +229,11 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
     kinds.push_back(kind);
     if (isolation && space.Has("order", kind)) kinds.emplace_back(kCalmKind);
   }
-  return turns.PickListed(space, "order", kinds);
+  // These runs are long, and a store may have no elections, or no snapshots within reach.
+  return turns.PickListed(space, "order", kinds, [&turns](const std::string& kind) {
+    const ChoiceCounts::Count& count = turns.tonight().Of("order=" + kind);
+    return !RunKindNamed(kind).SendsOwnRequests() || count.missed <= count.ended;
+  });
 }
 
 ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, ChoiceTurns& turns,

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/plan/plan_actions.h"
+#include "harness/controller/plan/plan_storm.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
@@ -35,6 +36,7 @@ class FaultChooser {
 
   TrialFaults Choose() {
     const std::string& kind = turns_.kind().name;
+    if (turns_.kind().SendsOwnRequests()) return ChooseLeaderStorm();
     const bool calm = kind == kCalmKind || kind == kRequestsKind;
     std::string rhythm;
     if (!calm && !turns_.kind().IsStorm()) {
@@ -153,6 +155,19 @@ class FaultChooser {
     Scatter(kBeatsPerFault * beat_);
   }
 
+  TrialFaults ChooseLeaderStorm() {
+    // A short search must outlast a majority that is stuck. A slow store still gets several times
+    // its longest election, and ten times its start.
+    constexpr double kRecoverySeconds = 20, kFailoversPerRecovery = 10, kMostSecondsOfRound = 30;
+    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name);
+    if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(turns_.Length().rounds));
+    const double recovery = std::max(kRecoverySeconds, kFailoversPerRecovery * trial_.failover);
+    Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
+    SetInterval(0.5);
+    run_.seconds = kMostSecondsOfRound * turns_.Length().rounds;
+    return run_;
+  }
+
   /// Makes room for several elections, and returns the seconds of one; 0 if that is unknown.
   double StretchStorm() {
     constexpr double kElectionsOfStorm = 8, kSlowElection = 2;
@@ -165,7 +180,7 @@ class FaultChooser {
 
   /// It lasts for the whole run. The chase comes first, because it has the most elections.
   void AddStorm() {
-    if (turns_.RunsOfKind() == 0) MayAdd(1, {kStorm + std::string(":") + kChaseStorm});
+    if (turns_.RunsOfKind() == 0) MayAdd(1, {StormWord(kChaseStorm)});
     if (faults_.empty()) AddShapeOf(kStorm);
     StretchStorm();
     SetInterval(run_.seconds / 4);
@@ -175,7 +190,7 @@ class FaultChooser {
   /// changes of members the restarts come from the fault kill.
   void AddMixedStorm() {
     const StormIngredients& chance = PreferencesOfSearch().storm;
-    const auto storm = [](const std::string& shape) { return kStorm + (":" + shape); };
+    const auto storm = StormWord;
     const bool members = MayAdd(chance.members, {storm(kMembersStorm)});
     if (!members) MayAdd(chance.restarts, {storm(kKillStorm), storm(kPowerStorm)});
     if (faults_.empty() && !MayAdd(1, {storm(kPlainStorm), storm(kChaseStorm)})) AddShapeOf(kStorm);
@@ -250,6 +265,18 @@ class FaultChooser {
     });
   }
 
+  /// Whether earlier searches have played it more often than another. The first of all has the
+  /// power loss that no search may lack.
+  bool IsAhead(const std::string& sequence) const {
+    const auto runs = [this](const auto& one) {
+      return turns_.tonight().Earlier("sequence=" + one);
+    };
+    return sequence != PreferencesOfSearch().first_sequences[0] &&
+           std::ranges::any_of(space_.Values("sequence"), [&](const auto& other) {
+             return runs(other.first) < runs(sequence);
+           });
+  }
+
   void AddWritten() {
     const bool surveys = HasUntriedSequence(space_, turns_.tonight());
     size_t count = CountFor(kBeatsPerSequence, turns_.Length().sequences);
@@ -260,14 +287,14 @@ class FaultChooser {
     const auto fits = [&](const std::string& one) {
       return Agrees(SequenceNamed(one)) && !(surveys && turns_.tonight().Tried(one));
     };
-    const auto cheap_first = [surveys](const std::string& one, double weight) {
-      return surveys && !SequenceNamed(one).prefers.empty() ? 0 : weight;
+    const auto cheap_first = [&](const std::string& one, double weight) {
+      return surveys && (!SequenceNamed(one).prefers.empty() || IsAhead(one)) ? 0 : weight;
     };
     std::vector<std::string> names;
     while (names.size() < count) {
       std::string name;
       for (const std::string& first : PreferencesOfSearch().first_sequences) {
-        if (!name.empty() || turns_.tonight().Tried(first)) continue;
+        if (!name.empty() || turns_.tonight().Tried(first) || IsAhead(first)) continue;
         name = Pick("sequence", [&first](const auto& one) { return one == first; });
       }
       if (name.empty()) name = turns_.Pick(space_, "sequence", fits, cheap_first);
@@ -350,6 +377,17 @@ class FaultChooser {
 };
 
 }  // namespace
+
+TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind) {
+  TestRequest options;
+  if (!space.Fixed("workload")) options.Set(&TestOptions::workload, TestOptions().workload);
+  options.Add(TestOptionNamed("nemesis"), StormWord(kind));
+  const std::set<std::string> avoided = AvoidedInStorm(space.setup().avoid);
+  if (avoided.empty()) return options;
+  options.Add(TestOptionNamed("storm-without"),
+              Join(std::vector(avoided.begin(), avoided.end()), ","));
+  return options;
+}
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial) { return FaultChooser(trial).Choose(); }
 

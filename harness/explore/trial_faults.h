@@ -21,4 +21,7 @@ struct TrialSoFar {
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial);
 
+/// What a run of kLeadersKind or kSnapshotsKind always has.
+TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind);
+
 }  // namespace cleave

@@ -27,6 +27,10 @@ bool ChoiceCounts::Tried(const std::string& sequence) const {
   return count.begun > std::min(count.missed, 1);
 }
 
+size_t ChoiceCounts::Earlier(const std::string& choice) const {
+  return static_cast<size_t>(CountIn(earlier, choice));
+}
+
 bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight) {
   return std::ranges::any_of(space.Values("sequence"),
                              [&tonight](const auto& one) { return !tonight.Tried(one.first); });
@@ -43,9 +47,13 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs) {
 
 void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
   counts->all.seconds += run.first.seconds;
+  const std::string kind = ValueChosen(run.explored, "order=");
+  const bool scripted = RunKindNamed(kind).SendsOwnRequests() && run.first.verdict == "valid";
   for (const std::string& choice : run.explored.chosen) {
     ChoiceCounts::Count& count = counts->choices[choice];
-    if (choice.starts_with("sequence=") && std::ranges::count(run.explored.covered, choice) == 0) {
+    const bool may_miss =
+        choice.starts_with("sequence=") || (scripted && choice == "order=" + kind);
+    if (may_miss && std::ranges::count(run.explored.covered, choice) == 0) {
       ++count.missed;
       continue;
     }
@@ -59,7 +67,9 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
   counts->strain = 0.6 * counts->strain + (WasSlow(run) ? 0.4 : 0);
 }
 
-size_t ChoiceTurns::RunsOfKind() const { return CountIn(tonight_.all.by_kind, kind_->name); }
+size_t ChoiceTurns::RunsOfKind() const {
+  return CountIn(tonight_.all.by_kind, kind_->name) + tonight_.Earlier("order=" + kind_->name);
+}
 
 bool ChoiceTurns::IsEarly() const {
   return tonight_.all.begun < PreferencesOfSearch().early_runs &&
@@ -110,6 +120,11 @@ std::string ChoiceTurns::PickListed(const SearchSpace& space, const std::string&
     return !space.Has(dimension, value) || (fits && !fits(value));
   });
   const size_t run = dimension == "order" ? tonight_.all.begun : RunsOfKind();
+  // Each search has the same first kind. Then it goes on where the earlier ones have stopped.
+  if (dimension == "order" && listed.size() > 1) {
+    const auto done = static_cast<ptrdiff_t>(tonight_.earlier_runs % (listed.size() - 1));
+    std::rotate(listed.begin() + 1, listed.begin() + 1 + done, listed.end());
+  }
   if (run < listed.size()) listed = {listed[run]};
   return Pick(space, dimension, fits, [&listed](const std::string& value, double) {
     return static_cast<double>(std::ranges::count(listed, value));

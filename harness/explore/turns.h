@@ -12,14 +12,18 @@ namespace cleave {
 struct ChoiceCounts {
   struct Count {
     int begun = 0, ended = 0, failed = 0;
-    int missed = 0;  // runs that ended before they came to this sequence
+    int missed = 0;  // runs that did not cover this sequence, or this storm of leaders
     double seconds = 0;
     std::map<std::string, int> by_kind = {};  // the runs that have begun
   };
   const Count& Of(const std::string& choice) const;
   /// Whether a run has played this sequence, is playing it, or has missed it twice.
   bool Tried(const std::string& sequence) const;
+  size_t Earlier(const std::string& choice) const;
 
+  /// The runs of the searches that this one continues, and those of each choice.
+  size_t earlier_runs = 0;
+  std::map<std::string, double> earlier;
   Count all;
   std::map<std::string, Count> choices;
   double strain = 0;  // the share of recent runs in which the store answered slowly
@@ -51,7 +55,7 @@ class ChoiceTurns {
   const std::vector<std::string>& chosen() const { return chosen_; }
   const ChoiceCounts& tonight() const { return tonight_; }
   const RunKind& kind() const { return *kind_; }
-  /// How many runs of this kind have begun before.
+  /// How many runs of this kind have begun before, also in the searches that this one continues.
   size_t RunsOfKind() const;
   bool IsEarly() const;
   const RunLength& Length() const;

@@ -20,6 +20,7 @@ class ActionBoard;
 class ClientRelay;
 class CommandGuard;
 class NodeClients;
+struct LeaderStormStage;
 class StoreView;
 
 inline constexpr char kProxyRole[] = "proxy";
@@ -55,6 +56,7 @@ struct FaultContext {
   StoreView* view = nullptr;
   /// Healing calls this before it stops servers that may still run. May be empty.
   std::function<asio::awaitable<void>(std::vector<Node*>)> before_restart = nullptr;
+  LeaderStormStage* leader_storm = nullptr;  // only in a run with a fault that kSendsRequests
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();
@@ -111,6 +113,7 @@ enum FaultTrait : unsigned {
   kForcesElections = 1 << 17,    // it cuts off one node after the other, with calm rounds between
   kHasFallback = 1 << 18,        // it does less if the machine lacks FaultInfo::also_needs
   kFreezesMembers = 1 << 19,     // in a run with it, the target cannot change its members
+  kSendsRequests = 1 << 20,      // it takes the place of the clients, and lasts for the whole run
 };
 
 /// Which exits of a server a fault excuses: see docs/reference/runs.md.

@@ -112,8 +112,9 @@ struct Workload {
   bool usual_values = true;
   /// The later stages of the final reads, if the store promises only to converge; else nullptr.
   std::shared_ptr<ConvergenceReads> convergence = nullptr;
-  /// Adds a key of NodeClients::UnusedKey to the final reads. Empty if the workload has no such
-  /// keys.
+  /// For requests beside the generator's: a write to a new key, which nothing else writes, and a
+  /// way to add that key to the final reads. Both are empty if the workload has no such keys.
+  std::function<Op()> write_once = nullptr;
   std::function<void(const std::string& key)> read_at_end = nullptr;
 };
 

@@ -298,7 +298,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   original.has_keys = stored.history.keys().size() > 1 ||
                       std::ranges::any_of(stored.history.operations(), is_transaction);
   original.has_roles = !stored.test->roles.empty();
-  original.about_time = name == "did-not-recover";
+  original.about_time = IsStandstill(name);
   ReadRoundsAndStalls(stored, phase, &original);
   PlanRepetitions(stored, phase, &original);
   return original;

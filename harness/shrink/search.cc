@@ -20,9 +20,9 @@ struct ShrinkPass {
   bool major;
 };
 constexpr ShrinkPass kShrinkPasses[] = {
-    {FewerLines, true}, {FewerFaults, true},   {WithoutStorms, true},  {FoldedFaults, true},
-    {LeastLoad, true},  {FewerNodes, false},   {PlainerStorms, false}, {LessTime, false},
-    {LessLoad, false},  {PlainerRoles, false},
+    {FewerLines, true}, {FewerFaults, true}, {WithoutStorms, true}, {FoldedFaults, true},
+    {LeastLoad, true},  {FewerNodes, false}, {FewerRounds, false},  {PlainerStorms, false},
+    {LessTime, false},  {LessLoad, false},   {PlainerRoles, false},
 };
 
 Scenarios Joined(Scenarios first, const Scenarios& second) {

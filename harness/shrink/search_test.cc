@@ -153,6 +153,19 @@ TEST(ShrinkSearch, AStormKeepsTheRoundsBeforeTheAnomaly) {
             (std::vector<std::string>{"at 1 s: storm rounds", "at 2 s: end storm"}));
 }
 
+TEST(ShrinkSearch, AStormOfLeadersLosesTheRoundsThatDoNotMatter) {
+  const Original run = StormyRun("leaders");
+  const Json last = LastRounds(run, run.recorded).at(0).schedule.faults[0].value;
+  EXPECT_EQ(last["seed"], run.recorded.schedule.faults[0].value["seed"]);
+  ModelTrials trials(1, [](const Scenario& s) {
+    if (!HasStorm(s)) return false;
+    const Json rounds = s.schedule.faults[0].value.value("rounds", Json::array({135}));
+    return std::count(rounds.begin(), rounds.end(), 135) > 0;
+  });
+  const Scenario shrunk = Shrink(run, trials, {4, 3600}).steps.back().scenario;
+  EXPECT_EQ(shrunk.schedule.faults[0].value["rounds"], Json::array({135}));
+}
+
 TEST(ShrinkSearch, AShortStormThatMissesOnceIsStillTaken) {
   int short_runs = 0;
   ModelTrials trials(1, [&](const Scenario& s) {

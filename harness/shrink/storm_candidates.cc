@@ -5,6 +5,7 @@
 #include "harness/base/json_reader.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/shrink/edits.h"
+#include "nemesis/leaders/leader_storm.h"
 #include "nemesis/points/log_stall_fault.h"
 #include "nemesis/storm/storm.h"
 
@@ -43,6 +44,27 @@ std::vector<std::string> SuspectLines(const Original& original, const Scenario& 
   return lines;
 }
 
+bool StartsLeaderStorm(const ScheduledFault& fault) {
+  return StartsStorm(fault) && InfoOf(fault).Has(kSendsRequests);
+}
+
+/// Lets a storm of leaders repeat the rounds that it played from `begin` to `end`. Returns the time
+/// of its plain first rounds, which come before them.
+int64_t KeepRounds(const Original& original, int64_t begin, int64_t end, ScheduledFault* start) {
+  const int nodes = original.recorded.schedule.nodes;
+  const LeaderStormPlan plan = ReadLeaderStorm(start->value);
+  const std::span times(std::ranges::lower_bound(original.rounds, start->at),
+                        original.rounds.end());
+  std::vector<int64_t> kept;
+  for (int64_t place = nodes; place < std::ssize(times) && times[place] < end; ++place) {
+    if (times[place] <= begin) kept.clear();
+    kept.push_back(DrawLeaderRound(plan, nodes, place).number);
+  }
+  if (kept.empty()) return 0;
+  start->value["rounds"] = kept;
+  return times[nodes] - start->at;
+}
+
 /// Keeps the faults of these kinds, and cuts them to the time from `begin` to `end`.
 Scenario Window(const Original& original, const std::set<std::string>& kinds, int64_t begin,
                 int64_t end) {
@@ -56,7 +78,9 @@ Scenario Window(const Original& original, const std::set<std::string>& kinds, in
       continue;
     if (!kinds.contains(InfoOf(start).name)) continue;
     kept.insert(i);
-    if (!StartsStorm(start)) continue;
+    if (StartsLeaderStorm(start))
+      begin -= std::min(begin, KeepRounds(original, begin, end, &start));
+    if (!StartsStorm(start) || StartsLeaderStorm(start)) continue;
     const auto skipped = [&](int64_t round) { return round >= start.at && round < begin; };
     start.value["seed"] =
         CountAt(start.value, "seed") + std::ranges::count_if(original.rounds, skipped);
@@ -185,12 +209,33 @@ Scenarios WithoutStorms(const Original&, const Scenario& scenario) {
   return list;
 }
 
+Scenarios FewerRounds(const Original&, const Scenario& scenario) {
+  Scenarios list;
+  for (size_t i = 0; i < scenario.schedule.faults.size(); ++i) {
+    if (!StartsLeaderStorm(scenario.schedule.faults[i])) continue;
+    const LeaderStormPlan plan = ReadLeaderStorm(scenario.schedule.faults[i].value);
+    const auto changed = [&](const std::string& change) -> Json& {
+      list.emplace_back(scenario).change = "the storm without " + change;
+      return list.back().schedule.faults[i].value;
+    };
+    for (size_t place = 0; place < plan.rounds.size() && plan.rounds.size() > 1; ++place) {
+      changed("round " + std::to_string(plan.rounds[place]))["rounds"].erase(place);
+    }
+    // These say the most about the cause.
+    for (const std::string ingredient : {"kill", "power-loss", "absence", "tail"}) {
+      std::set<std::string> without = plan.without;
+      if (without.insert(ingredient).second) changed(ingredient)["without"] = without;
+    }
+  }
+  return list;
+}
+
 Scenarios PlainerStorms(const Original&, const Scenario& scenario) {
   Scenario plain = scenario;
   plain.change = "storms without extras";
   bool changed = false;
   for (ScheduledFault& fault : plain.schedule.faults) {
-    if (!StartsStorm(fault)) continue;
+    if (!StartsStorm(fault) || StartsLeaderStorm(fault)) continue;
     changed = changed || TextAt(fault.value, "shape", kPlainStorm) != kPlainStorm;
     fault.value["shape"] = kPlainStorm;
   }

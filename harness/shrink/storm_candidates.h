@@ -22,6 +22,8 @@ Scenarios LastRounds(const Original& original, const Scenario& scenario);
 Scenarios Handovers(const Original& original, const Scenario& scenario);
 /// A partition or a kill of the leader in place of each storm.
 Scenarios WithoutStorms(const Original& original, const Scenario& scenario);
+/// A storm of leaders without one of its rounds, or without one ingredient.
+Scenarios FewerRounds(const Original& original, const Scenario& scenario);
 /// Storms without their bursts, crashes and changes of members.
 Scenarios PlainerStorms(const Original& original, const Scenario& scenario);
 

@@ -1,6 +1,7 @@
 // See tolerance.h.
 #include "harness/shrink/tolerance.h"
 
+#include "harness/base/json_at.h"
 #include "nemesis/choice.h"
 #include "reports/html.h"
 
@@ -67,6 +68,8 @@ void Tolerance::Include(const Scenario& original) {
     if (!InfoOf(fault).Has(kForcesElections)) continue;
     allow_minority("");
     cuts_all_links_ = true;
+    const Json& without = ListAt(fault.value, "without");
+    if (std::count(without.begin(), without.end(), "kill") > 0) continue;
     if (InfoOf(fault).Has(kKillsServers)) allow_minority("kill");
   }
 }

@@ -15,6 +15,7 @@
 #include "harness/run/logins/secret_arguments.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/run/record/severity.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/stopwatch.h"
 #include "reports/frame.h"
@@ -150,10 +151,9 @@ std::string MoveRun(const fs::path& store, const fs::path& to) {
 /// Servers stop on a full disk, and when a scheduler signals every process of a job. Neither
 /// excuses wrong data.
 bool ShowsWrongData(const RunAttempt& attempt) {
-  return std::any_of(attempt.anomalies.begin(), attempt.anomalies.end(),
-                     [](const SeenAnomaly& seen) {
-                       return seen.name != "did-not-recover" && seen.name != "crashed";
-                     });
+  return std::any_of(
+      attempt.anomalies.begin(), attempt.anomalies.end(),
+      [](const SeenAnomaly& seen) { return !IsStandstill(seen.name) && seen.name != "crashed"; });
 }
 
 /// Whether the run has a verdict that a repetition must not replace.

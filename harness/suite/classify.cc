@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "harness/base/words.h"
+#include "harness/run/record/severity.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/results/refused_workload.h"
 
@@ -118,7 +119,8 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
 }
 
 bool OnlyDidNotRecover(const NightRun& run) {
-  return run.status == RunStatus::kFailed && run.causes == Patterns{"did-not-recover"};
+  return run.status == RunStatus::kFailed && !run.causes.empty() &&
+         std::ranges::all_of(run.causes, IsStandstill);
 }
 
 }  // namespace

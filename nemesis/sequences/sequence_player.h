@@ -43,6 +43,8 @@ struct SequenceStage {
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and
 /// {"failover-ms": N} when the store has got over the loss of its leader.
 inline constexpr char kSequenceEvent[] = "sequence";
+/// It lists the "sequences" that have waited for a snapshot, if the run has shown none.
+inline constexpr char kNoSnapshotEvent[] = "no-snapshot";
 
 struct PlayedSequences {
   GeneratorPtr generator;                     // for the nemesis

@@ -66,10 +66,7 @@ class Storm : public Fault {
     if (std::ranges::count(shapes, shape) == 0) {
       throw FaultError(UnknownWord("selector of fault storm", shape, shapes));
     }
-    CompleteNumber(kSeedNumber, context.random, &parameters);
-    if (parameters.contains("timeout-ms")) {
-      CompleteNumber({"timeout-ms", 1, 1, 60'000}, context.random, &parameters);
-    }
+    CompleteStormNumbers(context.random, &parameters);
     co_return parameters;
   }
 
@@ -138,6 +135,13 @@ class Storm : public Fault {
 };
 
 }  // namespace
+
+void CompleteStormNumbers(Random& random, Json* parameters) {
+  CompleteNumber(kSeedNumber, random, parameters);
+  if (parameters->contains("timeout-ms")) {
+    CompleteNumber({"timeout-ms", 1, 1, 60'000}, random, parameters);
+  }
+}
 
 std::unique_ptr<Fault> MakeStorm() { return std::make_unique<Storm>(); }
 

@@ -10,10 +10,19 @@ inline constexpr char kStorm[] = "storm";
 inline constexpr char kPlainStorm[] = "rounds", kChaseStorm[] = "chase",
                       kMembersStorm[] = "members", kKillStorm[] = "kill",
                       kPowerStorm[] = "power-loss";
+/// These two have a script of their own: see nemesis/leaders.
+inline constexpr char kLeadersStorm[] = "leaders", kSnapshotsStorm[] = "snapshots";
 
 inline std::vector<std::string> StormShapes() {
-  return {kPlainStorm, kChaseStorm, kMembersStorm, kKillStorm, kPowerStorm};
+  return {kPlainStorm, kChaseStorm,   kMembersStorm,  kKillStorm,
+          kPowerStorm, kLeadersStorm, kSnapshotsStorm};
 }
+
+/// As --nemesis has it: "storm:chase".
+inline std::string StormWord(const std::string& shape) { return kStorm + (":" + shape); }
+
+/// Chooses or checks the parameters "seed" and "timeout-ms".
+void CompleteStormNumbers(Random& random, Json* parameters);
 
 std::unique_ptr<Fault> MakeStorm();
 

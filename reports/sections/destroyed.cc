@@ -126,6 +126,11 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
   AddDiskCalls(last, &sentences);
   AddDamage(fault.injected, &sentences);
   AddLinks(last, &sentences);
+  if (last.contains("longest-absence")) {
+    sentences.push_back("It had " + CountOf(CountAt(last, "rounds"), "round") + " and " +
+                        CountOf(CountAt(last, "kills") + CountAt(last, "power-losses"), "restart") +
+                        ", " + Grouped(CountAt(last, "power-losses")) + " after a power loss.");
+  }
   if (last.contains("cuts-of-loudest")) {
     sentences.push_back("It played " + CountOf(CountAt(last, "rounds"), "round") +
                         ", and cut the loudest node off in " +

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/run/record/responses.h"
+#include "harness/run/record/severity.h"
 #include "reports/drawing/diagram.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -156,7 +157,7 @@ std::string ResponsesOfAnomaly(const Json& detail) {
 std::string ProofOf(const Json& anomaly) {
   const std::string why = WhyItIsWrong(TextAt(anomaly, "explanation"));
   const std::string name = TextAt(anomaly, "name");
-  const bool quotes_log = name == "crashed" || name == "did-not-recover";
+  const bool quotes_log = name == "crashed" || IsStandstill(name);
   const std::string words = quotes_log ? WhatHappened(why) : why;
   if (why.empty()) return "";
   return "<p class=\"explanation\">" + WithCode(words) + "</p>" +

@@ -113,11 +113,12 @@ std::vector<TimedLine> RoundsBefore(const ReportInput& input, int64_t moment, si
     const int64_t time = clock.At({0, static_cast<int64_t>(CountAt(round, "time"))});
     if (time > moment) break;
     if (!round.is_object()) continue;
+    const std::string of_links = TextAt(round, "links") + ", after " +
+                                 CountOf(CountAt(round, "after-messages"), "message") + "; " +
+                                 TextAt(round, "loudest") + " was the loudest";
     rounds.push_back({time, LineKind::kFault, "",
                       "round " + std::to_string(CountAt(round, "round")) + ": " +
-                          TextAt(round, "links") + ", after " +
-                          CountOf(CountAt(round, "after-messages"), "message") + "; " +
-                          TextAt(round, "loudest") + " was the loudest"});
+                          TextAt(round, "story", of_links)});
     if (rounds.size() > most) rounds.pop_front();
   }
   return {rounds.begin(), rounds.end()};

@@ -72,6 +72,7 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
     if (!test.search_options.shrink_budget.empty())
       ParseDuration(test.search_options.shrink_budget);
     ExploreSetup setup = SetupOfRow(test, *suite, arguments.store);
+    setup.continues = arguments.seed.empty();
     const SearchSpace space(setup);
     const TestOptions& options = space.base().options;
     if (IsPiped(options.target) || IsPiped(options.schedule) || IsPiped(options.cluster)) {

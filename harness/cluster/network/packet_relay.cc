@@ -148,11 +148,8 @@ void PacketRelay::Pass(const Link& link, State& state, const Wire::Frame& frame)
   if (!due) return;
   Packet packet = {*due,        ++packets_, link, false, {frame.bytes.begin(), frame.bytes.end()},
                    frame.ticket};
-  if (Strikes(state, Disturbance::kReset) != nullptr && TurnIntoReset(packet.frame)) {
+  if (Strikes(state, Disturbance::kReset) != nullptr && Reset(packet)) {
     ++counts_[Disturbance::kReset];
-    std::vector<uint8_t> back = packet.frame;
-    TurnAround(back);
-    if (!cut_.contains({link.second, link.first})) wire_->Send(link.first, back, nullptr);
   }
   if (const Disturbance* corrupt = Strikes(state, Disturbance::kCorrupt)) {
     Random& random = state.rules[Disturbance::kCorrupt]->random;
@@ -170,6 +167,15 @@ void PacketRelay::Pass(const Link& link, State& state, const Wire::Frame& frame)
     packet.held_back = true;
   }
   waiting_.push(std::move(packet));
+}
+
+bool PacketRelay::Reset(Packet& packet) {
+  if (!TurnIntoReset(packet.frame)) return false;
+  std::vector<uint8_t> back = packet.frame;
+  TurnAround(back);
+  const auto [from, to] = packet.link;
+  if (!cut_.contains({to, from})) wire_->Send(from, back, nullptr);
+  return true;
 }
 
 std::optional<int64_t> PacketRelay::Due(State& state, int64_t now, size_t size) {
@@ -271,9 +277,12 @@ void PacketRelay::PassGate() {
     for (auto& [link, state] : links_) {
       for (; !state.at_gate.empty(); state.at_gate.pop_front()) {
         Packet& packet = state.at_gate.front();
-        if (gate_ && !gate_->Admit(link, PayloadSize(packet.frame), packet.due, Now())) break;
+        const bool dropped = gate_ && gate_->Drops(link, packet.due);
+        if (gate_ && !dropped && !gate_->Admit(link, PayloadSize(packet.frame), packet.due, Now()))
+          break;
         held_bytes_ -= packet.frame.size();
-        Send(packet);
+        if (dropped) ++lost_[link];
+        if (!dropped || Reset(packet)) Send(packet);
         again = true;
       }
     }

@@ -71,6 +71,8 @@ class PacketRelay {
   void Run();
   void Take(const Wire::Frame& frame);
   void Pass(const Link& link, State& state, const Wire::Frame& frame);
+  /// Turns a segment of TCP into a reset, and resets its sender. Returns false for other packets.
+  bool Reset(Packet& packet);
   /// When the packet is due, after the disturbances that keep the order; nothing if it is lost.
   std::optional<int64_t> Due(State& state, int64_t now, size_t size);
   /// Whether the link flaps and is down now.

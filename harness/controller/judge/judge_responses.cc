@@ -11,6 +11,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/severity.h"
 #include "targets/common/user/requests/meaning.h"
 
 namespace cleave {
@@ -73,8 +74,7 @@ std::string SentenceOfOperations(const ResponseKind& kind, const std::vector<std
 
 /// A repeated write brings back an old value, or counts twice. It removes nothing.
 bool RepeatCouldExplain(const Anomaly& anomaly) {
-  return anomaly.name != "lost" && anomaly.name != "diverged" &&
-         anomaly.name != "did-not-recover" &&
+  return anomaly.name != "lost" && anomaly.name != "diverged" && !IsStandstill(anomaly.name) &&
          anomaly.explanation.find("returned null") == std::string::npos;
 }
 

@@ -8,6 +8,7 @@
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_steps.h"
+#include "harness/controller/judge/judge_storm.h"
 #include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/position_check.h"
@@ -67,6 +68,7 @@ constexpr RunCheck kRunChecks[] = {
      NameOfFirstAnomaly},
     {"stops", SummarizeStops},
     {"members", JudgeMembers, NameOfFirstAnomaly},
+    {"majorities", JudgeMajorities, NameOfFirstAnomaly},
     {"terms", JudgeTerms, NameOfFirstAnomaly},
     {"replicas", JudgePositions, KindOfFirstAnomaly},
     {"rules", JudgeRules, HeadlineOfRules},
@@ -79,6 +81,7 @@ constexpr RunCheck kRunChecks[] = {
     {"schedule", JudgeSchedule},
     {.name = "schedule-steps", .judge = JudgeSteps, .amend = WithdrawProofOfFaults},
     {"sequences", JudgeSequences, HeadlineOfRefusals},
+    {"snapshots", NoteMissingSnapshots},
     {"requests", JudgeRequestsBeside},
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
     {"workload", JudgeUnsentFunctions, HeadlineOfRefusals},

@@ -76,7 +76,8 @@ void SetUpOvertime(const LiveRun& run) {
     return std::nullopt;
   };
   // A search chooses the length of its first storms before it knows the store's timers.
-  stage.least_time = [&nemesis, in_search = plan.search_ends.has_value()](const std::string& f) {
+  const bool in_search = plan.search_ends && !AnyFaultHas(options.nemesis, kSendsRequests);
+  stage.least_time = [&nemesis, in_search](const std::string& f) {
     constexpr int64_t kTimeoutsOfStorm = 10;
     const bool counts = in_search && FindFault(f)->Has(kForcesElections);
     return counts ? kTimeoutsOfStorm * nemesis.context().store_timeout : 0;

@@ -4,6 +4,7 @@
 #include "harness/controller/plan/plan.h"
 #include "harness/run/test.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/disk/snapshot_signs.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedules/cues.h"
 
@@ -24,12 +25,15 @@ struct LiveRun {
   TestSetup& setup;
 };
 
+SnapshotSources SnapshotSourcesOf(const TargetInfo& target);
+
 /// Adds its RunPart to `run.setup.parts`, if the plan asks for it.
 using SetUpPart = void(const LiveRun& run);
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
-    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch;
+    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch,
+    SetUpLeaderStorm, SetUpSnapshotWatch;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -40,9 +44,10 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpSequences,  // replaces the faults
     SetUpFirstWrite,  SetUpSpareClients, SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,        SetUpLateAnswers,  SetUpLastLook,
-    SetUpOvertime,  // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,  SetUpReplicaWatch, SetUpStorms, SetUpResponses,
+    SetUpActions,     SetUpRelay,        SetUpLateAnswers,  SetUpLastLook, SetUpSnapshotWatch,
+    SetUpLeaderStorm,  // finishes its round before the overtime
+    SetUpOvertime,     // needs the final faults and the final workload
+    SetUpScene,       SetUpLeaderWatch,  SetUpReplicaWatch, SetUpStorms,   SetUpResponses,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

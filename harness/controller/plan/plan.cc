@@ -13,6 +13,7 @@
 #include "harness/controller/plan/plan_audit.h"
 #include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_points.h"
+#include "harness/controller/plan/plan_storm.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/controller/running/connect_plan.h"
@@ -234,7 +235,7 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
     if (!operation || !operation->starts) continue;
     // FaultsToProve excuses the word of such a selector, but never the fault's plain name.
     const FaultInfo& row = *ResolveFault(*operation, fault.value);
-    faults.insert(MayMiss(row, fault.value) ? row.Word() : row.name);
+    faults.insert(MayMiss(row, fault.value) || row.Has(kSendsRequests) ? row.Word() : row.name);
   }
   options->nemesis.assign(faults.begin(), faults.end());
   return schedule;
@@ -308,6 +309,7 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireCountableLoss(plan);
   CheckChangesOfMembers(&plan);
   RequireActions(plan);
+  RequireLeaderStorm(plan);
   RequireAudit(plan);
   PlanPoints(&plan);
   RequireFaultCommands(options);

@@ -7,6 +7,7 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/known_models.h"
 #include "harness/history/convergence.h"
+#include "nemesis/registry.h"
 #include "targets/registry.h"
 #include "workloads/agreement.h"
 #include "workloads/own/api/api_plan.h"
@@ -175,7 +176,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   workload.key_count = options.key_count;
   workload.ops_per_key = options.ops_per_key;
   // A user who sets the keys has a load in mind, and a running store must not fill up.
-  workload.writes_once = options.key_count == 0 && options.ops_per_key == 0 && !options.running;
+  workload.writes_once = (options.key_count == 0 && options.ops_per_key == 0 && !options.running) ||
+                         AnyFaultHas(options.nemesis, kSendsRequests);
   workload.max_txn_length = options.max_txn_length;
   workload.key_skew = options.key_skew;
   workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&

@@ -103,8 +103,8 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
   if (!options->schedule.empty()) options->rounds = 0;
   if (!options->schedule.empty() || !HasSequences(target, *options)) options->sequences.clear();
   if (options->sequences.empty()) {
-    if (options->rounds > 0) throw UsageError("--rounds needs --sequences, and their faults");
-    return;
+    if (options->rounds == 0 || AnyFaultHas(options->nemesis, kSendsRequests)) return;
+    throw UsageError("--rounds needs --sequences, and their faults, or --nemesis storm:leaders");
   }
   if (options->calm > 0 || !options->during.empty() ||
       options->nemesis_overlap != TestOptions{}.nemesis_overlap) {

@@ -5,7 +5,6 @@
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
-#include "workloads/types/written_once.h"
 
 namespace cleave {
 
@@ -172,11 +171,6 @@ void NodeClients::End() {
   ended_ = true;
   idle_.clear();
   for (const auto& call : std::exchange(open_, {})) call->timer.cancel();
-}
-
-/// The workload counts upwards from the other end.
-std::string NodeClients::UnusedKey() {
-  return "k" + std::to_string(kFirstKeyWrittenOnce + kMostKeysWrittenOnce - ++keys_);
 }
 
 }  // namespace cleave

@@ -63,9 +63,6 @@ class NodeClients {
   /// Cancels the open requests, which stay open in the history. All later requests fail.
   void End();
 
-  /// A register that no workload uses. It counts as written only once: see written_once.h.
-  std::string UnusedKey();
-
  private:
   struct Call;
   struct Sweep;
@@ -78,7 +75,6 @@ class NodeClients {
   const Config config_;
   std::map<const Node*, std::deque<ProcessClient>> idle_;  // the last one is used next
   std::set<std::shared_ptr<Call>> open_;
-  int64_t keys_ = 0;
   bool ended_ = false;
 };
 

@@ -20,6 +20,8 @@ class LinkGate {
   /// Whether the first packet of the link may pass now. If so, it is sent. `bytes` is its payload,
   /// and `came` is when it arrived.
   virtual bool Admit(std::pair<int, int> link, size_t bytes, int64_t came, int64_t now) = 0;
+  /// Whether that packet is lost instead. TCP would send it again, so its connection is reset.
+  virtual bool Drops(std::pair<int, int> /*link*/, int64_t /*came*/) { return false; }
 };
 
 }  // namespace cleave

@@ -12,7 +12,7 @@ constexpr std::pair<Severity, std::string_view> kNamesBySeverity[] = {
     {Severity::kLostData, " lost lost-write lost-append rpo-exceeded torn-value "},
     {Severity::kBrokenInvariant,
      " two-leaders term-went-back state-differs position-went-back rule-broken "},
-    {Severity::kNoRecovery, " did-not-recover rto-exceeded "},
+    {Severity::kNoRecovery, " did-not-recover majority-unavailable rto-exceeded "},
     {Severity::kCrash, " crashed "}};
 
 Severity SeverityOfCheck(const CheckResult& result) {

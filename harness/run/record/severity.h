@@ -8,6 +8,13 @@
 
 namespace cleave {
 
+inline constexpr char kMajorityUnavailable[] = "majority-unavailable";
+
+/// Whether the anomaly is only that the store has not served in time, as on a busy machine.
+inline bool IsStandstill(std::string_view anomaly) {
+  return anomaly == "did-not-recover" || anomaly == kMajorityUnavailable;
+}
+
 /// The worst first.
 enum class Severity : uint8_t { kLostData, kWrongData, kBrokenInvariant, kNoRecovery, kCrash };
 

@@ -53,6 +53,7 @@ TestRecord Unusual() {
   o.command = {"cleave", "test", "etcd"};
   o.sequences = {"one"};
   o.rounds = 2;
+  o.storm_without = {"tail"};
   o.failovers = 3;
   o.failover_timeout = 13;
   o.max_rto = 14;

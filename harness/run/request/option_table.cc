@@ -74,7 +74,10 @@ const std::vector<TestOption>& TestOptionTable() {
        "the order of the faults: names from `cleave list sequences`, usual, all, or none for a "
        "random order (default: usual, if no other option chooses faults)"},
       {"Faults", "rounds", &O::rounds, "", kOfNemesis | kEachRun, 9,
-       "end the main phase when each sequence has run this many times"},
+       "end the main phase when each sequence has run this many times, or after this many rounds "
+       "of storm:leaders or storm:snapshots"},
+      {"Faults", "storm-without", &O::storm_without, "", kOfNemesis | kEachRun, 99,
+       "ingredients that these two storms leave out: kill, power-loss, pause, tail, …"},
       {"Faults", "failovers", &O::failovers, "", kOfNemesis | kEachRun, 90,
        "cause this many failovers: by a crash, isolation, a switchover and a freeze, with and "
        "without lagging replicas; --nemesis chooses among kill, pause and partition (defaults "

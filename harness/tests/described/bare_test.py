@@ -48,8 +48,6 @@ class BareCase(Case):
         return [event["value"] for event in self.events()
                 if event["f"] == name and event["type"] == "info"]
 
-
-class Replicas(BareCase):
     def raft(self, *changes):
         text = (ROOT / "targets/example-raft/kv.py").read_text()
         for old, new in [*REPAIRS_OF_GUIDE, *changes]:
@@ -61,6 +59,8 @@ class Replicas(BareCase):
                          {"url": HTTP, "answers": [{"status": 404, "means": "absent"}]},
                          leader_only=True)
 
+
+class Replicas(BareCase):
     def test_each_node_leads_by_the_kind_of_fault_that_the_run_has(self):
         for fault in ("partition", "kill"):
             said = self.strike(0, self.raft(), fault, {"shape": "leader"})

@@ -84,7 +84,7 @@ class Searches(HttpCase):
 
     def test_a_store_with_a_leader_is_struck_there_at_a_weak_model_too(self):
         weak = {"nodes": 3, "promises": "eventual"}
-        aimed = {"order=storms", "sequence=isolate-leader"}
+        aimed = {"order=leaders", "sequence=isolate-leader"}
         self.assertFalse(aimed & self.choices(**weak))
         self.assertLess(aimed, self.choices(**weak, storm={}))
         self.assertIn("sequence=isolate-leader", self.choices(**weak, leader=AT + "/status"))

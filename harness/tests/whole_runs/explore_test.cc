@@ -12,6 +12,7 @@
 #include "harness/suite/night_directory.h"
 #include "harness/suite/run_files.h"
 #include "harness/tests/program_test.h"
+#include "harness/tests/whole_runs/exploring_test.h"
 
 namespace cleave {
 namespace {
@@ -19,47 +20,8 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-class Exploring : public testing::Test {
- protected:
-  std::shared_ptr<RunSearch> Search(const std::string& words) {
-    setup_.request = ParseTestLine(words);
-    setup_.memory = top_ / "memory.json";
-    setup_.plan = PlanOfRequest;
-    setup_.parse = [](const std::vector<std::string>& some) { return ParseTestWords(some); };
-    auto search = MakeExplorer(setup_);
-    remembered_ = search->Begin({}, {});
-    return search;
-  }
-  /// The words of so many runs. Each has passed the planner of `cleave test`.
-  std::string Trials(const std::string& words, uint64_t runs) {
-    const auto search = Search(words);
-    std::string all;
-    for (uint64_t seed = 0; seed < runs; ++seed)
-      all += Join(search->Next(seed, 1000).value().words, " ") + "\n";
-    return all;
-  }
-  /// How many of so many runs make the choice, if the verdict of each depends only on that.
-  int Draws(const std::string& words, uint64_t runs, const std::string& choice,
-            const std::string& verdict_with, const std::string& verdict_without) {
-    const auto search = Search(words);
-    int draws = 0;
-    for (uint64_t seed = 0; seed < runs; ++seed) {
-      NightRun run;
-      run.explored = search->Next(seed, 1000).value();
-      const bool drawn = std::ranges::count(run.explored.chosen, choice) > 0;
-      run.first.verdict = drawn ? verdict_with : verdict_without;
-      draws += drawn;
-      search->Learn(&run);
-    }
-    return draws;
-  }
-  TemporaryDirectory top_;
-  ExploreSetup setup_;
-  size_t remembered_ = 0;
-};
-
-TEST_F(Exploring, FiftyRunsTryEverySequenceAndTheBroadWorkloads) {
-  const std::string words = Trials("raft", 50);
+TEST_F(Exploring, SeventyRunsTryEverySequenceAndTheBroadWorkloads) {
+  const std::string words = Trials("raft", 70);
   for (const FaultSequence& sequence : FaultSequences()) {
     if (sequence.leaderless) continue;
     const auto is_action = [](const Json& step) {
@@ -78,7 +40,7 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
   const auto search = Search("etcd");
   std::vector<std::string> sequences;
   for (uint64_t seed = 0; search->Surveys(); ++seed) {
-    ASSERT_LT(seed, 65U);
+    ASSERT_LT(seed, 90U);
     const ExploredRun run = search->Next(seed, 1000).value();
     for (const std::string& choice : run.chosen) {
       if (!choice.starts_with("sequence=")) continue;
@@ -104,8 +66,9 @@ constexpr char kFileOfInit[] = R"({"name": "kv", "nodes": 3, "ports": {"port": 1
       "read": {"url": "http://{ip}:{port}/{key}"},
       "write": {"url": "http://{ip}:{port}/{key}", "body": "{value}"}}}})";
 
-TEST_F(Exploring, ABareFileSoonGetsAChaseThatLastsForSeveralOfItsFailovers) {
+TEST_F(Exploring, WithoutTheStormOfLeadersAChaseLastsForSeveralFailovers) {
   top_.Write("kv.json", kFileOfInit);
+  setup_.avoid = {"storm:leaders", "storm:snapshots"};
   const auto search = Search(top_ / "kv.json");
   NightRun run;
   run.first.verdict = "valid";
@@ -255,12 +218,13 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
   uint64_t seed = 0;
   for (const std::string& kind : PreferencesOfSearch().kinds) {
     if (kind == kLargeValuesKind) continue;  // Only a table of requests gets it.
+    if (kind == kStormKind) continue;        // The storm of leaders has its place.
     const ExploredRun run = search->Next(++seed, 1000).value();
     EXPECT_EQ(ValueChosen(run, "order="), kind);
     kinds.insert("order=" + kind);
     const std::string words = Join(run.words, " ");
     EXPECT_THAT(words, Not(testing::ContainsRegex("--(nodes [45]|burst|ballast|rate 3000)")));
-    if (kind == kWrittenKind) continue;  // It ends with its sequences.
+    if (kind == kWrittenKind || RunKindNamed(kind).SendsOwnRequests()) continue;  // by --rounds
     EXPECT_LE(ParseTestWords(run.words).options().time_limit, 15 * kSecond) << words;
   }
   for (const auto& [item, why_not] : search->Describe().space) {
@@ -269,6 +233,7 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
 }
 
 TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
+  setup_.avoid = {"storm:leaders", "storm:snapshots"};
   const std::string words = Trials("hashicorp-raft", 150);
   for (const char* run :
        {"storm:[a-z]+ --nodes", "storm:members,kill:one", "storm:(kill|power-loss)[^ ]*,snapshot",
@@ -278,10 +243,11 @@ TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
   }
   setup_.avoid = {"kill", "disk", "snapshot"};
   EXPECT_THAT(Trials("hashicorp-raft", 30),
-              Not(testing::ContainsRegex("storm[^ ]*(kill|power|disk|snapshot)")));
+              Not(testing::ContainsRegex("storm[^ ]*(kill|power|disk|,snapshot)")));
 }
 
 TEST_F(Exploring, HalfOfTheStormsAndSomeOtherRunsHaveStallsAtLogLines) {
+  setup_.avoid = {"storm:leaders", "storm:snapshots"};
   int storms = 0, stalled_storms = 0, others = 0;
   for (const std::string& run : Alternatives(Trials("hashicorp-raft", 50), '\n')) {
     const bool storm = run.find("storm:") != run.npos;

@@ -1,0 +1,107 @@
+// See judge_storm.h.
+#include "harness/controller/judge/judge_storm.h"
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/fault_spans.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/severity.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+std::vector<FaultSpan> LeaderStormsOf(const History& history) {
+  std::vector<FaultSpan> spans = FaultSpans(history);
+  std::erase_if(spans, [](const FaultSpan& span) {
+    return span.fault != kStorm || !ResolveFault(kStorm, span.injected)->Has(kSendsRequests);
+  });
+  return spans;
+}
+
+Anomaly UnavailableMajority(const Json& seen, Position event) {
+  const auto time = [&seen](const char* key) {
+    return Duration(static_cast<int64_t>(CountAt(seen, key)) * kMillisecond);
+  };
+  Anomaly anomaly;
+  anomaly.name = kMajorityUnavailable;
+  anomaly.explanation = TextAt(seen, "majority") + " were a connected majority, and served " +
+                        "nothing for " + time("waited-ms") + " in round " +
+                        Grouped(CountAt(seen, "round")) +
+                        ".\nThey had served alone before, and no majority had needed more than " +
+                        time("longest-before-ms") + ".";
+  for (const auto& log : At(seen, "logs").items()) {
+    anomaly.explanation += "\n" + log.key() + ": " + TextAt(At(seen, "logs"), log.key().c_str());
+  }
+  anomaly.detail = {{"event", event}};
+  return anomaly;
+}
+
+}  // namespace
+
+std::optional<CheckResult> JudgeMajorities(const RunFacts& facts) {
+  const std::vector<FaultSpan> storms = LeaderStormsOf(facts.run.history);
+  if (storms.empty()) return std::nullopt;
+  CheckResult result;
+  uint64_t rounds = 0, served = 0;
+  std::map<std::string, std::string> open;  // majorities, with the cause
+  for (const FaultSpan& storm : storms) {
+    const Json& evidence = At(storm.removed, "evidence");
+    rounds += CountAt(evidence, "rounds");
+    served += CountAt(evidence, "served");
+    for (const auto& group : At(evidence, "undecided").items()) {
+      if (group.value().is_string()) open[group.key()] = group.value();
+    }
+    if (!evidence.contains("unavailable")) continue;
+    result.anomalies.push_back(
+        UnavailableMajority(evidence["unavailable"], storm.stopped.position));
+  }
+  result.data = {{"rounds", rounds}, {"served", served}};
+  result.reason =
+      "a connected majority served in " + Grouped(served) + " of " + CountOf(rounds, "round");
+  for (const auto& [group, cause] : open) {
+    result.unchecked.push_back(
+        {CheckEnding::kDoesNotApply, "whether " + group + " must serve alone", cause});
+    result.reason += "; not checked: " + result.unchecked.back().Words();
+  }
+  result.anomaly_count = result.anomalies.size();
+  if (result.anomalies.empty()) return result;
+  result.verdict = Verdict::kInvalid;
+  result.reason = "a connected majority did not serve";
+  return result;
+}
+
+std::optional<CheckResult> NoteMissingSnapshots(const RunFacts& facts) {
+  const History& history = facts.run.history;
+  std::vector<std::string> unseen;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != kNoSnapshotEvent) continue;
+    const Json value = history.values().ToJson(event.value);
+    for (const Json& name : ListAt(value, "sequences")) {
+      if (name.is_string()) unseen.push_back(name);
+    }
+  }
+  std::string cause = "none was seen in " + Join(unseen);
+  std::optional<uint64_t> longest;
+  for (const FaultSpan& storm : LeaderStormsOf(history)) {
+    const Json& evidence = At(storm.removed, "evidence");
+    if (TextAt(storm.injected, "shape") != kSnapshotsStorm) continue;
+    if (CountAt(evidence, "snapshots") > 0) return std::nullopt;
+    longest = std::max(longest.value_or(0), CountAt(evidence, "longest-absence"));
+  }
+  if (longest) {
+    unseen.push_back(StormWord(kSnapshotsStorm));
+    cause = "none was seen, and the longest absence had " + CountOf(*longest, "write");
+  }
+  if (unseen.empty()) return std::nullopt;
+  CheckResult result;
+  result.applies = false;
+  result.data["unseen"] = unseen;
+  result.unchecked = {{CheckEnding::kDoesNotApply, "snapshots", cause}};
+  result.reason = "not checked: " + result.unchecked[0].Words();
+  return result;
+}
+
+}  // namespace cleave

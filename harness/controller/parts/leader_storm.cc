@@ -1,0 +1,119 @@
+// Lets a storm of leaders take the place of the clients, and finish its round before it ends.
+#include "harness/controller/parts/parts.h"
+#include "harness/controller/plan/plan_storm.h"
+#include "harness/run/generators/generator_parts.h"
+#include "nemesis/leaders/stage.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/storm/extras.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+constexpr int64_t kPollOfStorm = 50 * kMillisecond;
+/// The longest tail, and what the machine bears if each client is a process.
+constexpr int kWidthOfStorm = 50, kWidthWithProcesses = 4;
+
+/// Passes on what `decide` makes of each step of a generator.
+class StormFilter : public gen::Wrapper {
+ public:
+  enum Decision : uint8_t { kPass, kWait, kEnd };
+  using Decide = std::function<Decision(const Step&, int64_t now)>;
+
+  StormFilter(GeneratorPtr g, Decide decide) : Wrapper(std::move(g)), decide_(std::move(decide)) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step step = gen::Ask(g_, context);
+    const Decision decision = decide_(step, context.time);
+    if (decision == kWait) return gen::Pending(self, context.time + kPollOfStorm);
+    if (decision == kEnd) return gen::Done();
+    if (step.kind != Step::Kind::kDone) step.next = With(std::move(step.next));
+    return step;
+  }
+
+ private:
+  GeneratorPtr With(GeneratorPtr g) const override {
+    return std::make_shared<StormFilter>(std::move(g), decide_);
+  }
+
+  const Decide decide_;
+};
+
+class LeaderStormPart : public RunPart {
+ public:
+  LeaderStormPart(const LiveRun& run, const StormEquipment& equipment)
+      : run_(run), stage_{run.setup.workload, equipment.without}, warnings_(equipment.lacking) {
+    const Target& target = run.setup.target;
+    const bool cheap =
+        !target.Traits().users_client || TakesBursts(target, stage_.workload.interface);
+    stage_.width = cheap ? kWidthOfStorm : kWidthWithProcesses;
+    stage_.recovery_time = std::chrono::nanoseconds(run.plan.options.recovery_time);
+    stage_.snapshots = SnapshotSourcesOf(*run.plan.target);
+    stage_.most_rounds = run.plan.options.rounds;
+    stage_.disk_fails = [&fatal = run.nemesis.fatal()](const Node& node, bool failing) {
+      if (!failing) return fatal.Heals(kErrorPoint, node.name());
+      fatal.Starts(*FindFault(kErrorPoint), node.name(), {{"nodes", Json::array({node.name()})}});
+    };
+    run.nemesis.context().leader_storm = &stage_;
+  }
+
+  /// The writes of other clients would undo the lengths of the logs that the storm has drawn.
+  asio::awaitable<void> BeforeClients() override {
+    GeneratorPtr& clients = run_.setup.workload.generator;
+    clients = std::make_shared<StormFilter>(clients, [this](const Step&, int64_t) {
+      return stage_.playing ? StormFilter::kWait : StormFilter::kPass;
+    });
+    co_return;
+  }
+
+  GeneratorPtr WrapFaults(GeneratorPtr faults) override {
+    return std::make_shared<StormFilter>(std::move(faults), [this](const Step& step, int64_t now) {
+      const bool over = stage_.winds_down && !stage_.playing;
+      if (over && stage_.most_rounds > 0) return StormFilter::kEnd;
+      if (!stage_.playing || step.op.f != FaultOperation{false, kStorm}.name()) {
+        return StormFilter::kPass;
+      }
+      if (step.time <= now) stage_.winds_down = true;
+      return StormFilter::kWait;
+    });
+  }
+
+  /// Once the round is over, the other parts may still want overtime.
+  GeneratorPtr AtTimeLimit(int64_t) override {
+    if (!stage_.playing) return nullptr;
+    stage_.winds_down = true;
+    return std::make_shared<LastRound>(this);
+  }
+
+  std::vector<std::string> Warnings() const override { return warnings_; }
+
+ private:
+  class LastRound : public Generator {
+   public:
+    explicit LastRound(const LeaderStormPart* part) : part_(part) {}
+    Step Next(const Context& context, const GeneratorPtr& self) const override {
+      if (part_->stage_.playing) return gen::Pending(self, context.time + kPollOfStorm);
+      for (const auto& part : part_->run_.setup.parts) {
+        if (!rest_) rest_ = part->AtTimeLimit(context.time);
+      }
+      return gen::Ask(rest_, context);
+    }
+
+   private:
+    const LeaderStormPart* const part_;
+    mutable GeneratorPtr rest_;  // The runner may ask many times.
+  };
+
+  const LiveRun& run_;
+  LeaderStormStage stage_;
+  const std::vector<std::string> warnings_;
+};
+
+}  // namespace
+
+void SetUpLeaderStorm(const LiveRun& run) {
+  if (!AnyFaultHas(run.plan.options.nemesis, kSendsRequests)) return;
+  run.setup.parts.push_back(std::make_shared<LeaderStormPart>(run, EquipLeaderStorm(run.plan)));
+}
+
+}  // namespace cleave

@@ -1,0 +1,41 @@
+// Tests how a search uses the storms of leaders, and how it continues an earlier search.
+#include "harness/tests/whole_runs/exploring_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::ContainsRegex;
+using testing::HasSubstr;
+
+TEST_F(Exploring, ItBeginsWithAStormOfLeadersAndSoonTakesThePower) {
+  EXPECT_THAT(Trials("etcd", 3), ContainsRegex("^[^\n]*storm:leaders --rounds 40 .*blackout.*"
+                                               "power-loss.*storm:snapshots"));
+  setup_.avoid = {"power-loss:all", "pause"};
+  EXPECT_THAT(Trials("etcd", 1), HasSubstr("--storm-without pause,power-loss"));
+}
+
+TEST_F(Exploring, AStormThatCoversNothingGetsNoSecondRun) {
+  EXPECT_EQ(Draws("raft", 15, "order=snapshots", "valid", "valid"), 1);
+}
+
+TEST_F(Exploring, FurtherSearchesGoOnUnlessTheyHaveASeed) {
+  for (const bool continues : {false, true}) {
+    std::filesystem::remove(top_ / "memory.json");
+    setup_.continues = continues;
+    std::set<std::string> kinds;
+    for (int searches = 0; searches < 4; ++searches) {
+      const auto search = Search("raft");
+      for (uint64_t seed = 0; seed < 3; ++seed) {
+        NightRun run;
+        run.explored = search->Next(seed, 1000).value();
+        kinds.insert(ValueChosen(run.explored, "order="));
+        EXPECT_TRUE(seed > 0 || ValueChosen(run.explored, "order=") == "leaders");
+        search->Learn(&run);
+      }
+    }
+    EXPECT_EQ(kinds.size() > 3, continues);
+  }
+}
+
+}  // namespace
+}  // namespace cleave

@@ -1,0 +1,41 @@
+// Crashes the servers of a storm of leaders, at once or at a system call, and starts them again.
+#pragma once
+
+#include "harness/run/fault.h"
+#include "nemesis/leaders/round.h"
+#include "nemesis/leaders/work.h"
+
+namespace cleave {
+
+class StormBlows {
+ public:
+  /// `tell` gets each blow in words, such as "n2 was killed".
+  StormBlows(FaultContext& context, StormWork& work,
+             std::function<void(const Node&, const std::string&)> tell)
+      : context_(context), work_(work), tell_(std::move(tell)) {}
+
+  /// Also starts a server that has ended by itself.
+  asio::awaitable<void> Restart(Node& node, StormBlow blow, uint64_t seed);
+  /// Strikes in the background, if the call comes before Lift.
+  void Aim(Node& node, const AimedBlow& aim, uint64_t seed);
+  /// Returns when all struck servers have been started again.
+  asio::awaitable<void> Lift();
+
+  bool Striking() const { return striking_ > 0; }
+  int64_t hits() const { return hits_; }
+  void AddEvidence(Evidence* evidence) const;
+
+ private:
+  /// `place` says at which call it strikes, and may be empty.
+  asio::awaitable<void> Crash(Node& node, StormBlow blow, uint64_t seed, std::string place);
+  asio::awaitable<void> Lurk(Node& node, AimedBlow aim, uint64_t seed);
+
+  FaultContext& context_;
+  StormWork& work_;
+  const std::function<void(const Node&, const std::string&)> tell_;
+  int lurking_ = 0, striking_ = 0;
+  bool lifted_ = false;
+  int64_t kills_ = 0, power_losses_ = 0, hits_ = 0;
+};
+
+}  // namespace cleave

@@ -1,0 +1,102 @@
+// See leader_storm.h.
+#include "nemesis/leaders/leader_storm.h"
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/run/clients/node_clients.h"
+#include "nemesis/choice.h"
+#include "nemesis/leaders/script.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+constexpr int kFewestNodesOfStorm = 3;
+constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that take requests";
+
+class LeaderStorm : public Fault {
+ public:
+  asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
+    RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without"});
+    if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
+    CompleteStormNumbers(context.random, &parameters);
+    std::set<std::string> without = ReadLeaderStorm(parameters).without;
+    if (const LeaderStormStage* stage = context.leader_storm) {
+      without.insert(stage->without.begin(), stage->without.end());
+    }
+    if (!without.empty()) parameters["without"] = without;
+    co_return parameters;
+  }
+
+  asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
+    const auto executor = co_await asio::this_coro::executor;
+    if (context.leader_storm == nullptr) throw FaultError("this storm needs the clients of a test");
+    if (context.node_clients->nodes().size() < kFewestNodesOfStorm) {
+      throw FaultError(kTooFewForStorm);
+    }
+    const std::chrono::milliseconds timeout(CountAt(parameters, "timeout-ms"));
+    script_ =
+        std::make_unique<LeaderScript>(context, executor, ReadLeaderStorm(parameters), timeout);
+    std::vector<Link> links;
+    for (const int from : script_->members()) {
+      for (const int to : script_->members()) {
+        if (from != to) links.emplace_back(from, to);
+      }
+    }
+    Network& network = context.cluster.network();
+    before_ = network.DisturbedPackets(Disturbance::kGate);
+    network.Disturb({.kind = Disturbance::kGate, .gate = script_->links()}, links);
+    script_->Begin();
+  }
+
+  asio::awaitable<void> Heal(FaultContext& context) override {
+    context.cluster.network().Disturb({.kind = Disturbance::kGate}, {});
+    if (script_) co_await script_->End();
+  }
+
+  asio::awaitable<Evidence> Observe(FaultContext& context) override {
+    const Network& network = context.cluster.network();
+    Evidence evidence = Evidence::object();
+    if (network.DisturbedLinks(Disturbance::kGate).empty()) evidence["healed"] = true;
+    if (!script_) co_return evidence;
+    const uint64_t held = network.DisturbedPackets(Disturbance::kGate) - before_;
+    script_->AddEvidence(&evidence);
+    evidence["held"] = held;
+    std::string why = script_->WhyNoEffect();
+    if (why.empty() && held == 0) why = "the nodes sent each other nothing";
+    if (why.empty()) evidence["effective"] = true;
+    if (!why.empty() && evidence.contains("healed")) evidence["why"] = why;
+    co_return evidence;
+  }
+
+ private:
+  std::unique_ptr<LeaderScript> script_;
+  uint64_t before_ = 0;  // packets that earlier storms have held
+};
+
+}  // namespace
+
+LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
+  LeaderStormPlan plan = {.seed = CountAt(parameters, "seed"),
+                          .snapshots = TextAt(parameters, "shape") == kSnapshotsStorm};
+  const std::vector<std::string> known(kStormIngredients.begin(), kStormIngredients.end());
+  for (const Json& item : At(parameters, "without")) {
+    const std::string word = item.is_string() ? item.get<std::string>() : DumpJson(item);
+    if (std::ranges::count(known, word) == 0) {
+      throw FaultError(UnknownWord("ingredient of a storm", word, known));
+    }
+    plan.without.insert(word);
+  }
+  const Json& rounds = At(parameters, "rounds");
+  for (const Json& number : rounds) {
+    if (!rounds.is_array() || !number.is_number_integer() || number < 1) {
+      throw FaultError(R"("rounds" must list the numbers of rounds, such as [17, 18])");
+    }
+    plan.rounds.push_back(number);
+  }
+  return plan;
+}
+
+std::unique_ptr<Fault> NewLeaderStorm() { return std::make_unique<LeaderStorm>(); }
+
+}  // namespace cleave

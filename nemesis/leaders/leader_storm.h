@@ -1,0 +1,15 @@
+// The faults storm:leaders and storm:snapshots, which also send the requests: see docs/storms.md.
+#pragma once
+
+#include "harness/run/fault.h"
+#include "nemesis/leaders/round.h"
+
+namespace cleave {
+
+/// Throws FaultError for wrong parameters.
+LeaderStormPlan ReadLeaderStorm(const Json& parameters);
+
+/// To inject it, the context needs its `leader_storm`.
+std::unique_ptr<Fault> NewLeaderStorm();
+
+}  // namespace cleave

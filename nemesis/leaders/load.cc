@@ -1,0 +1,150 @@
+// See load.h.
+#include "nemesis/leaders/load.h"
+
+#include "harness/run/clients/node_clients.h"
+
+namespace cleave {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr size_t kRecentKeysOfStorm = 60, kDeletesOfAbsence = 4;
+
+Op ReadOfOneOfLast(size_t count, const std::vector<std::string>& keys, Random& random) {
+  const size_t age = random.Below(std::min(count, keys.size()));
+  return MakeOp("read", nullptr, keys[keys.size() - 1 - age]);
+}
+
+}  // namespace
+
+struct StormLoad::Poll {
+  struct OfNode {
+    int open = 0;
+    StormClock::time_point asked = {}, may_write = {};
+  };
+  std::map<int, OfNode> nodes = {};
+  int server = -1;
+  bool over = false;
+};
+
+std::vector<Op> StormLoad::Writes(int count) const {
+  std::vector<Op> ops(std::min(count, stage_.width));
+  std::ranges::generate(ops, stage_.workload.write_once);
+  return ops;
+}
+
+std::vector<Op> StormLoad::Reads(int count, Random& random) const {
+  if (written_.empty()) return {};
+  std::vector<Op> ops = {ReadOfOneOfLast(written_.size(), written_, random)};
+  if (count > 1 && !deleted_.empty()) {
+    ops.push_back(ReadOfOneOfLast(kDeletesOfAbsence, deleted_, random));
+  }
+  for (int i = 0; i < count && std::ssize(ops) < stage_.width; ++i) {
+    const std::vector<std::string>& keys = i % 6 == 2 && !doubtful_.empty() ? doubtful_ : written_;
+    ops.push_back(ReadOfOneOfLast(i % 4 == 3 ? keys.size() : kRecentKeysOfStorm, keys, random));
+  }
+  return ops;
+}
+
+std::vector<Op> StormLoad::ReadOfNewest() const {
+  if (written_.empty()) return {};
+  return {MakeOp("read", nullptr, written_.back())};
+}
+
+std::vector<Op> StormLoad::DeletesOfOldKeys(Random& random) const {
+  std::vector<Op> ops;
+  if (std::ranges::count(stage_.workload.functions, "delete") == 0) return ops;
+  std::set<std::string> keys;
+  for (size_t i = 0; i < std::min(kDeletesOfAbsence, written_.size() / 2); ++i) {
+    const std::string& key = written_[random.Below(written_.size() / 2)];
+    if (keys.insert(key).second) ops.push_back(MakeOp("delete", nullptr, key));
+  }
+  return ops;
+}
+
+asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose) {
+  constexpr int64_t kBulkPerFinalRead = 25;
+  // A leader may acknowledge a write after the election that has overwritten it.
+  op.timeout = std::min<StormTime>(10 * election_, 10s).count();
+  Node& asked = *context_.cluster.nodes()[node];
+  Completion done = co_await context_.node_clients->Ask(asked, op, Recorded::kYes);
+  if (op.f == "read" || done.outcome == Outcome::kFail) co_return done;
+  const std::string key = op.key;
+  auto& keys = op.f == "delete" ? deleted_ : done.outcome == Outcome::kOk ? written_ : doubtful_;
+  keys.push_back(key);
+  const bool sampled = purpose == Purpose::kCommit || ++bulk_ % kBulkPerFinalRead == 0;
+  if (sampled && read_at_end_.insert(key).second) stage_.workload.read_at_end(key);
+  co_return done;
+}
+
+asio::awaitable<void> StormLoad::Count(int node, Op op, Purpose purpose, SharedBatch batch) {
+  const Completion done = co_await Request(node, op, purpose);
+  --batch->open;
+  batch->written += done.outcome == Outcome::kOk && op.f == "write";
+}
+
+StormLoad::SharedBatch StormLoad::Send(int node, std::vector<Op> ops, Purpose purpose) {
+  if (work_.over()) ops.clear();
+  auto batch = std::make_shared<Batch>(Batch{static_cast<int>(ops.size())});
+  for (Op& op : ops) work_.Begin(Count(node, std::move(op), purpose, batch));
+  return batch;
+}
+
+asio::awaitable<int> StormLoad::Ask(int node, std::vector<Op> ops, Purpose purpose) {
+  const SharedBatch batch = Send(node, std::move(ops), purpose);
+  const std::function<bool()> done = [&batch] { return batch->open == 0; };
+  const StormTime most = purpose == Purpose::kBulk ? 10s : 2 * election_;
+  co_await work_.Wait(most, done);
+  co_return batch->written;
+}
+
+void StormLoad::Connect(int node, int count) {
+  if (work_.over() || written_.empty()) return;
+  work_.Begin(context_.node_clients->Connect(*context_.cluster.nodes()[node],
+                                             std::min(count, stage_.width), ReadOfNewest()[0]));
+}
+
+asio::awaitable<void> StormLoad::Probe(int node, std::shared_ptr<Poll> poll) {
+  Poll::OfNode& own = poll->nodes[node];
+  const std::vector<Op> read = ReadOfNewest();
+  Completion done = Succeeded(nullptr);
+  if (!read.empty()) done = co_await Request(node, read[0], Purpose::kCommit);
+  const bool wanted = poll->server < 0 && !poll->over && StormClock::now() >= own.may_write;
+  if (done.outcome == Outcome::kOk && wanted) {
+    // A follower may pass the write on to a leader that is gone.
+    own.may_write = StormClock::now() + election_;
+    const Op write = stage_.workload.write_once();
+    done = co_await Request(node, write, Purpose::kBulk);
+    own.may_write = StormClock::now() + election_ / 4;
+    for (const auto& [member, state] : poll->nodes) {
+      const bool answered = done.node.empty()
+                                ? member == node
+                                : done.node == context_.cluster.nodes()[member]->name();
+      if (answered && done.outcome == Outcome::kOk && poll->server < 0) poll->server = member;
+    }
+  }
+  --own.open;
+}
+
+asio::awaitable<int> StormLoad::AwaitService(NodeGroup group, std::function<bool()> gives_up) {
+  constexpr int kUsuallyOpen = 2, kPollsPerWait = 30;
+  const auto poll = std::make_shared<Poll>();
+  const std::function<bool()> serves = [&poll] { return poll->server >= 0; };
+  for (const auto began = StormClock::now(); !serves() && !work_.over() && !gives_up();) {
+    const auto now = StormClock::now();
+    for (const int node : group) {
+      Poll::OfNode& own = poll->nodes[node];
+      const bool hangs = now - own.asked > election_ / 2 && own.open < stage_.width;
+      if (own.open >= kUsuallyOpen && !hangs) continue;
+      ++own.open;
+      own.asked = now;
+      work_.Begin(Probe(node, poll));
+    }
+    const StormTime pause = std::clamp<StormTime>(election_ / 8, 10ms, 50ms);
+    co_await work_.Wait(std::max(pause, (now - began) / kPollsPerWait), serves);
+  }
+  poll->over = true;
+  co_return poll->server;
+}
+
+}  // namespace cleave

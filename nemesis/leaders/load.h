@@ -1,0 +1,60 @@
+// The requests of a storm of leaders. Each key is written only once, so no write hides a loss. The
+// run's checkers judge the responses.
+#pragma once
+
+#include "harness/run/fault.h"
+#include "nemesis/leaders/majorities.h"
+#include "nemesis/leaders/stage.h"
+#include "nemesis/leaders/work.h"
+
+namespace cleave {
+
+class StormLoad {
+ public:
+  /// Counts the responses to some requests as they come.
+  struct Batch {
+    int open = 0, written = 0;
+  };
+  using SharedBatch = std::shared_ptr<Batch>;
+  /// The final reads cover only a sample of a flood or a tail, because each node must answer them.
+  enum class Purpose : uint8_t { kCommit, kBulk };
+
+  /// `election` is the current estimate of the store's election timeout.
+  StormLoad(FaultContext& context, StormWork& work, const StormTime& election)
+      : context_(context), stage_(*context.leader_storm), work_(work), election_(election) {}
+
+  /// These make the requests. Reads go to recent keys, old ones, deleted ones, and those of tails.
+  std::vector<Op> Writes(int count) const;
+  std::vector<Op> Reads(int count, Random& random) const;
+  std::vector<Op> ReadOfNewest() const;
+  std::vector<Op> DeletesOfOldKeys(Random& random) const;
+
+  /// Sends the requests at once.
+  SharedBatch Send(int node, std::vector<Op> ops, Purpose purpose = Purpose::kCommit);
+  /// Also waits for their responses, for some election timeouts. Returns the acknowledged writes.
+  asio::awaitable<int> Ask(int node, std::vector<Op> ops, Purpose purpose = Purpose::kCommit);
+  /// Opens connections in the background, so that so many requests need not wait for theirs.
+  void Connect(int node, int count);
+
+  /// Reads the newest write on each node all the time, so that a new leader gets that read first.
+  /// Returns the first node that then acknowledges a write, or -1 once `gives_up` holds.
+  asio::awaitable<int> AwaitService(NodeGroup group, std::function<bool()> gives_up);
+
+  size_t acknowledged() const { return written_.size(); }
+
+ private:
+  struct Poll;
+  asio::awaitable<Completion> Request(int node, Op op, Purpose purpose);
+  asio::awaitable<void> Count(int node, Op op, Purpose purpose, SharedBatch batch);
+  asio::awaitable<void> Probe(int node, std::shared_ptr<Poll> poll);
+
+  FaultContext& context_;
+  const LeaderStormStage& stage_;
+  StormWork& work_;
+  const StormTime& election_;
+  std::vector<std::string> written_, deleted_, doubtful_;  // keys, the oldest first
+  std::set<std::string> read_at_end_;
+  int64_t bulk_ = 0;
+};
+
+}  // namespace cleave

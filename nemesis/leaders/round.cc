@@ -1,0 +1,102 @@
+// See round.h. The chances were tuned on bugs that had been planted in a Raft library.
+#include "nemesis/leaders/round.h"
+
+#include "harness/base/random.h"
+
+namespace cleave {
+namespace {
+
+/// Restarts and long absences take the time of several rounds, and a restart also repairs damage.
+constexpr double kChanceOfAbsence = 0.1, kChanceOfRestart = 0.15;
+/// Most bugs of elections and of log repair need uncommitted entries.
+constexpr double kChanceOfTail = 0.75;
+constexpr double kOften = 0.5, kSometimes = 0.25;
+
+class RoundDice {
+ public:
+  RoundDice(const LeaderStormPlan& plan, int64_t number)
+      : plan_(plan), random_(Random::For(plan.seed, "round " + std::to_string(number))) {}
+
+  uint64_t Seed() { return random_.Next(); }
+  bool Has(double chance, const char* ingredient = "") {
+    return random_.Chance(chance) && !plan_.without.contains(ingredient);
+  }
+  int OneOf(const std::vector<int>& values) { return values[random_.Below(values.size())]; }
+
+  StormBlow Crash(double chance, double of_power_loss) {
+    const bool kills = Has(chance, "kill"), power = Has(of_power_loss, "power-loss");
+    const StormBlow loss = Has(kOften) ? StormBlow::kTornPowerLoss : StormBlow::kPowerLoss;
+    return !kills ? StormBlow::kNone : power ? loss : StormBlow::kKill;
+  }
+
+  /// A store writes and syncs all the time, but mostly makes and removes files for its snapshots.
+  /// A power loss often undoes a half-done step, so most crashes are kills.
+  AimedBlow Aim() {
+    static const std::vector<std::string> kCalls[] = {
+        {"create", "mkdir"}, {"rename", "remove", "truncate", "link"}, {"write", "sync"}};
+    AimedBlow aim = {Crash(1, kSometimes), kCalls[OneOf({0, 0, 0, 1, 1, 2})]};
+    aim.count = aim.calls == kCalls[2] ? OneOf({1, 2, 3, 4, 5, 6, 8}) : OneOf({1, 1, 2, 2, 3, 4});
+    aim.after = !Has(kSometimes);
+    const bool fails = Has(kSometimes, "error-point") && aim.blow != StormBlow::kNone;
+    if (!Has(1, "crash-point")) aim.blow = StormBlow::kNone;
+    if (fails) aim.blow = StormBlow::kDiskError;
+    return aim;
+  }
+
+ private:
+  const LeaderStormPlan& plan_;
+  Random random_;
+};
+
+/// A later snapshot would repair the damage of an earlier one. So each node leads before the next
+/// absence, and only the bare majority of the last write can decide who leads next.
+void DrawSnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
+  round->long_absence = dice.Has(1, "absence") && round->number % nodes == 1;
+  for (int node = 0; node < nodes && round->long_absence; ++node) {
+    round->aimed.push_back(dice.Aim());
+  }
+  round->drops_at_return = dice.Has(kOften, "reset");
+  round->reads = 12;
+  round->writes = 3;
+  round->bare_majority = true;
+}
+
+void DrawUsualRound(RoundDice& dice, LeaderRound* round) {
+  round->long_absence = dice.Has(kChanceOfAbsence, "absence");
+  round->returns = dice.Has(kOften);
+  round->drops_at_return = dice.Has(kOften, "reset");
+  round->reads = dice.OneOf({1, 3, 12});
+  round->writes = dice.OneOf({1, 1, 3, 10});
+  round->asks_old_leader = dice.Has(kOften);
+  round->bare_majority = dice.Has(kOften);
+  round->slow = dice.Has(kOften, "delay");
+  const int tail = dice.OneOf({2, 10, 50});
+  round->tail = dice.Has(kChanceOfTail, "tail") ? tail : 0;
+  round->one_way = dice.Has(kSometimes, "one-way");
+  round->drops = dice.Has(kOften, "reset");
+  round->false_start = dice.Has(kSometimes, "false-start");
+  round->pauses = dice.Has(kSometimes, "pause");
+}
+
+}  // namespace
+
+LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t place) {
+  LeaderRound round = {.number = place + 1};
+  if (place >= nodes && !plan.rounds.empty()) {
+    round.number = plan.rounds[(place - nodes) % std::ssize(plan.rounds)];
+  }
+  RoundDice dice(plan, round.number);
+  round.seed = dice.Seed();
+  if (round.number <= nodes) return round;
+  if (plan.snapshots) {
+    DrawSnapshotRound(nodes, dice, &round);
+  } else {
+    DrawUsualRound(dice, &round);
+  }
+  for (int node = 0; node < nodes; ++node) {
+    round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
+  }
+  return round;
+}
+
+}  // namespace cleave

@@ -1,0 +1,99 @@
+// Tests the parts of a storm of leaders that need no cluster.
+#include "nemesis/leaders/round.h"
+
+#include <gtest/gtest.h>
+
+#include "nemesis/choice.h"
+#include "nemesis/leaders/leader_storm.h"
+#include "nemesis/leaders/switched_links.h"
+
+namespace cleave {
+namespace {
+
+TEST(LeaderRounds, TheFirstArePlainAndAListRepeatsTheOthersUnchanged) {
+  const LeaderStormPlan all = {.seed = 7}, some = {.seed = 7, .rounds = {17, 40}};
+  for (int place = 0; place < 3; ++place) {
+    const LeaderRound round = DrawLeaderRound(some, 3, place);
+    EXPECT_EQ(round, (LeaderRound{.number = place + 1, .seed = round.seed}));
+  }
+  EXPECT_EQ(DrawLeaderRound(some, 3, 3), DrawLeaderRound(all, 3, 16));
+  EXPECT_EQ(DrawLeaderRound(some, 3, 4), DrawLeaderRound(all, 3, 39));
+  EXPECT_EQ(DrawLeaderRound(some, 3, 5), DrawLeaderRound(all, 3, 16));
+  EXPECT_NE(DrawLeaderRound({.seed = 8}, 3, 16), DrawLeaderRound(all, 3, 16));
+}
+
+TEST(LeaderRounds, LeavingOutAnIngredientChangesNoOther) {
+  int tails = 0, power_losses = 0;
+  for (int place = 0; place < 100; ++place) {
+    LeaderRound round = DrawLeaderRound({}, 5, place);
+    tails += std::exchange(round.tail, 0) > 0;
+    for (StormBlow& blow : round.restarts) {
+      power_losses += blow > StormBlow::kKill;
+      blow = std::min(blow, StormBlow::kKill);
+    }
+    EXPECT_EQ(DrawLeaderRound({.without = {"tail", "power-loss"}}, 5, place), round);
+  }
+  EXPECT_GT(tails, 50);
+  EXPECT_GT(power_losses, 20);
+}
+
+TEST(LeaderRounds, EachNodeCanLeadBetweenTwoAbsencesAndWithoutKillsNoServerIsStruck) {
+  for (int place = 3; place < 60; ++place) {
+    const LeaderRound round = DrawLeaderRound({.snapshots = true, .without = {"kill"}}, 3, place);
+    EXPECT_EQ(round.long_absence, place % 3 == 0);
+    EXPECT_EQ(round.restarts, std::vector(3, StormBlow::kNone));
+    for (const AimedBlow& aim : round.aimed) EXPECT_EQ(aim.blow, StormBlow::kNone);
+  }
+}
+
+TEST(LeaderRounds, WrongParametersAreRefused) {
+  for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})"}) {
+    EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;
+  }
+}
+
+TEST(KnownMajorities, NoneMustServeUntilTheStoreHasDoneWithoutEachNode) {
+  KnownMajorities known({0, 1, 2});
+  known.Note({0, 1}, true);
+  known.Note({0, 2}, true);
+  EXPECT_FALSE(known.MustServe({0, 1}));
+  EXPECT_EQ(known.Choose({0, 1, 2}, true), (NodeGroup{1, 2}));
+  known.Note({1, 2}, true);
+  EXPECT_TRUE(known.MustServe({0, 1}));
+}
+
+TEST(KnownMajorities, OneThatHasNeverServedMayLackAVote) {
+  KnownMajorities known({0, 1, 2, 3, 4});
+  for (const NodeGroup& group : {NodeGroup{0, 1, 3}, {1, 2, 4}, {0, 2, 3}}) known.Note(group, true);
+  EXPECT_TRUE(known.MustServe({1, 2, 4}));
+  EXPECT_FALSE(known.MustServe({2, 3, 4}));
+}
+
+TEST(KnownMajorities, OneThatFailsTwiceIsPassedOverUnlessItHasServed) {
+  KnownMajorities known({0, 1, 2});
+  known.Note({0, 1}, true);
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    EXPECT_EQ(known.Choose({1, 2, 0}, false), (NodeGroup{1, 2}));
+    known.Note({1, 2}, false);
+    known.Note({0, 1}, false);
+  }
+  EXPECT_EQ(known.Choose({1, 2, 0}, false), (NodeGroup{0, 1}));
+}
+
+TEST(SwitchedLinks, OnlyOpenLinksPassAndOnlyWhatWasHeldIsDropped) {
+  SwitchedLinks links;
+  links.Connect({0, 1}, {{2, 0}});
+  links.SetDelay(std::chrono::nanoseconds(5));
+  EXPECT_FALSE(links.Admit({0, 1}, 10, 1, 5));
+  EXPECT_TRUE(links.Admit({0, 1}, 10, 1, 6));
+  EXPECT_TRUE(links.Admit({2, 0}, 30, 1, 6));
+  EXPECT_FALSE(links.Admit({0, 2}, 90, 1, 6));
+  EXPECT_EQ(links.TakeLoudest(), 2);
+  links.DropHeld({2});
+  EXPECT_TRUE(links.Drops({0, 2}, 1));
+  EXPECT_FALSE(links.Drops({0, 1}, 1));
+  EXPECT_FALSE(links.Drops({0, 2}, INT64_MAX));
+}
+
+}  // namespace
+}  // namespace cleave

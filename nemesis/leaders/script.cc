@@ -1,0 +1,254 @@
+// The steps of a round. service.cc waits for a leader, and absence.cc makes snapshots happen.
+#include "nemesis/leaders/script.h"
+
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/clients/node_clients.h"
+#include "harness/run/sleep.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/choice.h"
+
+namespace cleave {
+namespace {
+
+using namespace std::chrono_literals;
+
+NodeGroup MembersOfStorm(const FaultContext& context) {
+  NodeGroup members;
+  for (const Node* node : context.node_clients->nodes()) {
+    members.insert(NodeIndex(context.cluster, node->name()));
+  }
+  return members;
+}
+
+}  // namespace
+
+LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& executor,
+                           LeaderStormPlan plan, StormTime timeout)
+    : context_(context),
+      stage_(*context.leader_storm),
+      plan_(std::move(plan)),
+      measures_(timeout == 0s),
+      timeout_(measures_ ? std::max<StormTime>(200ms, StormTime(context.store_timeout)) : timeout),
+      work_(executor, [this] { return ended_ || context_.actions->scene_held; }),
+      load_(context, work_, timeout_),
+      blows_(context, work_,
+             [this](const Node& node, const std::string& words) {
+               if (signs_) signs_->Restarts(node);
+               steps_.push_back(words);
+             }),
+      majorities_(MembersOfStorm(context)),
+      file_(context.directory / kRoundsFile, std::ios::app) {
+  Connect(members());
+}
+
+void LeaderScript::Begin() {
+  stage_.playing = true;
+  stage_.winds_down = false;
+  work_.Begin(PlayAll());
+}
+
+asio::awaitable<void> LeaderScript::End() {
+  ended_ = true;
+  for (const int node : members()) {
+    if (NodeAt(node).Paused()) NodeAt(node).Resume();
+  }
+  while (!work_.idle()) co_await Sleep(5ms);
+}
+
+asio::awaitable<void> LeaderScript::PlayAll() {
+  std::exception_ptr error;
+  try {
+    while (!work_.over() && !stage_.winds_down) {
+      auto next = leader_ < 0 ? Reunite() : Play();
+      co_await std::move(next);
+    }
+  } catch (...) {
+    error = std::current_exception();
+  }
+  CountSnapshot();
+  ResumeAll();
+  Connect(members());
+  stage_.playing = false;
+  if (error) std::rethrow_exception(error);
+}
+
+asio::awaitable<void> LeaderScript::Reunite() {
+  ResumeAll();
+  Connect(members());
+  co_await work_.Wait(timeout_ / 2);
+  for (const int node : members()) co_await blows_.Restart(NodeAt(node), StormBlow::kNone, 0);
+  co_await AwaitLeader();
+  // The check of the recovery has the last word on a store that stays down.
+  if (leader_ < 0) stage_.winds_down = true;
+}
+
+asio::awaitable<void> LeaderScript::Play() {
+  const StormTime began = StormClock::now() - context_.epoch;
+  round_ = DrawLeaderRound(plan_, static_cast<int>(members().size()), played_);
+  random_ = Random(round_.seed);
+  absent_ = Absent();
+  steps_.clear();
+  if (round_.asks_old_leader) {
+    for (const int node : absent_) load_.Send(node, load_.ReadOfNewest());
+  }
+  if (round_.long_absence && !absent_.empty()) co_await LetAbsentFallBehind();
+  if (leader_ >= 0 && round_.returns && !absent_.empty()) co_await LetAbsentReturn();
+  co_await blows_.Lift();
+  if (leader_ >= 0) {
+    co_await Commit();
+    co_await CollectTail();
+    co_await Elect();
+  }
+  if (steps_.empty() && leader_ >= 0) steps_.push_back(NodeAt(leader_).name() + " served");
+  const Json line = {
+      {"time", began.count()}, {"round", round_.number}, {"story", Join(steps_, "; ")}};
+  file_ << DumpJson(line) << std::endl;
+  if (work_.over()) co_return;
+  ++played_;
+  served_ += leader_ >= 0 && connected_ != members();
+  if (++stage_.rounds == stage_.most_rounds) stage_.winds_down = true;
+}
+
+asio::awaitable<void> LeaderScript::Commit() {
+  // AwaitLeader has made the first write.
+  std::vector<Op> ops = load_.Reads(round_.reads, random_);
+  std::ranges::move(load_.Writes(round_.writes - 1), std::back_inserter(ops));
+  int written = 1;
+  written += co_await load_.Ask(leader_, ops);
+  co_await FindLeaderBehindFollowers();
+  led_in_[leader_] = played_ + 1;
+
+  // A read may lengthen the leader's log, so the next leader gets its connections as a follower.
+  const int tail = DrawLeaderRound(plan_, static_cast<int>(members().size()), played_ + 1).tail;
+  std::vector<int> order = Followers();
+  for (const int node : order) {
+    if (connected_.contains(node)) load_.Connect(node, tail);
+  }
+
+  std::string last;
+  if (round_.bare_majority && connected_ == members()) {
+    order.insert(order.begin(), leader_);
+    Connect(majorities_.Choose(order, false));
+    last = ", the last only on " + Names(connected_);
+  }
+  has_last_write_ = connected_;
+  // On slow links, no follower has learnt of the commit when the links close.
+  if (round_.slow) links_->SetDelay(timeout_ / 10);
+  ops = load_.Writes(1);
+  const int closing = co_await load_.Ask(leader_, ops);
+  Tell(NodeAt(leader_).name() + " acknowledged " + CountOf(written + closing, "write") +
+       (closing > 0 ? last : ""));
+}
+
+asio::awaitable<void> LeaderScript::CollectTail() {
+  const int listener = Followers()[0];
+  std::set<Link> one_way;
+  if (round_.one_way) one_way.emplace(leader_, listener);
+  Connect({}, one_way);
+  cut_at_ = StormClock::now();
+  if (round_.tail > 0) {
+    const std::vector<Op> tail = load_.Writes(round_.tail);
+    load_.Send(leader_, tail, StormLoad::Purpose::kBulk);
+    Tell("it got " + Grouped(tail.size()) + " more while " +
+         (round_.one_way ? "only " + NodeAt(listener).name() : "nobody") + " heard it");
+    co_await work_.Wait(timeout_ / 4);
+  }
+  Connect({});
+}
+
+asio::awaitable<void> LeaderScript::Elect() {
+  ResumeAll();
+  const size_t steps_before = steps_.size();
+  size_t rank = 0;
+  for (const int node : members()) {
+    const StormBlow blow = round_.restarts.empty() ? StormBlow::kNone : round_.restarts[rank++];
+    co_await blows_.Restart(NodeAt(node), blow, random_.Next());
+  }
+  const bool plain = steps_.size() == steps_before && !round_.slow && !round_.false_start;
+  if (round_.drops) links_->DropHeld(absent_);
+
+  const int old = leader_;
+  std::vector<int> order = Followers();
+  if (plan_.snapshots) {
+    // Of the new majority, only the first node has the last write, so that node must lead.
+    std::ranges::stable_sort(order, {}, [this](int n) { return !has_last_write_.contains(n); });
+    std::reverse(order.begin() + 1, order.end());
+  }
+  if (round_.false_start) {
+    Connect({}, {{order.back(), order[0]}});
+    Tell(NodeAt(order[0]).name() + " heard " + NodeAt(order.back()).name() +
+         ", and could not answer");
+    co_await work_.Wait(3 * timeout_);
+  }
+  order.insert(round_.false_start ? order.begin() : order.end(), old);
+  Connect(majorities_.Choose(order, played_ < std::ssize(members())));
+  if (round_.pauses && !connected_.contains(old) && NodeAt(old).Running() && !work_.over()) {
+    NodeAt(old).Pause();
+    Tell(NodeAt(old).name() + " was paused");
+  }
+  Tell("then " + Names(connected_) + " were connected" + (round_.slow ? " by slow links" : ""));
+  co_await AwaitLeader();
+  if (plain && leader_ >= 0 && !connected_.contains(old)) {
+    MeasureElection(StormClock::now() - cut_at_);
+  }
+}
+
+void LeaderScript::Connect(const NodeGroup& group, const std::set<Link>& further) {
+  if (work_.over()) return;  // The user may be looking at the scene.
+  connected_ = group;
+  links_->Connect(group, further);
+}
+
+void LeaderScript::ResumeAll() {
+  for (const int node : members()) {
+    if (NodeAt(node).Paused() && !work_.over()) NodeAt(node).Resume();
+  }
+}
+
+NodeGroup LeaderScript::Absent() const {
+  NodeGroup absent = members();
+  for (const int node : connected_) absent.erase(node);
+  return absent;
+}
+
+std::vector<int> LeaderScript::Followers() {
+  std::vector<int> nodes(members().begin(), members().end());
+  std::erase(nodes, leader_);
+  random_.Shuffle(nodes);
+  if (plan_.snapshots) std::ranges::stable_sort(nodes, {}, [this](int n) { return led_in_[n]; });
+  return nodes;
+}
+
+std::string LeaderScript::Names(const NodeGroup& group) const {
+  std::string text;
+  for (const int node : group) {
+    if (!text.empty()) text += node == *group.rbegin() ? " and " : ", ";
+    text += NodeAt(node).name();
+  }
+  return text;
+}
+
+void LeaderScript::Tell(const std::string& step) {
+  if (!work_.over()) steps_.push_back(step);
+}
+
+std::string LeaderScript::WhyNoEffect() const {
+  if (work_.error()) return ExceptionText(work_.error());
+  if (load_.acknowledged() == 0) return "the store acknowledged none of its writes";
+  return cut_at_ == StormClock::time_point() ? "it ended before its first cut" : "";
+}
+
+void LeaderScript::AddEvidence(Evidence* evidence) const {
+  evidence->update({{"rounds", played_},
+                    {"served", served_},
+                    {"timeout-ms", timeout_ / 1ms},
+                    {"longest-absence", longest_absence_},
+                    {"snapshots", snapshots_}});
+  blows_.AddEvidence(evidence);
+  for (const auto& [group, why] : undecided_) (*evidence)["undecided"][Names(group)] = why;
+  if (!unavailable_.is_null()) (*evidence)["unavailable"] = unavailable_;
+}
+
+}  // namespace cleave

@@ -1,0 +1,98 @@
+// Plays the rounds of round.h. One script decides both the faults and the requests, so each log has
+// the length that the round has drawn.
+#pragma once
+
+#include <fstream>
+#include <optional>
+
+#include "nemesis/disk/snapshot_signs.h"
+#include "nemesis/leaders/blows.h"
+#include "nemesis/leaders/load.h"
+#include "nemesis/leaders/switched_links.h"
+
+namespace cleave {
+
+class LeaderScript {
+ public:
+  /// `timeout` is the store's election timeout; 0: it is measured on the way.
+  LeaderScript(FaultContext& context, const asio::any_io_executor& executor, LeaderStormPlan plan,
+               StormTime timeout);
+
+  /// The nodes that take requests. Their links must go through `links` before Begin.
+  const NodeGroup& members() const { return majorities_.all(); }
+  const std::shared_ptr<SwitchedLinks>& links() const { return links_; }
+
+  void Begin();
+  /// Leaves no request open, and no server paused. It may be called twice.
+  asio::awaitable<void> End();
+
+  /// Why the storm has proved nothing so far; "" if it has.
+  std::string WhyNoEffect() const;
+  void AddEvidence(Evidence* evidence) const;
+
+ private:
+  asio::awaitable<void> PlayAll();
+  asio::awaitable<void> Reunite();
+  asio::awaitable<void> Play();
+  asio::awaitable<void> Commit();
+  asio::awaitable<void> CollectTail();
+  asio::awaitable<void> Elect();
+
+  /// Sets `leader_`, to -1 if the connected nodes do not serve.
+  asio::awaitable<void> AwaitLeader();
+  asio::awaitable<void> FindLeaderBehindFollowers();
+  asio::awaitable<void> AskForLeader(std::shared_ptr<std::optional<int>> named);
+  void Accuse(StormTime waited);
+  void MeasureElection(StormTime took);
+
+  asio::awaitable<void> LetAbsentFallBehind();
+  asio::awaitable<void> LetAbsentReturn();
+  void AimAt(const NodeGroup& nodes);
+  void CountSnapshot();
+  void LengthenAbsence();
+  void StopLengthening();
+
+  void Connect(const NodeGroup& group, const std::set<Link>& further = {});
+  void ResumeAll();
+  NodeGroup Absent() const;
+  /// In a random order. In a storm of snapshots, those come first that have not led for longest.
+  std::vector<int> Followers();
+  Node& NodeAt(int index) const { return *context_.cluster.nodes()[index]; }
+  std::string Names(const NodeGroup& group) const;
+  void Tell(const std::string& step);
+
+  FaultContext& context_;
+  LeaderStormStage& stage_;
+  const LeaderStormPlan plan_;
+  const bool measures_;
+  StormTime timeout_;
+  std::vector<StormTime> elections_;  // the latest ones
+  StormTime longest_wait_ = {};       // after which a majority has served
+  StormWork work_;
+  StormLoad load_;
+  StormBlows blows_;
+  KnownMajorities majorities_;
+  const std::shared_ptr<SwitchedLinks> links_ = std::make_shared<SwitchedLinks>();
+  std::ofstream file_;
+  bool ended_ = false;
+
+  int64_t played_ = 0, served_ = 0;  // rounds
+  LeaderRound round_;
+  Random random_{0};  // of the round
+  std::vector<std::string> steps_;
+  StormClock::time_point cut_at_;
+  int leader_ = -1;
+  NodeGroup connected_, absent_;   // the latter at the beginning of the round
+  NodeGroup has_last_write_;       // as far as the links allow
+  std::map<int, int64_t> led_in_;  // the last round of each node, from 1
+
+  bool lengthens_ = plan_.snapshots;
+  int doublings_ = 0;        // of the shortest absence
+  int longest_absence_ = 0;  // writes
+  int64_t snapshots_ = 0;
+  std::optional<SnapshotSigns> signs_;  // since the last long absence began, until they show one
+  Json unavailable_;                    // the first majority that has failed
+  std::map<NodeGroup, std::string> undecided_;  // why their last failure proves nothing
+};
+
+}  // namespace cleave

@@ -1,0 +1,67 @@
+// The links of a storm, which its script opens and closes from the run's thread.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <mutex>
+
+#include "harness/run/cluster.h"
+#include "harness/run/faults/link_gate.h"
+#include "nemesis/leaders/majorities.h"
+
+namespace cleave {
+
+class SwitchedLinks : public LinkGate {
+ public:
+  /// Opens the links within the group and `further` ones, and closes all others.
+  void Connect(NodeGroup group, std::set<Link> further = {}) {
+    const std::lock_guard lock(mutex_);
+    group_ = std::move(group);
+    further_ = std::move(further);
+  }
+  void SetDelay(std::chrono::nanoseconds delay) {
+    const std::lock_guard lock(mutex_);
+    delay_ = delay.count();
+  }
+  /// Drops what waits on the links of these nodes.
+  void DropHeld(const NodeGroup& nodes) {
+    const std::lock_guard lock(mutex_);
+    for (const int node : nodes) {
+      dropped_until_[node] = std::chrono::steady_clock::now().time_since_epoch().count();
+    }
+  }
+  /// The node that has sent the most bytes since the last call; -1 if none has sent any.
+  int TakeLoudest() {
+    const std::lock_guard lock(mutex_);
+    const auto bytes = std::exchange(bytes_, {});
+    const auto most = std::ranges::max_element(bytes, {}, &std::pair<const int, size_t>::second);
+    return most == bytes.end() ? -1 : most->first;
+  }
+
+  /// Nothing else wakes the relay when a link opens.
+  int64_t Advance(int64_t now) override { return now + kPoll.count(); }
+  bool Drops(Link link, int64_t came) override {
+    const std::lock_guard lock(mutex_);
+    return came < std::max(dropped_until_[link.first], dropped_until_[link.second]);
+  }
+  bool Admit(Link link, size_t bytes, int64_t came, int64_t now) override {
+    const std::lock_guard lock(mutex_);
+    const bool within = group_.contains(link.first) && group_.contains(link.second);
+    if ((!within && !further_.contains(link)) || now < came + delay_) return false;
+    // What was held for long says only who has led before.
+    if (now < came + delay_ + 5 * kPoll.count()) bytes_[link.first] += bytes;
+    return true;
+  }
+
+ private:
+  static constexpr std::chrono::nanoseconds kPoll = std::chrono::milliseconds(3);
+
+  std::mutex mutex_;
+  NodeGroup group_;
+  std::set<Link> further_;
+  int64_t delay_ = 0;
+  std::map<int, int64_t> dropped_until_;
+  std::map<int, size_t> bytes_;
+};
+
+}  // namespace cleave
