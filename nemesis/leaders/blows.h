@@ -4,6 +4,7 @@
 #include "harness/run/fault.h"
 #include "nemesis/leaders/round.h"
 #include "nemesis/leaders/work.h"
+#include "nemesis/points/ambush.h"
 
 namespace cleave {
 
@@ -29,11 +30,13 @@ class StormBlows {
   /// `place` says at which call it strikes, and may be empty.
   asio::awaitable<void> Crash(Node& node, StormBlow blow, uint64_t seed, std::string place);
   asio::awaitable<void> Lurk(Node& node, AimedBlow aim, uint64_t seed);
+  asio::awaitable<void> Strike(Node& node, Ambush& ambush, StormBlow blow, uint64_t seed);
 
   FaultContext& context_;
   StormWork& work_;
   const std::function<void(const Node&, const std::string&)> tell_;
   int lurking_ = 0, striking_ = 0;
+  std::map<StormBlow, std::set<std::string>> struck_;  // points
   bool lifted_ = false;
   int64_t kills_ = 0, power_losses_ = 0, hits_ = 0;
 };

@@ -32,11 +32,13 @@ class RoundDice {
   /// A store writes and syncs all the time, but mostly makes and removes files for its snapshots.
   /// A power loss often undoes a half-done step, so most crashes are kills.
   AimedBlow Aim() {
-    static const std::vector<std::string> kCalls[] = {
-        {"create", "mkdir"}, {"rename", "remove", "truncate", "link"}, {"write", "sync"}};
-    AimedBlow aim = {Crash(1, kSometimes), kCalls[OneOf({0, 0, 0, 1, 1, 2})]};
-    aim.count = aim.calls == kCalls[2] ? OneOf({1, 2, 3, 4, 5, 6, 8}) : OneOf({1, 1, 2, 2, 3, 4});
-    aim.after = !Has(kSometimes);
+    // A node that restarts takes its snapshot again, so one absence serves for several points.
+    constexpr int kBlowsInSnapshot = 4;
+    constexpr double kChanceOfUsualCalls = 0.15;
+    AimedBlow aim = {Crash(1, kSometimes), {"write", "sync"}, OneOf({1, 2, 3, 5, 8})};
+    if (!Has(kChanceOfUsualCalls)) {
+      aim = {aim.blow, {"create", "rename", "remove", "truncate", "link"}, 1, kBlowsInSnapshot};
+    }
     const bool fails = Has(kSometimes, "error-point") && aim.blow != StormBlow::kNone;
     if (!Has(1, "crash-point")) aim.blow = StormBlow::kNone;
     if (fails) aim.blow = StormBlow::kDiskError;

@@ -18,12 +18,11 @@ inline constexpr std::array kStormIngredients = {
 /// What happens to a server. It starts again at once.
 enum class StormBlow : uint8_t { kNone, kKill, kPowerLoss, kTornPowerLoss, kDiskError };
 
-/// A blow at the `count`th of these system calls from now on.
+/// Blows at these system calls. Each takes the `count`th point that no such blow has hit yet.
 struct AimedBlow {
   StormBlow blow = StormBlow::kNone;
   std::vector<std::string> calls = {};
-  int count = 1;
-  bool after = false;  // the call is done first
+  int count = 1, times = 1;
 
   bool operator==(const AimedBlow&) const = default;
 };
