@@ -28,7 +28,13 @@ class TourOfLeaders {
  public:
   explicit TourOfLeaders(const LeaderTour& tour) : tour_(tour) {}
 
-  bool Applies() const { return followers_refuse_ ? CanHandOver() : view_.HasLeader(); }
+  asio::awaitable<bool> Applies() const {
+    if (followers_refuse_) co_return CanHandOver();
+    if (view_.HasLeader() || !CanHandOver()) co_return view_.HasLeader();
+    // The faults may have hidden the leader for most of the run.
+    const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
+    co_return by_guess_ ? leader.node != nullptr : view_.HasLeader();
+  }
 
   asio::awaitable<void> VisitAll() {
     if (!CanHandOver()) {
@@ -147,7 +153,7 @@ class TourOfLeaders {
       if (followers_refuse_ || serving == nullptr) co_return serving;
       const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
       if (std::ranges::count(Present(), leader.node) > 0) co_return leader.node;
-      if (by_guess_) break;  // The view has waited already.
+      if (by_guess_ && !struck_) break;  // The view has waited, and no election is under way.
       co_await Sleep(50ms);
     }
     co_return nullptr;
@@ -222,7 +228,8 @@ class TourOfLeaders {
 asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* record) {
   TourOfLeaders leaders(tour);
   if (tour.phase.calls.reads().empty() || tour.phase.nodes.size() < 2) co_return;
-  if (!leaders.Applies()) co_return;
+  const bool applies = co_await leaders.Applies();
+  if (!applies) co_return;
   std::exception_ptr error;
   try {
     co_await leaders.VisitAll();

@@ -73,6 +73,7 @@ asio::awaitable<StoreView::Leader> StoreView::AskLeader() {
 asio::awaitable<StoreView::Leader> StoreView::AskLeaderAtRest() {
   using namespace std::chrono_literals;
   constexpr auto kLongestSilence = 1200ms, kLongestListening = 8000ms;
+  constexpr int64_t kMostSamples = 12;
   try {
     if (!may_guess_ || survey_.OnlyLeaderServes()) co_return co_await AskLeader();
   } catch (const std::exception&) {
@@ -82,12 +83,13 @@ asio::awaitable<StoreView::Leader> StoreView::AskLeaderAtRest() {
   sent_ = PacketsSent();
   loudest_ = nullptr;
   const auto began = counted_at_ = std::chrono::steady_clock::now();
+  const int64_t last_sample = samples_ + kMostSamples;
   // A node that reconnects or catches up is loud for a moment, so two samples must agree.
   for (const int64_t before = steady_samples_; steady_samples_ == before; CountPackets()) {
     co_await Sleep(50ms);
     const auto now = std::chrono::steady_clock::now();
     const bool silent = now > counted_at_ + kLongestSilence && PacketsSent() == sent_;
-    if (silent || now > began + kLongestListening) co_return Leader();
+    if (silent || samples_ >= last_sample || now > began + kLongestListening) co_return Leader();
   }
   co_return leader();
 }
