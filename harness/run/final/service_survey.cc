@@ -60,6 +60,7 @@ bool ServiceSurvey::Turns::Mixed(int64_t fewest_switches) const {
 
 bool ServiceSurvey::SideBySide(const Kind& kind) const {
   if (declared_) return !*declared_;
+  if (OnlyLeaderServes()) return false;  // By chance, its followers may have got only writes.
   return (early_.Mixed(kFewestEarlySwitches) && kind.serving.size() > 1) ||
          (!kind.refused && kind.late.Mixed(kFewestLateSwitches));
 }

@@ -51,6 +51,15 @@ TEST_F(StoreViewTest, AStoreHasALeaderIfOnlyOneNodeServes) {
   EXPECT_TRUE(view_.leader().guessed);
 }
 
+TEST_F(StoreViewTest, QuickFailoversDoNotMakeFollowersOweReadsThatTheyNeverGot) {
+  Elect();
+  Event read;
+  read.f = "read";
+  read.type = EventType::kOk;
+  for (int i = 0; i < 30; ++i) view_.Take(read, cluster_.node(i % 3));
+  EXPECT_FALSE(view_.survey().ReadsSideBySide());
+}
+
 TEST_F(StoreViewTest, ALateAnswerOfADeposedLeaderChangesNothing) {
   Elect();
   Write(0, EventType::kInvoke, 2);
