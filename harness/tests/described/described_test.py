@@ -304,8 +304,10 @@ class Settings(Case):
 class Restarts(Case):
     STORE = {"name": "s", "nodes": 2, "offers": {"counter": ["add", "read"]}, "ready": ["true"],
              "client": ["sh", "-c", r"""while read -r line; do id=${line#*:} value=${line#*ue\":}
-                 case $line in *add*) sum=$((sum + ${value%%,*}));; esac
-                 echo "{\"id\":${id%%,*},\"type\":\"ok\",\"value\":$((sum))}"; done"""]}
+                 [ ! -e "$0" ] || read -r sum <"$0"
+                 case $line in *add*) echo $((sum += ${value%%,*})) >"$0";; esac
+                 echo "{\"id\":${id%%,*},\"type\":\"ok\",\"value\":$((sum))}"; done""",
+                        "{dir}/sum"]}
     ONE = ["--concurrency", "1", "--op-timeout", "60s", "--rate", "100", "--ops", "80"]
 
     def test_a_new_life_has_a_new_process_id_and_the_wait_for_it_is_explained(self):

@@ -37,8 +37,14 @@ class Init(Case):
         (self.folder / "kvctl").chmod(0o755)
         self.init(0, "FORWARD=1 BUG='yes please'", "--read", "./kvctl localhost:9001 {key}",
                   "--write", "./kvctl localhost:9001 {key} {value}")
-        self.assertNotIn("leader_only", (self.folder / "kv.json").read_text())
+        self.assertNotRegex((self.folder / "kv.json").read_text(), "leader_only|client_chooses")
         self.assertIn("stale-read", self.cleave(1, "test", "kv.json", *CALM))
+
+    def test_the_file_says_if_the_client_takes_no_address(self) -> None:
+        self.write("kvctl", '#!/bin/sh\nexec curl -s "localhost:9001/$1" ${2:+-d $2}')
+        (self.folder / "kvctl").chmod(0o755)
+        self.init(0, "FORWARD=1", "--read", "./kvctl {key}", "--write", "./kvctl {key} {value}")
+        self.assertIn('"client_chooses_node": true', (self.folder / "kv.json").read_text())
 
     def test_a_mistake_leaves_no_file(self):
         self.assertIn("option --retry", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))
