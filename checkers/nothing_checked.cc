@@ -4,7 +4,10 @@
 #include <algorithm>
 
 #include "checkers/function_named.h"
+#include "checkers/object/fast_path.h"
+#include "checkers/register/delete_answer.h"
 #include "checkers/run/commonest_error.h"
+#include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
 
@@ -36,6 +39,38 @@ std::string WhyNothingWasChecked(const History& history) {
          "result";
 }
 
+/// Whether the object accepts this update in every state, and the answer tells nothing about it.
+bool IsBlindUpdate(const History& history, const Operation& op, std::string_view checker) {
+  const ValueTable& values = history.values();
+  const FunctionId f = op.function;
+  if (f == kDelete) return !DeleteFoundKey(values, op.output).has_value();
+  // A write of several registers may have reads among its parts.
+  if (f == kWrite || f == kPut) {
+    return checker != "multi-register" || PlainAnswer(values, {f, false, op.input, op.output});
+  }
+  const std::string& name = history.FunctionName(f);
+  const bool adds = f == kAppend || f == kAdd || f == kEnqueue || name == "push" ||
+                    name == "insert" || name == "inc" || name == "increment" || name == "dec" ||
+                    name == "decrement";
+  return adds && (PlainAnswer(values, {f, false, op.input, op.output}) ||
+                  values.kind(op.output) == ValueKind::kString);
+}
+
+std::string WhyNothingWasObserved(const History& history, std::string_view checker) {
+  // Versions can contradict each other without a read, and so can the updates of other checkers.
+  const auto levels = ConsistencyLevels();
+  const bool needs_reads =
+      checker == "linearizable" ||
+      (FindModel(checker) != nullptr && checker != "versioned-register") ||
+      std::ranges::any_of(levels, [&](const auto& level) { return checker == level.checker; });
+  const auto observes = [&](const Operation& op) {
+    return op.has_observed || op.mismatch ||
+           (op.outcome == Outcome::kOk && !IsBlindUpdate(history, op, checker));
+  };
+  if (!needs_reads || std::ranges::any_of(history.operations(), observes)) return "";
+  return "only writes were ok" + QuoteCommonestError(history) + ", so nothing observed the store";
+}
+
 std::string WhyNoTokenWasChecked(const History& history) {
   const bool any = std::ranges::any_of(history.operations(), [&](const Operation& op) {
     return op.function == kAcquire && op.outcome == Outcome::kOk &&
@@ -55,6 +90,7 @@ void DoubtIfNothingWasChecked(const History& history, CheckResult* result) {
   if (!valid && result->verdict != Verdict::kUnknown) return;
   std::string why = WhyNothingWasChecked(history);
   if (why.empty() && valid && name == "fenced-mutex") why = WhyNoTokenWasChecked(history);
+  if (why.empty() && valid) why = WhyNothingWasObserved(history, name);
   if (why.empty()) return;
   result->verdict = Verdict::kUnknown;
   result->reason = valid ? why : result->reason + "; " + why;

@@ -6,8 +6,9 @@
 
 namespace cleave {
 
-/// Makes a valid verdict on the data unknown if no operation was ok, or if no ok read has a result.
-/// The reason names the cause and the options that help. O(operations up to the first result).
+/// Makes a valid verdict on the data unknown if no operation was ok, if only blind writes were, or
+/// if no ok read has a result. The reason names the cause and the options that help. O(operations
+/// up to the first result).
 void DoubtIfNothingWasChecked(const History& history, CheckResult* result);
 
 }  // namespace cleave

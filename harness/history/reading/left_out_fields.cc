@@ -48,7 +48,7 @@ struct FieldLooks {
     std::set<ValueId> keys;
     std::set<FunctionId> functions;
     std::set<std::pair<FunctionId, ValueId>> pairs;
-    size_t filled = 0;
+    size_t filled = 0, named = 0;
     for (size_t i = 0; i < order.size(); ++i) {
       const ValueId cell = column.call[i];
       keys.insert(cell);
@@ -56,6 +56,7 @@ struct FieldLooks {
       pairs.emplace(Op(i).function, cell);
       if (cell == kNoValue) continue;
       ++filled;
+      named += cell != kNull;
       const ValueKind kind = history.values().kind(cell);
       if (kind == ValueKind::kTrue || (Answers(i) && column.ret[i] != kNull)) return 0;
       if (kind == ValueKind::kNumber &&
@@ -64,7 +65,10 @@ struct FieldLooks {
     }
     const bool describes = order.size() >= kFewest &&
                            (pairs.size() == functions.size() || keys.size() == order.size());
-    return describes || 2 * filled < order.size() || keys.size() < 2 ? 0 : keys.size();
+    // Some operations may have a tag of their own, while the others have nil.
+    const bool tags =
+        named >= kFewest && named == keys.size() - keys.count(kNull) - keys.count(kNoValue);
+    return describes || tags || 2 * filled < order.size() || keys.size() < 2 ? 0 : keys.size();
   }
 
   /// The cells that may be the argument of an update, or the result of another operation. Unless

@@ -229,6 +229,14 @@ class Spellings(Case):
             self.assertIn(option, done.stderr)
             self.expect(text, "true", option.replace("NAME", "who"))
 
+    def test_a_tag_on_each_write_is_no_key(self) -> None:
+        for on_reads in (", :tag nil", ""):
+            text = "".join(f"{{:process 0, :type :{kind}, :f :{f}, :value {i}{tag}}}\n"
+                           for i in range(1, 21)
+                           for f, tag in (("write", f", :tag {i}017"), ("read", on_reads))
+                           for kind in ("invoke", "ok"))
+            self.expect(text, "true")
+
     def test_a_return_must_belong_to_its_call(self) -> None:
         text = ('{"proc": 1, "type": "invoke", "f": "write", "value": 1}\n'
                 '{"proc": 1, "type": "ok", "f": "read", "value": 1}\n')
