@@ -2,14 +2,18 @@
 #include "checkers/object/object.h"
 
 #include <algorithm>
+#include <map>
+#include <numeric>
 #include <stdexcept>
 
 #include "checkers/fewest_that.h"
 #include "checkers/initial_value.h"
+#include "checkers/key_turns.h"
 #include "checkers/object/fast_paths.h"
 #include "checkers/object/outside_model.h"
 #include "checkers/object/partial_orders.h"
 #include "checkers/register/register_ops.h"
+#include "checkers/strings/string_check.h"
 #include "checkers/words.h"
 #include "harness/history/reading/history_editor.h"
 
@@ -103,43 +107,73 @@ std::string NameOf(const ObjectHistory& object) {
 class ObjectJudge {
  public:
   ObjectJudge(const ModelInfo& info, const Model& model, const CheckOptions& options)
-      : info_(info),
-        options_(options),
-        model_(&model),
-        bounds_{std::chrono::steady_clock::now() + options.timeout, options.memory / 2} {
+      : info_(info), options_(options), model_(&model) {
     result_.checker = info.name;
   }
 
   CheckResult JudgeKeys(const History& history) {
     const ByKey keys(history);
-    for (size_t i = 0; i < keys.size(); ++i) Judge(ExtractObject(history, keys, i, info_, *model_));
-    return Finish();
+    keys_ = keys.size();
+    std::vector<size_t> all(keys_);
+    std::iota(all.begin(), all.end(), 0);
+    TakeTurns(all, options_.timeout, 1, [&](const KeyTurn& turn) {
+      return Judge(ExtractObject(history, keys, turn.key, info_, *model_), turn);
+    });
+    if (result_.verdict == Verdict::kValid && !undecided_.empty()) {
+      result_.verdict = Verdict::kUnknown;
+      result_.reason = undecided_.begin()->second;
+    }
+    CheckResult result = Finish();
+    std::vector<KeyId> undecided;
+    for (const auto& [key, why] : undecided_) undecided.push_back(key);
+    ListUndecidedKeys(history, undecided, &result);
+    return result;
   }
 
  private:
-  /// Uses the fast path if the model has one that applies, otherwise the search.
-  void Judge(const ObjectHistory& object) {
-    operations_ += object.ops.size();
-    ++keys_;
+  /// Uses the fast path if the model has one that applies, otherwise a search.
+  KeyTurn::End Judge(const ObjectHistory& object, const KeyTurn& turn) {
+    const bool first_turn = undecided_.erase(object.key) == 0;
+    if (first_turn) operations_ += object.ops.size();
     std::vector<uint32_t> order;
-    FastResult fast = begins_empty_
+    FastResult fast = begins_empty_ && first_turn
                           ? CheckFastPath(info_.name, object, options_.permits,
                                           options_.witnesses == nullptr ? nullptr : &order)
                           : NotApplicable();
-    if (fast.applicable) {
-      ++by_fast_path_;
-      return fast.linearizable() ? Attest(object, order) : Convict(object, std::move(fast));
+    if (!fast.applicable) return JudgeBySearch(object, {turn.deadline, options_.memory / 2});
+    ++by_fast_path_;
+    if (fast.linearizable()) {
+      Attest(object, order);
+      return KeyTurn::End::kDone;
     }
-    const SearchResult found = Search(*model_, object.ops, bounds_);
-    if (found.decision == SearchResult::Decision::kLinearizable) {
+    if (Invalid()) Convict(object, fast, WithWhatItSpeaksOf(info_.name, object, fast));
+    return KeyTurn::End::kViolation;
+  }
+
+  KeyTurn::End JudgeBySearch(const ObjectHistory& object, SearchBounds bounds) {
+    using Decision = SearchResult::Decision;
+    std::optional<StringCheck> strings;
+    if (info_.name == std::string_view("kv-append")) strings.emplace(*model_, object);
+    const SearchResult found =
+        strings ? strings->Decide(bounds) : Search(*model_, object.ops, bounds);
+    if (found.decision == Decision::kLinearizable) {
       Attest(object, found.order);
-    } else if (found.decision == SearchResult::Decision::kViolation) {
-      Convict(object, found);
-    } else {
-      if (result_.verdict == Verdict::kValid)
-        result_.reason = UndecidedWords(NameOf(object), found);
-      result_.verdict = std::max(result_.verdict, Verdict::kUnknown);
+      return KeyTurn::End::kDone;
     }
+    if (found.decision != Decision::kViolation) {
+      undecided_[object.key] = UndecidedWords(NameOf(object), found);
+      return found.decision == Decision::kOutOfTime ? KeyTurn::End::kOutOfTime
+                                                    : KeyTurn::End::kDone;
+    }
+    if (!Invalid()) return KeyTurn::End::kViolation;
+    bounds.deadline = std::chrono::steady_clock::now() + kTimeToShrink;
+    if (strings) {
+      const FastResult explained = strings->Explain(bounds);
+      Convict(object, explained, explained.evidence);
+    } else {
+      Convict(object, found, bounds);
+    }
+    return KeyTurn::End::kViolation;
   }
 
   CheckResult Finish() {
@@ -172,24 +206,17 @@ class ObjectJudge {
     result_.verdict = Verdict::kInvalid;
     return ++result_.anomaly_count <= options_.max_anomalies;
   }
-  void Convict(const ObjectHistory& object, FastResult fast) {
-    if (!Invalid()) return;
+  void Convict(const ObjectHistory& object, const FastResult& fast,
+               const std::vector<uint32_t>& convicting) {
     const auto operations = [&](const std::vector<uint32_t>& indices) {
       std::vector<uint32_t> cited;
       for (const uint32_t i : indices) cited.push_back(object.ops[i].operation);
       return cited;
     };
-    Anomaly anomaly{std::move(fast.anomaly),
-                    std::move(fast.explanation),
-                    operations(fast.evidence),
-                    object.key,
-                    {}};
-    Add(object, operations(WithWhatItSpeaksOf(info_.name, object, fast)), std::move(anomaly));
+    Add(object, operations(convicting),
+        {fast.anomaly, fast.explanation, operations(fast.evidence), object.key, {}});
   }
-  void Convict(const ObjectHistory& object, const SearchResult& found) {
-    if (!Invalid()) return;
-    SearchBounds shrink = bounds_;
-    shrink.deadline = std::chrono::steady_clock::now() + kTimeToShrink;
+  void Convict(const ObjectHistory& object, const SearchResult& found, const SearchBounds& shrink) {
     ObjectEvidence evidence = ShrinkObject(*model_, object, found, shrink);
     const bool outside = dynamic_cast<const OutsideModel*>(model_) != nullptr;
     const size_t fewer = outside ? LeaveOutUpdates(*model_, *object.history, shrink, &evidence) : 0;
@@ -210,11 +237,11 @@ class ObjectJudge {
   const ModelInfo& info_;
   const CheckOptions& options_;
   const Model* const model_;
-  const SearchBounds bounds_;
   /// The fast paths assume this.
   const bool begins_empty_ =
       !TakesInitial(info_.name, options_.initial) || InitialCount(options_) == 0;
   size_t operations_ = 0, keys_ = 0, by_fast_path_ = 0;
+  std::map<KeyId, std::string> undecided_;  // where the search of each such key was stuck
   CheckResult result_;
 };
 

@@ -15,12 +15,15 @@ namespace cleave {
 namespace {
 
 constexpr size_t kMostOps = 64;
+constexpr size_t kMostOrders = 3;
 constexpr size_t kMostConfigurations = 20'000;
+/// Each order of appends gives another string, and three of thousands would explain nothing.
+constexpr size_t kMostStringConfigurations = 500;
 
 class DeadEnds {
  public:
-  DeadEnds(const Model& model, std::span<const ModelOp> ops, size_t most)
-      : ops_(ops), most_(most), table_(model, ops) {
+  DeadEnds(const Model& model, std::span<const ModelOp> ops, size_t most, size_t configurations)
+      : ops_(ops), most_(most), configurations_(configurations), table_(model, ops) {
     for (uint32_t i = 0; i < ops.size(); ++i) {
       if (!ops[i].crashed()) completed_ |= Bit(i);
     }
@@ -29,7 +32,7 @@ class DeadEnds {
   std::vector<PartialOrder> Find() {
     const bool all = Explore(0, table_.initial()) == std::popcount(completed_);
     std::vector<PartialOrder> orders;
-    if (all || reach_.size() >= kMostConfigurations) return orders;
+    if (all || reach_.size() >= configurations_) return orders;
     for (const End& end : ends_) {
       if (!WastesCrashed(end)) orders.push_back(ToOrder(end));
     }
@@ -60,7 +63,7 @@ class DeadEnds {
   int TryAll(uint64_t done, uint32_t state) {
     int most = std::popcount(done & completed_);
     const uint32_t observation = Observation(done, state);
-    for (uint32_t i = 0; i < ops_.size() && reach_.size() < kMostConfigurations; ++i) {
+    for (uint32_t i = 0; i < ops_.size() && reach_.size() < configurations_; ++i) {
       if (observation != kNone ? i != observation : !IsNext(i, done)) continue;
       const StateTable::Range range = table_.Step(state, i);
       for (uint32_t r = range.begin; r < range.end; ++r) {
@@ -139,7 +142,7 @@ class DeadEnds {
   }
 
   const std::span<const ModelOp> ops_;
-  const size_t most_;
+  const size_t most_, configurations_;
   StateTable table_;
   uint64_t completed_ = 0;
   std::map<std::pair<uint64_t, uint32_t>, int> reach_;  // of each configuration, Explore's answer
@@ -189,7 +192,7 @@ class PartialOrderWords {
 std::vector<PartialOrder> DeepestPartialOrders(const Model& model, std::span<const ModelOp> ops,
                                                size_t most) {
   if (ops.size() > kMostOps) return {};
-  return DeadEnds(model, ops, most).Find();
+  return DeadEnds(model, ops, most, kMostConfigurations).Find();
 }
 
 Json DescribePartialOrders(const History& history, KeyId key, std::span<const uint32_t> operations,
@@ -197,7 +200,11 @@ Json DescribePartialOrders(const History& history, KeyId key, std::span<const ui
   const ObjectHistory object = ExtractObject(history, key, operations, info, model);
   const PartialOrderWords words(object, info, model);
   Json partial = Json::array();
-  for (const PartialOrder& order : DeepestPartialOrders(model, object.ops)) {
+  if (object.ops.size() > kMostOps) return {};
+  const size_t configurations =
+      info.name == std::string_view("kv-append") ? kMostStringConfigurations : kMostConfigurations;
+  for (const PartialOrder& order :
+       DeadEnds(model, object.ops, kMostOrders, configurations).Find()) {
     partial.push_back(words.Describe(order));
   }
   return partial.empty() ? Json() : Json{{"partial", std::move(partial)}};

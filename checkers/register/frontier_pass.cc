@@ -111,7 +111,7 @@ FrontierPass::Decision FrontierPass::Return() {
       narrowed_ = true;
       break;
     }
-    if (expansions_ % 128 == 127 && std::chrono::steady_clock::now() > bounds_.deadline) {
+    if (expansions_ % 128 == 127 && bounds_.Late()) {
       return Decision::kOutOfTime;
     }
     if (now_.MemoryUse() + next_.MemoryUse() + work_.MemoryUse() > bounds_.memory) {

@@ -5,13 +5,12 @@
 #include "checkers/register/linearizable.h"
 
 #include <algorithm>
-#include <atomic>
 #include <queue>
 #include <stdexcept>
-#include <thread>
 
 #include "checkers/by_key.h"
 #include "checkers/fewest_that.h"
+#include "checkers/key_turns.h"
 #include "checkers/no_index.h"
 #include "checkers/object/object.h"
 #include "checkers/register/delete_answer.h"
@@ -28,7 +27,7 @@
 namespace cleave {
 namespace {
 
-constexpr int kThreads = 2;
+constexpr size_t kThreads = 2;
 constexpr size_t kMostListedKeys = 100;
 
 struct KeyResult {
@@ -74,8 +73,8 @@ Position ProvenBy(const RegisterKey& key, const ZoneViolation& violation) {
 
 class KeyJudge {
  public:
-  KeyJudge(const History& history, const CheckOptions& options, const FrontierBounds& bounds)
-      : history_(history), options_(options), bounds_(bounds) {}
+  KeyJudge(const History& history, const CheckOptions& options, uint64_t memory)
+      : history_(history), options_(options), memory_(memory) {}
 
   /// Adds the anomalies of an invalid key: at most `most`, and no more than max_anomalies in total.
   /// Shrinking only serves the reader and has a time limit of its own: the verdict stands whether
@@ -89,11 +88,11 @@ class KeyJudge {
     }
     if (!judged.violations.empty()) return;
     const RegisterEvidence evidence =
-        ShrinkViolation(key, judged.frontier, {shrink_until, bounds_.memory});
+        ShrinkViolation(key, judged.frontier, {shrink_until, memory_});
     result->anomalies.push_back(ExplainEvidence(history_, key, evidence));
   }
 
-  KeyResult Judge(const RegisterKey& key) const {
+  KeyResult Judge(const RegisterKey& key, const KeyTurn& turn) const {
     KeyResult result;
     result.key = key.key;
     result.engine = "zones";
@@ -108,22 +107,24 @@ class KeyJudge {
         result.proven = std::min(result.proven, ProvenBy(key, violation));
       }
     } else if (!zones.applicable || zones.ignored_mismatch) {
-      Frontier(key, &result);
+      Frontier(key, turn, &result);
     }
     return result;
   }
 
  private:
-  void Frontier(const RegisterKey& key, KeyResult* result) const {
+  void Frontier(const RegisterKey& key, const KeyTurn& turn, KeyResult* result) const {
     result->engine = "frontier";
-    const FrontierResult found = CheckFrontier(key.ops, key.values.size(), bounds_);
+    const FrontierResult found =
+        CheckFrontier(key.ops, key.values.size(),
+                      {.deadline = turn.deadline, .memory = memory_, .stopped = turn.stopped});
+    result->frontier = found;
     result->configurations = found.most_configurations;
     using Decision = FrontierResult::Decision;
     if (found.decision == Decision::kViolation) {
       result->verdict = Verdict::kInvalid;
       result->anomalies = 1;
       result->proven = key.ops[found.failed].ret;
-      result->frontier = found;
     } else if (found.decision != Decision::kLinearizable) {
       result->verdict = Verdict::kUnknown;
       result->undecided = UndecidedWords(KeyLabel(history_, key.key), found);
@@ -132,7 +133,7 @@ class KeyJudge {
 
   const History& history_;
   const CheckOptions& options_;
-  const FrontierBounds bounds_;
+  const uint64_t memory_;
 };
 
 /// Lists every key that the history uses, in order, with the result of each that the sweep decided.
@@ -153,30 +154,20 @@ std::vector<KeyResult> SweepKeys(const History& history, ValueId initial) {
 
 /// Judges the keys that have no result yet, on `threads` threads.
 void JudgeKeys(const ByKey& keys, const History& history, ValueId initial, const KeyJudge& judge,
-               int threads, std::vector<KeyResult>* results) {
-  std::vector<std::exception_ptr> failures(results->size());
-  std::atomic<size_t> next{0};
-  const auto work = [&] {
-    std::vector<uint32_t> scratch;
-    for (size_t i; (i = next.fetch_add(1)) < results->size();) {
-      if ((*results)[i].engine != nullptr) continue;
-      try {
-        (*results)[i] = judge.Judge(ExtractRegister(history, keys, i, initial, &scratch));
-      } catch (...) {
-        failures[i] = std::current_exception();
-      }
-    }
-  };
-  std::vector<std::thread> helpers;
-  try {
-    for (int t = 1; t < threads; ++t) helpers.emplace_back(work);
-  } catch (const std::system_error&) {  // no memory for its stack: this thread does it all
+               std::chrono::milliseconds timeout, size_t threads, std::vector<KeyResult>* results) {
+  std::vector<size_t> left;
+  for (size_t i = 0; i < results->size(); ++i) {
+    if ((*results)[i].engine == nullptr) left.push_back(i);
   }
-  work();
-  for (std::thread& helper : helpers) helper.join();
-  for (const std::exception_ptr& failure : failures) {
-    if (failure) std::rethrow_exception(failure);
-  }
+  std::vector<std::vector<uint32_t>> scratch(threads);
+  TakeTurns(left, timeout, threads, [&](const KeyTurn& turn) {
+    KeyResult& result = (*results)[turn.key];
+    result =
+        judge.Judge(ExtractRegister(history, keys, turn.key, initial, &scratch[turn.thread]), turn);
+    if (result.verdict == Verdict::kInvalid) return KeyTurn::End::kViolation;
+    const bool late = result.frontier.decision == FrontierResult::Decision::kOutOfTime;
+    return late ? KeyTurn::End::kOutOfTime : KeyTurn::End::kDone;
+  });
 }
 
 Json Figures(const History& history, const std::vector<KeyResult>& results) {
@@ -261,19 +252,18 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options) 
                                   [](const KeyResult& key) { return key.engine == nullptr; });
   // If the sweep decided everything, only witnesses need the operations of each key.
   const ByKey keys = left == 0 && options.witnesses == nullptr ? ByKey() : ByKey(history);
-  const int threads = left > 1 ? kThreads : 1;
+  const size_t threads = left > 1 ? kThreads : 1;
   const auto deadline = std::chrono::steady_clock::now() + options.timeout;
-  const KeyJudge judge(history, options,
-                       {deadline, options.memory / static_cast<uint64_t>(threads)});
-  JudgeKeys(keys, history, initial, judge, threads, &results);
+  const KeyJudge judge(history, options, options.memory / threads);
+  JudgeKeys(keys, history, initial, judge, options.timeout, threads, &results);
   const auto shrink_until = std::chrono::steady_clock::now() + kTimeToShrink;
   std::vector<size_t> invalid;
-  size_t unknown = 0;
+  std::vector<KeyId> unknown;
   std::string undecided;
   for (size_t i = 0; i < results.size(); ++i) {
     const KeyResult& key = results[i];
     result.verdict = std::max(result.verdict, key.verdict);
-    unknown += key.verdict == Verdict::kUnknown;
+    if (key.verdict == Verdict::kUnknown) unknown.push_back(key.key);
     if (undecided.empty()) undecided = key.undecided;
     result.anomaly_count += key.anomalies;
     if (key.verdict == Verdict::kValid && options.witnesses != nullptr) {
@@ -309,13 +299,15 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options) 
     }
     case Verdict::kUnknown:
       result.reason =
-          undecided + (unknown > 1 ? "; and " + std::to_string(unknown - 1) + " more" : "");
+          undecided +
+          (unknown.size() > 1 ? "; and " + std::to_string(unknown.size() - 1) + " more" : "");
       break;
     default:
       result.data["holds"] = Json::array({"linearizable"});
       result.reason = "all " + std::to_string(result.data["operations"].get<uint64_t>()) +
                       " operations on " + total + " can be put in one order";
   }
+  ListUndecidedKeys(history, unknown, &result);
   return result;
 }
 

@@ -14,6 +14,7 @@
 // These are the restricted and relaxed decision diagrams of discrete optimisation.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <span>
@@ -29,6 +30,11 @@ struct FrontierBounds {
   /// How many configurations are kept while all goes well. The other sizes of the search are
   /// multiples of it.
   size_t first_beam = 8;
+  const std::atomic<bool>* stopped = nullptr;  // becomes true if the time ends early
+
+  bool Late() const {
+    return (stopped != nullptr && *stopped) || std::chrono::steady_clock::now() > deadline;
+  }
 };
 
 struct FrontierResult {
