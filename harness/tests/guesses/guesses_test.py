@@ -75,7 +75,8 @@ class Fields(Case):
         self.expect(table("op,key,value,found", *rows, "delete,x,,true"), "false")
         self.expect(table("op,key,value,found", *rows, "delete,x,,false"), "true")
         self.expect(table("op,key,value,result", *rows, *rows[1:], "delete,x,,false"), "false")
-        self.doubt(table("op,key,value,result", *rows, *rows[1:]), {"--trust invocation": "true"})
+        self.doubt(table("op,key,value,result", *rows, *rows[1:], "put,x,b,", "get,x,,b"),
+                   {"--trust invocation": "true"})
 
     def test_the_answer_of_an_update_is_not_dropped(self):
         header, settled = "op,value,result", {"--trust invocation": "true"}

@@ -165,7 +165,12 @@ class Checks(Case):
                        for words in (model, checker)]
             own, built_in = ([x for x in output.split("\n") if "\t" in x] for output in outputs)
             self.assertEqual(len(own), count)
-            self.assertEqual([(a, b) for a, b in zip(own, built_in) if a != b], [])
+            for a, b in zip(own, built_in):
+                if a != b:  # only a built-in model knows which functions are blind writes
+                    name = a.split("\t")[0]
+                    self.assertEqual(a, f"{name}\ttrue")
+                    self.assertIn("nothing observed the store",
+                                  self.cleave(2, "check", "--model", *checker.split(), name))
             for verdict in ("true", "false"):
                 self.assertGreater(sum(line.endswith(verdict) for line in own), count // 5)
 
