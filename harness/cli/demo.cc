@@ -12,6 +12,8 @@ namespace {
 constexpr const char* kBug = "stale-read";
 /// The run stops at its violation, which usually takes seconds.
 constexpr int64_t kTimeToCatchBug = 120 * kSecond;
+/// The bug shows only if a fault lasts until the others have a new leader.
+constexpr int64_t kIntervalWithElection = 3 * kSecond;
 constexpr int kProvedNothing = 2;
 
 PlanOutcome Act(const char* title, const TestOptions& options) {
@@ -33,6 +35,7 @@ int Demo(const TestRequest& request) {
   }
   options.bug = kBug;
   options.time_limit = std::max(options.time_limit, kTimeToCatchBug);
+  options.nemesis_interval = std::max(options.nemesis_interval, kIntervalWithElection);
   options.nemesis = {"partition:leader", "pause:leader"};
   const PlanOutcome broken =
       Act("2. The same store, whose leader answers reads without confirming that it still leads.",
