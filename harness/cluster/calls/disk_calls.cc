@@ -14,7 +14,7 @@ namespace cleave {
 namespace {
 
 constexpr UnmodelledCall kMovedRange = {"fallocate with COLLAPSE_RANGE or INSERT_RANGE",
-                                        "it fails with EOPNOTSUPP", true, true};
+                                        "it fails with EOPNOTSUPP", true};
 constexpr int kForeignSync = 36;
 #ifdef __x86_64__
 constexpr int kForeignSyncfs = 344;

@@ -21,7 +21,6 @@ struct UnmodelledCall {
   const char* call;  // both texts need no escapes in JSON
   const char* effect;
   bool excuses;  // true: it may break a correct store; false: it can only hide a bug
-  bool fails = false;  // It returns an error, which may stop a store, but excuses no wrong data.
 };
 
 /// Thread-safe. Several processes may have one for the same node.
@@ -36,8 +35,7 @@ class UnmodelledLog {
     if (!noted_.insert(use.call).second) return;
     const std::string line = std::string(R"({"version":1,"call":")") + use.call +
                              R"(","effect":")" + use.effect + R"(","excuses":)" +
-                             (use.excuses ? "true" : "false") +
-                             (use.fails ? R"(,"fails":true)" : "") + "}\n";
+                             (use.excuses ? "true" : "false") + "}\n";
     if (!Append(kUnmodelledFile, line)) noted_.erase(use.call);
   }
 

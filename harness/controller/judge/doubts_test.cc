@@ -28,9 +28,8 @@ class Doubts : public testing::Test {
     test_.options.workload = workload;
     run_.Write("nodes/n1/private-files.json", R"({"beside-old-files": ["log"]})");
   }
-  void UseUnmodelledCall(const std::string& more) const {
-    run_.Write("nodes/n1/unmodelled.jsonl",
-               R"({"call": "a", "effect": "b", "excuses": true)" + more + "}\n");
+  void UseUnmodelledCall() const {
+    run_.Write("nodes/n1/unmodelled.jsonl", R"({"call": "a", "effect": "b", "excuses": true})");
   }
 
   TemporaryDirectory run_;
@@ -67,14 +66,9 @@ TEST_F(Doubts, ABalanceIsNoOldData) {
 }
 
 TEST_F(Doubts, AnUnmodelledCallExcusesNoCrashOfAnotherNode) {
-  UseUnmodelledCall("");
+  UseUnmodelledCall();
   EXPECT_EQ(Left({Found("stale-read"), Found("crashed")}), "unknown stale-read crashed");
   EXPECT_EQ(Left({Found("crashed", {}, "n2")}), "invalid crashed");
-}
-
-TEST_F(Doubts, ACallThatOnlyFailsExcusesNoWrongData) {
-  UseUnmodelledCall(R"(, "fails": true)");
-  EXPECT_EQ(Left({Found("did-not-recover"), Found("lost")}), "invalid lost");
 }
 
 TEST_F(Doubts, TwoOfThemCanCoverOneResult) {

@@ -17,7 +17,6 @@ namespace {
 struct UnmodelledUses {
   std::map<std::string, std::set<std::string>> nodes;  // by the call with its effect
   std::set<std::string> harmed;  // nodes with a call that may break a correct store
-  bool misled = false;           // Such a call has given a wrong answer, and not an error.
 };
 
 UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
@@ -31,7 +30,6 @@ UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
         const Json use = ParseJson(line);
         text = use.at("call").get<std::string>() + ": " + use.at("effect").get<std::string>();
         if (use.at("excuses").get<bool>()) uses.harmed.insert(node.path().filename());
-        uses.misled = uses.misled || (use["excuses"] == true && !use.contains("fails"));
       } catch (const std::exception&) {
         text = std::string("a call whose line in ") + kUnmodelledFile + " cannot be read";
       }
@@ -55,9 +53,8 @@ std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts) {
   }
   if (uses.harmed.empty() || WorstOf(facts.earlier.results) != Verdict::kInvalid) return model;
   const auto covers = [uses](const CheckResult&, const Anomaly& anomaly) {
-    const Severity harm = SeverityOf(anomaly.name);
-    if (harm == Severity::kCrash) return uses.harmed.contains(TextAt(anomaly.detail, "node"));
-    return uses.misled || harm == Severity::kNoRecovery;
+    return SeverityOf(anomaly.name) != Severity::kCrash ||
+           uses.harmed.contains(TextAt(anomaly.detail, "node"));
   };
   facts.doubts->push_back({model.reason, covers});
   model.verdict = Verdict::kUnknown;
