@@ -182,7 +182,7 @@ class Explorer : public RunSearch {
     }
     for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {
-        if (own == &option && text == given.text) return true;
+        if (own->name == option.name && text == given.text) return true;
       }
     }
     if (option.Sets(&TestOptions::time_limit) || option.Sets(&TestOptions::rounds) ||

@@ -170,7 +170,7 @@ TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
 }
 
 TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
-  const std::string words = Trials("etcd", 50);
+  const std::string words = Trials("etcd", 90);
   EXPECT_THAT(words, HasSubstr("lone-leader-removes"));
   EXPECT_THAT(words,
               Not(testing::ContainsRegex("membership[^ ]*remove-m|remove-m[^ ]*membership")));
@@ -234,7 +234,7 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
 
 TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
   setup_.avoid = {"storm:leaders", "storm:snapshots"};
-  const std::string words = Trials("hashicorp-raft", 150);
+  const std::string words = Trials("hashicorp-raft", 300);
   for (const char* run :
        {"storm:[a-z]+ --nodes", "storm:members,kill:one", "storm:(kill|power-loss)[^ ]*,snapshot",
         "storm[^ ]*disk-slow", "storm[^ ]*disk-errors", "storm[^\n]*concurrency 20 [^\n]*every=16",
