@@ -194,13 +194,13 @@ changed_sources() {
   git grep -lF "$(sed 's/.*/#include "&"/' <<<"$changed")" -- '*.cc' || true
 }
 
-# build_with_gcc [TARGET…]: shows that g++ also compiles the program, and these targets. With --since,
+# build_with_gcc TARGET…: shows that g++ also compiles these targets. With --since,
 # each batch keeps only its changed sources. CMake writes the batches again whenever it configures.
 build_with_gcc() {
   local dir=$base/gcc options="-DCMAKE_CXX_COMPILER=g++ -DCLEAVE_OPTIMISE=nothing" object source objects=()
   echo "cleave: building with g++"
   if [ -z "$since" ]; then
-    make_targets "$dir" "$options" cleave cleave-node "$@"
+    make_targets "$dir" "$options" "$@"
     return
   fi
   make_targets "$dir" "$options" build.ninja
@@ -213,7 +213,7 @@ build_with_gcc() {
       grep -qFf "$dir/changed" <<<"$source" || continue
     fi
     objects+=("$object")
-  done < <(ninja -C "$dir" -t commands cleave cleave-node | sed -nE 's/.* -o (\S+\.o) -c "?([^"]*)"?$/\1 \2/p')
+  done < <(ninja -C "$dir" -t commands "$@" | sed -nE 's/.* -o (\S+\.o) -c "?([^"]*)"?$/\1 \2/p')
   echo "cleave: ${#objects[@]} parts have changed"
   [ ${#objects[@]} = 0 ] || ninja -C "$dir" --quiet "${objects[@]}" 9>&- || fail "g++ refuses the sources"
 }
@@ -259,7 +259,7 @@ selftest() {
   else
     if [ -n "$core" ]; then
       run_sanitized asan address,undefined "${core_tests[@]}"
-      build_with_gcc
+      build_with_gcc cleave cleave-node
     else
       run_sanitized asan address,undefined tests
     fi
