@@ -101,7 +101,9 @@ void ApplyDoubt(const Doubt& doubt, CheckResult* result) {
   if (anomalies.empty() ? covered({}) : std::ranges::all_of(anomalies, covered)) {
     result->verdict = Verdict::kUnknown;
     result->reason += "; the store may not be to blame: " + doubt.cause;
-    for (Anomaly& one : anomalies) one.explanation.insert(0, "The store may not be to blame. ");
+    for (Anomaly& one : anomalies) {
+      one.explanation.insert(0, "The store may not be to blame (" + doubt.cause + "). ");
+    }
   } else if (std::erase_if(anomalies, covered) > 0) {
     result->reason += "; some anomalies are in doubt, and are not shown: " + doubt.cause;
   }
