@@ -47,7 +47,7 @@ asio::awaitable<void> LeaderScript::LetAbsentFallBehind() {
   }
   longest_absence_ = std::max(longest_absence_, written);
   for (const int node : absent_) led_in_[node] = -played_;  // It is the next to lead.
-  Tell(Names(absent_) + " missed " + CountOf(written, "write") + deletes);
+  steps_.insert(steps_.begin(), Names(absent_) + " missed " + CountOf(written, "write") + deletes);
 }
 
 asio::awaitable<void> LeaderScript::LetAbsentReturn() {

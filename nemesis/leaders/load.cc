@@ -68,12 +68,15 @@ asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose)
   op.timeout = std::min<StormTime>(10 * election_, 10s).count();
   Node& asked = *context_.cluster.nodes()[node];
   Completion done = co_await context_.node_clients->Ask(asked, op, Recorded::kYes);
-  if (op.f == "read" || done.outcome == Outcome::kFail) co_return done;
+  if (done.outcome == Outcome::kFail) co_return done;
   const std::string key = op.key;
+  const bool reads = op.f == "read";
   auto& keys = op.f == "delete" ? deleted_ : done.outcome == Outcome::kOk ? written_ : doubtful_;
-  keys.push_back(key);
-  const bool sampled = purpose == Purpose::kCommit || ++bulk_ % kBulkPerFinalRead == 0;
-  if (sampled && read_at_end_.insert(key).second) stage_.workload.read_at_end(key);
+  if (!reads) keys.push_back(key);
+  // Only the final reads tell whether a missing write was lost or late.
+  const bool wanted = reads ? done.value.is_null()
+                            : purpose == Purpose::kCommit || ++bulk_ % kBulkPerFinalRead == 0;
+  if (wanted && read_at_end_.insert(key).second) stage_.workload.read_at_end(key);
   co_return done;
 }
 

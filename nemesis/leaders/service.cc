@@ -43,8 +43,10 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
     longest_wait_ = std::max(longest_wait_, waited);
     majorities_.Note(connected_, true);
     undecided_.erase(connected_);
+  } else if (connected_ == members() && !must) {
+    Tell("no node served");
   } else if (waited > patience) {
-    Tell("they did not serve");
+    Tell(Names(connected_) + " did not serve");
     majorities_.Note(connected_, false);
     if (must) co_return Accuse(waited);
     undecided_[connected_] = "they did not, which a fixed primary or a missing vote would explain";
@@ -57,6 +59,7 @@ void LeaderScript::Accuse(StormTime waited) {
   if (!unavailable_.is_null()) return;
   unavailable_ = {{"majority", Names(connected_)},
                   {"round", round_.number},
+                  {"time", (StormClock::now() - context_.epoch) / 1ns},
                   {"waited-ms", waited / 1ms},
                   {"longest-before-ms", longest_wait_ / 1ms}};
   for (const int node : connected_) {
@@ -81,7 +84,12 @@ asio::awaitable<void> LeaderScript::FindLeaderBehindFollowers() {
 }
 
 asio::awaitable<void> LeaderScript::AskForLeader(std::shared_ptr<std::optional<int>> named) {
-  *named = co_await LeaderIndex(context_);
+  try {
+    const int leader = co_await LeaderIndex(context_);
+    *named = leader;
+  } catch (const std::runtime_error&) {
+    *named = -1;  // Nobody answers, so the guess stays.
+  }
 }
 
 /// An election takes between one and two timeouts. Split votes take longer, and a wrong guess of

@@ -233,6 +233,11 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   }
   if (IsDivergence(anomalies[first.number].name)) {
     DateByLastWrite(history, cited, &first);
+  } else if (anomalies[first.number].name == kMajorityUnavailable) {
+    const Json& detail = At(first.anomaly, "detail");
+    first.moment = clock.At({static_cast<Position>(CountAt(detail, "event")),
+                             static_cast<int64_t>(CountAt(detail, "time"))});
+    first.what = "the majority still did not serve";
   } else if (events.empty() || first.checker == "audit") {
     first.moment = clock.end();
     first.what = "the run ended, and its final checks found this";

@@ -35,7 +35,7 @@ Anomaly UnavailableMajority(const Json& seen, Position event) {
   for (const auto& log : At(seen, "logs").items()) {
     anomaly.explanation += "\n" + log.key() + ": " + TextAt(At(seen, "logs"), log.key().c_str());
   }
-  anomaly.detail = {{"event", event}};
+  anomaly.detail = {{"event", event}, {"time", CountAt(seen, "time")}};
   return anomaly;
 }
 

@@ -62,10 +62,11 @@ class Leader(StormCase):
         link = self.links.get(peer)
         if self.port == 9001 and len(self.data) > 250:
             return print("giving up", flush=True)\n""")
-        said = self.storm(1, self.raft(QUICK, stops), "leaders", "--recovery-time", "5s",
+        said = self.storm(1, self.raft(QUICK, stops), "leaders", "--recovery-time", "8s",
                           "--no-audit")
         self.assertRegex(said, r"majority-unavailable: n1 and n. were a connected majority")
         self.assertIn("giving up", self.check("majorities")["anomalies"][0]["explanation"])
+        self.assertIn("the majority still did not serve", self.stored("report.html"))
 
     def test_a_fixed_primary_is_no_bug(self):
         fixed = ("elif time.monotonic() >", "elif self.port == 9002 and time.monotonic() >")
