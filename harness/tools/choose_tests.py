@@ -65,7 +65,7 @@ def read_rows() -> list[Row]:
 
 def has_changed(folders: list[str], commit: str) -> bool:
     diff = ["git", "-C", f"{HERE}/../../targets", "diff", "--quiet", commit, "--"]
-    status = subprocess.call([*diff, *folders, ":(top,exclude)*.md"])
+    status = subprocess.call([*diff, *folders, ":(top,exclude)*.md", ":!*/known-bugs.json"])
     if status > 1:
         stop(BAD_USAGE, f"git cannot compare with '{commit}'")
     return status == 1
