@@ -279,7 +279,8 @@ TEST_F(TestTest, ASecondCtrlCOnlyHealsAndStops) {
   asio::co_spawn(io, RunTest(setup_),
                  [&](std::exception_ptr, TestOutcome result) { outcome = std::move(result); });
   bool again = false;
-  while (io.run_one() > 0) {
+  while (!io.stopped()) {
+    io.run_for(std::chrono::milliseconds(50));
     if (!again && Phases().size() > 0 && Phases().back() == "recovery") {
       again = true;
       kill(getpid(), SIGTERM);
