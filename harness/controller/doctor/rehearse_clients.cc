@@ -17,7 +17,7 @@ namespace {
 using RehearsalClock = std::chrono::steady_clock;
 
 constexpr char kAbsentKey[] = "k0";
-constexpr std::chrono::seconds kLongestCall{5}, kLongestLag{3};
+constexpr std::chrono::seconds kLongestCall{5}, kLagToAwait{3};
 constexpr std::chrono::milliseconds kBetweenTries{200};
 
 std::string CompletionInWords(const Completion& done) {
@@ -222,7 +222,7 @@ class ClientRehearsal {
 
   /// `write.value` is what a read of its key should show now.
   asio::awaitable<void> RequireEffect(Node& writer, const Op& write) {
-    const auto end = RehearsalClock::now() + kLongestLag;
+    const auto end = RehearsalClock::now() + kLagToAwait;
     Completion telling = Unanswered("timeout");
     for (;;) {
       const Results results = co_await ReadEverywhere(write.key);
@@ -265,7 +265,7 @@ class ClientRehearsal {
   asio::awaitable<void> AwaitSpread() {
     const Op& write = acknowledged_.begin()->second;
     std::set<std::string> behind;
-    for (const auto end = RehearsalClock::now() + kLongestLag; RehearsalClock::now() < end;) {
+    for (const auto end = RehearsalClock::now() + kLagToAwait; RehearsalClock::now() < end;) {
       const Results results = co_await ReadEverywhere(write.key);
       behind.clear();
       for (const auto& [node, done] : results) {
@@ -277,7 +277,7 @@ class ClientRehearsal {
     if (std::exchange(stage_.result.apart, true)) co_return;
     stage_.result.Add(Rehearsal::kNote, stage_.result.restarted ? "restart" : offer_.interface,
                       "a write on " + acknowledged_.begin()->first->name() + " did not show on " +
-                          Names(behind) + " within " + std::to_string(kLongestLag.count()) +
+                          Names(behind) + " within " + std::to_string(kLagToAwait.count()) +
                           " s. Do the nodes form one cluster?");
   }
 
