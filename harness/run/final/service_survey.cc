@@ -35,7 +35,7 @@ void ServiceSurvey::Take(const Event& event, const Node& asked) {
 
   const auto note = [&](Kind& kind) {
     if (closed_) {
-      if (answered) kind.late.Add(asked);
+      kind.AddLate(asked, answered);
       return;
     }
     if (answered) kind.serving.insert(&asked);
@@ -58,11 +58,24 @@ bool ServiceSurvey::Turns::Mixed(int64_t fewest_switches) const {
   return switches >= fewest_switches && 5 * switches >= answers;
 }
 
+/// Leaders that change as often as requests come take turns like equals. But each of them refuses
+/// calls once its turn is over.
+void ServiceSurvey::Kind::AddLate(const Node& node, bool answered) {
+  if (answered) {
+    late.Add(node);
+    answerers.insert(&node);
+    mixed_late = mixed_late || late.Mixed(kFewestLateSwitches);
+  } else if (answerers.contains(&node)) {
+    late = {};
+    answerers.clear();
+  }
+}
+
 bool ServiceSurvey::SideBySide(const Kind& kind) const {
   if (declared_) return !*declared_;
   if (OnlyLeaderServes()) return false;  // By chance, its followers may have got only writes.
   return (early_.Mixed(kFewestEarlySwitches) && kind.serving.size() > 1) ||
-         (!kind.refused && kind.late.Mixed(kFewestLateSwitches));
+         (!kind.refused && kind.mixed_late);
 }
 
 bool ServiceSurvey::WritesSideBySide(const std::string& f) const {

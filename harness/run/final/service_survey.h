@@ -49,7 +49,12 @@ class ServiceSurvey {
   struct Kind {
     std::set<const Node*> serving;  // they have answered the last such call that they got
     bool refused = false;           // by any node, since the store first answered
-    Turns late;                     // the answers since the first fault
+    /// The answers since the first fault, or since one of the `answerers` has refused a call.
+    Turns late;
+    std::set<const Node*> answerers;
+    bool mixed_late = false;  // `late` has been mixed
+
+    void AddLate(const Node& node, bool answered);
   };
 
   bool SideBySide(const Kind& kind) const;

@@ -166,6 +166,25 @@ TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThere
   EXPECT_FALSE(struck_leader.WritesSideBySide("write"));
 }
 
+TEST_F(WriteCheckTest, LeadersThatChangeWithEveryAnswerAreNoEquals) {
+  const std::optional<bool> silent_file;
+  ServiceSurvey leaders(silent_file), equals(silent_file);
+  for (int i = 0; i < 1'000; ++i) {
+    Event event;
+    event.f = "write";
+    for (const auto& [survey, serves] :
+         {std::pair{&leaders, i % 3 == i / 3 % 3}, std::pair{&equals, i % 3 != 2}}) {
+      survey->Close();
+      event.type = EventType::kInvoke;
+      survey->Take(event, cluster_.node(i % 3));
+      event.type = serves ? EventType::kOk : EventType::kFail;
+      survey->Take(event, cluster_.node(i % 3));
+    }
+  }
+  EXPECT_FALSE(leaders.WritesSideBySide("write"));
+  EXPECT_TRUE(equals.WritesSideBySide("write"));  // although their third node is broken
+}
+
 TEST_F(WriteCheckTest, TheTargetFileMaySayWhoServes) {
   setup_.nemesis_generator = nullptr;
   target_.traits.leader.serves_alone = true;
