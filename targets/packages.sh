@@ -86,11 +86,10 @@ confined() {
   SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive "$@" </dev/null
 }
 
-# Also those of dependencies, but none that the user had before, and none that a boot needs.
+# Also those of dependencies, but none of the user's packages, and none that a boot needs.
 disable_new_services() {
   command -v systemctl >/dev/null || return 0
-  fields "\${binary:Package}" | grep -vxF -- "$before" | grep -vE '^(systemd|dbus|udev)' |
-    xargs -r dpkg -L |
+  echo "$planned" | grep -vE '^(systemd|dbus|udev)' | xargs -r dpkg -L 2>/dev/null |
     sed -nE -e 's#^.*/systemd/system/([^/@]*[.](service|socket|timer))$#\1#p' \
       -e 's#^/etc/init[.]d/(.+)#\1.service#p' | sort -u |
     while read -r unit; do systemctl disable --quiet "$unit" 2>/dev/null || true; done
@@ -120,21 +119,28 @@ patiently() {
 apt_install() {
   options=$1
   shift
-  patiently confined apt-get install $options --no-install-recommends $(names "$@") \
+  confined apt-get install $options --no-install-recommends $(names "$@") \
     -o DPkg::Lock::Timeout=60 -o "DPkg::Path=$refusals:/usr/sbin:/usr/bin:/sbin:/bin"
 }
 
+# Notes the new packages of apt's plan first, because another apt may install the user's services
+# at any time. An upgrade has the old version in brackets.
+plan_and_install() {
+  planned="$planned
+$(apt_install -s "$@" 2>/dev/null | sed -n 's/^Inst \([^ ]*\) (.*/\1/p')"
+  apt_install '-y -q --no-remove' "$@"
+}
+
 install() {
-  patiently true # The services that the other apt installs are the user's.
-  before=$(fields "\${binary:Package}")
+  planned=
   policy=$1
   shift
   make_refusals
   trap 'rm -rf "$refusals"; disable_new_services' EXIT
   trap 'exit 130' HUP INT TERM
   restore_policy "$policy"
-  apt_install '-y -q --no-remove' "$@" && return
-  patiently apt-get update -q && apt_install '-y -q --no-remove' "$@" && return
+  patiently plan_and_install "$@" && return
+  patiently apt-get update -q && patiently plan_and_install "$@" && return
   # Whether packages may go is for the user to say.
   conflicts=$(apt_install -s "$@" 2>/dev/null | sed -n 's/^Remv \([^ ]*\).*/ \1/p' | tr -d '\n')
   [ -z "$conflicts" ] ||

@@ -426,11 +426,15 @@ TEST_F(Launcher, OnlyWithStrictAreWarningsAndUnexpectedSkipsErrors) {
   EXPECT_EQ(Launch("selftest --strict").exit_code, 0);
 }
 
-TEST_F(Launcher, DisablesTheServicesThatItInstalled) {
-  Tool("dpkg-query", "[ ! -e " + Path("log") + " ] || echo installed etcd-server");
-  Tool("dpkg", "echo /lib/systemd/system/etcd.service");
+TEST_F(Launcher, DisablesOnlyTheServicesThatItInstalled) {
+  // Another apt installs nginx meanwhile.
+  Tool("dpkg-query", "[ ! -e " + Path("log") + " ] || printf 'installed %s\\n' etcd nginx redis");
+  Tool("apt-get", Log("apt-get") + "\necho 'Inst etcd (3.4)'; echo 'Inst redis [6] (7)'");
+  Tool("dpkg", "shift; printf '/lib/systemd/system/%s.service\\n' \"$@\"");
   EXPECT_EQ(Launch("selftest").exit_code, 0);
   EXPECT_THAT(Calls(), HasSubstr("systemctl disable --quiet etcd.service\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("nginx")));
+  EXPECT_THAT(Calls(), Not(HasSubstr("redis")));
 }
 
 TEST_F(Launcher, WithoutAptItListsWhatIsMissingOrBuilds) {

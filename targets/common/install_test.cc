@@ -44,13 +44,18 @@ class InstallTest : public testing::Test {
   std::string Log(const std::string& tool) {
     return "echo " + tool + " \"$@\" >>" + root_.path().string() + "/log";
   }
-  /// An apt-get that starts a service as a maintainer script does, and then runs `script`.
-  void Apt(const std::string& script) {
+  /// An apt-get that starts a service as a maintainer script does, and then runs `script`. A
+  /// simulation only prints the `plan`.
+  void Apt(const std::string& script, const std::string& plan =
+                                          "Inst etcd-common (3)\nInst nginx [1] (2)\n"
+                                          "Inst etcd-server (3)") {
     Tool("invoke-rc.d", Log("started"));
     Tool("deb-systemd-invoke", Log("started"));
     Tool("apt-get",
-         "for word; do case $word in DPkg::Path=*) first=${word#*=} ;; esac; done\n"
-         "all=$*; set -- ${all%% -o *}; [ \"$SYSTEMD_OFFLINE\" = 1 ] || " +
+         "[ $2 != -s ] || exec echo '" + plan +
+             "'\n"
+             "for word; do case $word in DPkg::Path=*) first=${word#*=} ;; esac; done\n"
+             "all=$*; set -- ${all%% -o *}; [ \"$SYSTEMD_OFFLINE\" = 1 ] || " +
              Log("online") +
              "\n"
              "(PATH=${first%%:*}:$PATH; invoke-rc.d db start; deb-systemd-invoke start db)\n" +
@@ -144,7 +149,7 @@ TEST_F(InstallTest, APolicyThatAnOlderCleaveLeftAsideComesBack) {
 }
 
 TEST_F(InstallTest, AConflictingPackageIsNamedAndNotRemoved) {
-  Apt("case \"$*\" in *\" -s \"*) echo 'Remv systemd-etcd [1.0]' ;; *) exit 100 ;; esac");
+  Apt("exit 100", "Remv systemd-etcd [1.0]");
   EXPECT_EQ(Install(), 255);
   EXPECT_THAT(said_, testing::HasSubstr("etcd-server cannot be installed beside systemd-etcd; if "
                                         "these may be removed: apt-get install etcd-server"));
