@@ -14,7 +14,7 @@ from typing import NoReturn
 
 HERE = Path(__file__).resolve().parent
 TIERS = ["quick", "slow", "night"]
-MARKS = ["sampled", "unsanitized", "sweep", "no-tsan"]
+MARKS = ["unsanitized", "sweep", "no-tsan"]
 BAD_USAGE, FAILURE = 254, 255
 # The verdict as Cleave prints it, also inside a quoted output, and as its JSON has it. A word with
 # a quote on each side is what a test expected.
@@ -46,7 +46,7 @@ def parse_row(line: str) -> Row:
     if turn.isdigit():
         row.labels.add(f"turn-{turn}")
         row.folders = rest
-        if mark == "slow":
+        if mark != "night":
             row.labels.add("rotates")
     return row
 
@@ -77,11 +77,12 @@ def labels_of(name: str, rows: list[Row]) -> set[str]:
     tier = max({*TIERS} & set().union(*matches), key=TIERS.index, default="quick")
     # The turn of a slow suite is not that of its nightly tests.
     labels = {label for row in matches for label in row
-              if tier in row or not label.startswith("turn-")}
+              if tier in row or not label.startswith(("turn-", "rotates"))}
     labels = labels - {*TIERS} | {tier}
     if tier != "night":
         labels.add("share-1")
-    if (tier == "slow" and "rotates" not in labels) or (tier == "quick" and "sampled" in labels):
+    has_turn = any(label.startswith("turn-") for label in labels)
+    if "rotates" not in labels and (tier == "slow" or (tier == "quick" and has_turn)):
         labels.add("due")
     if name.endswith("_NOT_BUILT"):  # ctest fails this test in place of a missing program.
         labels.add("not-built")

@@ -25,7 +25,7 @@ Later       night 3 - -      too long
 Long unsanitized
 Later unsanitized
 Seeds sweep
-Seeds sampled
+Seeds       quick - 1 -      2 :/harness/run
 Disk no-tsan
 """
 QUICK = ["Disk", "Seeds", "etcd/1 # (2)"]
@@ -81,7 +81,7 @@ class Selftest(unittest.TestCase):
         for options, tests in {
                 "--slow": SLOW, "--all": QUICK + SLOW, "-R Long -E One": ["Long.Fixed", "Long.Two"],
                 "-E Disk|etcd --repeat until-fail:2": ["Seeds"] * 2,
-                "--turn 1970-01-05": ["Long.One"], "--turn 2": ["Long.Late", "Long.Two"],
+                "--turn 1970-01-05": ["Long.One"], "--turn 2": ["Long.Late", "Long.Two", "Seeds"],
                 "--nightly": QUICK + SLOW + NIGHT, "--nightly --share 3": ["Later"],
                 "--nightly -R Late": NIGHT, "--sanitizers -R Disk": ["Disk"],
                 "--sanitizers": ["Disk", QUICK[2], QUICK[2]]}.items():
@@ -96,11 +96,10 @@ class Selftest(unittest.TestCase):
                          ["Long.Fixed", "Long.Late", "Long.Two", "Seeds"])
         files[1].write_text("new")
         self.assertIn("Long.One", self.runs("--turn", "2", "--since", before))
-        self.assertEqual(self.runs("--turn", "1", "--since", before),
-                         ["Long.Fixed", "Long.One", "Seeds"])
+        self.assertEqual(self.runs("--turn", "1", "--since", before), ["Long.Fixed", "Long.One"])
         self.write("harness/run/runner.cc", "")
         subprocess.check_call(["git", "add", "harness/run"], cwd=self.root)
-        self.assertIn("Long.Two", self.runs("--turn", "1", "--since", before))
+        self.assertEqual(self.runs("--turn", "1", "--since", before), SLOW + ["Seeds"])
 
     def test_plain_ctest_runs_only_the_quick_tests(self):
         subprocess.run(["ctest"], cwd=self.root / "build/release", check=True,
