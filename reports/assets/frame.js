@@ -1,5 +1,5 @@
-// What every page has: the switch between light and dark, a button that copies each command, and
-// links into folded parts.
+// What every page has: the switch between light and dark, a button that copies each command,
+// links into folded parts, and the filter of a list of tests.
 const themeButton = document.getElementById('theme');
 themeButton.hidden = false;
 themeButton.addEventListener('click', () => {
@@ -37,3 +37,25 @@ const unfoldTarget = () => {
 };
 addEventListener('hashchange', unfoldTarget);
 unfoldTarget();
+
+const testFilter = document.getElementById('filter');
+if (testFilter instanceof HTMLInputElement) {
+  testFilter.hidden = false;
+  const items = [...document.querySelectorAll(
+      ':is(#changes, #tests, #grid) tbody tr, .failing, .test-charts')].map(item => {
+    const anomaly = item.closest('article')?.querySelector('h3')?.textContent ?? '';
+    return {item, text: `${anomaly} ${item.textContent}`.toLowerCase()};
+  });
+  testFilter.addEventListener('input', () => {
+    const words = testFilter.value.toLowerCase().split(' ').filter(word => word);
+    for (const {item, text} of items) {
+      item.toggleAttribute('hidden', !words.every(word => text.includes(word)));
+    }
+    // A match must not stay in a folded part, and a part without a match says nothing.
+    for (const part of document.querySelectorAll('.part, .night article')) {
+      const match = part.querySelector(':is(tbody tr, .failing, .test-charts):not([hidden])');
+      part.toggleAttribute('hidden', !match);
+      if (part.matches('.part')) part.toggleAttribute('open', words.length > 0);
+    }
+  });
+}

@@ -1,7 +1,7 @@
 // Draws a node's strip in the timeline, above the lanes of its clients: its role and state over time,
 // its faults, and a tick for each line of its logs.
 /* global run, page, view, palette, logs, firstPlace, hatch, faultColour, laneLeft, xOf, endOf, sourceOf */
-/* exported nodeHeight, namesOfNodes, drawNode */
+/* exported nodeHeight, namesOfNodes, statesOf, drawNode */
 const nodeHeight = 37, nodeStates = new Map();
 
 // The cluster's nodes in their order, and then others that have answered or were struck.

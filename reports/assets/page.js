@@ -263,6 +263,7 @@ const startTimeline = () => {
   startOverview(timeline.overview);
   startControls();
   startLogs();
+  fillLegend();
   addPainter(timeline.canvas, drawTimeline);
   addPainter(timeline.overview, drawOverview);
 };

@@ -1,11 +1,11 @@
 // Draws the timeline. Each node has a strip (nodes.js), and below it one row for its clients, in which each
-// client thread has a thin lane. A process keeps its lane. When an unknown outcome
+// client thread has a lane, which grows as the reader zooms in. A process keeps its lane. When an unknown outcome
 // ends the process, the next process of the thread takes over the lane. Lanes store their operations in order,
 // with running counts of fails and infos. So two binary searches find the content of any pixel, exactly and at
 // any zoom level, without precomputed levels of detail.
 const timeline = {lanes: [], lane: null, top: 0, selected: -1, anomaly: -1, hovered: -1, cursor: 0,
                   shown: [true, true, true], key: 0, ink: null, pointers: new Map()};
-const laneLeft = 58, clientsHeight = 24, mostDetail = 6000;
+const laneLeft = 58, clientsHeight = 24, labelledHeight = 19, mostRoom = 560, mostDetail = 6000;
 
 const assignLanes = () => {
   const lane = new Uint32Array(run.count), laneOf = new Map(), lanes = [], retired = [];
@@ -79,23 +79,39 @@ const fillLanes = () => {
 const placeAt = (lane, time, low = 0) =>
   firstPlace(low, lane.used, place => run.call[lane.operations[place]] < time);
 
+// The places of a lane's operations in the view, from the first up to the last.
+const placesInView = lane => {
+  const first = placeAt(lane, view.from), running = first > 0 && endOf(lane.operations[first - 1]) >= view.from;
+  return [first - running, placeAt(lane, view.to)];
+};
+
+// The height that lanes need at this zoom. It grows with the room between two operations of a lane.
+const zoomedHeight = (counts, width) => {
+  const roomOfLabel = 50, busy = counts.filter(count => count > 0);
+  const room = (width - laneLeft) * busy.length / busy.reduce((sum, count) => sum + count, 0);
+  return room < roomOfLabel / 2 ? 0 : Math.floor(labelledHeight * Math.min(room / roomOfLabel || 1, 1));
+};
+
 // The visible rows begin with timeline.top. `tops` has the y of each, and of the end of the last one.
 const geometry = () => {
   const {canvas, laneCount, nodeCount, nodeOf, groupOf} = timeline,
                                                width = canvas.clientWidth || 600;
-  // The logs must fit on the screen too.
-  const room = Math.min(
-      Math.max(
-          innerHeight * (logs.count > 0 ? 0.38 : 0.6), 240,
-          nodeCount * (nodeHeight + clientsHeight)),
-      560);
+  const counts = timeline.lanes.map(placesInView).map(([from, to]) => to - from);
+  const zoomed = zoomedHeight(counts, width);
+  // The logs must fit on the screen too, unless the reader has zoomed in on the operations.
+  const least = Math.max(innerHeight * (logs.count > 0 ? 0.38 : 0.6), 240, nodeCount * (nodeHeight + clientsHeight));
+  const room = zoomed > 0 ? mostRoom : Math.min(least, mostRoom);
   const sharers = new Array(nodeCount).fill(-1),
-        ownRow = Math.min(Math.max(Math.floor(room / laneCount), 14), 28);
+        ownRow = Math.min(Math.max(Math.floor(Math.min(least, mostRoom) / laneCount), 14), 28);
   for (const node of groupOf)
     if (node >= 0) ++sharers[node];  // all rows of a node but its strip
-  const heightOf = row => nodeOf[row] !== undefined ? nodeHeight :
-      groupOf[row] < 0                              ? ownRow :
-                         Math.max(Math.floor(clientsHeight / sharers[groupOf[row]]), 1);
+  // Idle lanes stay thin only if room is short, because a lane that moves is hard to follow.
+  const crowded = nodeCount * nodeHeight + (laneCount - nodeCount) * zoomed > room;
+  const heightOf = row => {
+    if (nodeOf[row] !== undefined) return nodeHeight;
+    const thin = groupOf[row] < 0 ? ownRow : Math.max(Math.floor(clientsHeight / sharers[groupOf[row]]), 1);
+    return crowded && counts[row] === 0 ? thin : Math.max(thin, zoomed);
+  };
   let lastTop = laneCount - 1;
   for (let used = heightOf(lastTop); lastTop > 0 && (used += heightOf(lastTop - 1)) <= room;)
     --lastTop;
@@ -109,7 +125,8 @@ const geometry = () => {
 const xOf = (time, width) => laneLeft + (time - view.from) / (view.to - view.from) * (width - laneLeft);
 const timeAt = (x, width) => view.from + (x - laneLeft) / (width - laneLeft) * (view.to - view.from);
 
-const drawOperation = (context, i, y, height, width) => {
+// `until` is the x up to which its label may reach.
+const drawOperation = (context, i, y, height, width, until = 0) => {
   if (height < 8) [y, height] = [y - 2, height + 4];  // a thin lane has no room for margins
   const outcome = run.outcome[i], from = xOf(run.call[i], width);
   const to = Math.max(xOf(endOf(i), width), from + 1.5), left = Math.max(from, laneLeft - 2);
@@ -132,12 +149,20 @@ const drawOperation = (context, i, y, height, width) => {
       context.stroke();
     }
   }
-  if (wide < 26 || height < 14) return;
-  context.fillStyle = outcome === 0 ? palette.surface : palette.ink;
-  const mark = ['', '\u2715 ', '? '][outcome], fits = Math.floor((wide - 8) / 6.6);
-  let text = mark + describe(i);
-  if (text.length > fits) text = text.slice(0, Math.max(fits - 1, 0)) + '\u2026';
-  context.fillText(text, left + 4, y + height / 2 + 0.5);
+  if (height >= 14 && to >= laneLeft) drawLabel(context, i, y + height / 2 + 0.5, left, left + wide, until);
+};
+
+// Writes into the bar from `left` to `right`, or behind it if more of the text fits there. Most operations are far
+// shorter than the pause after them.
+const drawLabel = (context, i, y, left, right, until) => {
+  const outcome = run.outcome[i], margin = 4, inside = right - left - 2 * margin, behind = until - right - 2 * margin;
+  if (Math.max(inside, behind) < 26) return;
+  let text = ['', '\u2715 ', '? '][outcome] + describe(i);
+  const needed = context.measureText(text).width, within = needed <= inside || inside >= behind;
+  const room = within ? inside : behind;
+  if (needed > room) text = text.slice(0, Math.max(Math.floor(text.length * room / needed) - 2, 1)) + '\u2026';
+  context.fillStyle = within && outcome === 0 ? palette.surface : palette.ink;
+  context.fillText(text, (within ? left : right) + margin, y, room);
 };
 
 // Draws many operations per pixel: stacked colours show the share of each outcome. Fails and infos are always
@@ -222,7 +247,7 @@ const drawTimeline = () => {
   if (timeline.nodeCount === 0) drawFaultBands(context, laneLeft, width, shape.head, bottom - shape.head);
   drawTimeAxis(context, laneLeft, width, bottom, shape.head);
   const rows = timeline.lanes.slice(timeline.top, timeline.top + shape.rows);
-  const ranges = rows.map(lane => [Math.max(placeAt(lane, view.from) - 1, 0), placeAt(lane, view.to)]);
+  const ranges = rows.map(placesInView);
   const detailed = ranges.reduce((sum, [from, to]) => sum + to - from, 0) <= mostDetail;
   context.save();
   context.beginPath();
@@ -236,7 +261,8 @@ const drawTimeline = () => {
     }
     if (!detailed) return drawDense(context, lane, y, height, width);
     for (let place = ranges[row][0]; place < ranges[row][1]; ++place) {
-      drawOperation(context, lane.operations[place], y, height, width);
+      const next = place + 1 < lane.used ? xOf(run.call[lane.operations[place + 1]], width) : width;
+      drawOperation(context, lane.operations[place], y, height, width, Math.min(next, width));
     }
   });
   drawGaps(context, laneLeft, width, shape.head, bottom - shape.head);
@@ -251,7 +277,7 @@ const drawTimeline = () => {
     if (nodes[row] !== undefined) return drawNodeName(context, nodes[row], shape.tops[row], width);
     context.fillStyle = palette.quiet;
     const middle = (shape.tops[row] + shape.tops[row + 1]) / 2;
-    if (timeline.groupOf[timeline.top + row] < 0)
+    if (shape.tops[row + 1] - shape.tops[row] >= 14)
       context.fillText(processAt(lane), 4, middle, laneLeft - 8);
   });
   context.fillStyle = palette.quiet;

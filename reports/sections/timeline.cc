@@ -57,6 +57,7 @@ std::string RenderTimeline(const ReportInput& input) {
          "aria-roledescription=\"timeline\" aria-describedby=\"timeline-help\" "
          "aria-label=\"Operations by node over time\"></canvas>"
          "<canvas id=\"overview-canvas\" class=\"chart\" aria-hidden=\"true\"></canvas>"
+         "<p id=\"timeline-legend\" class=\"legend\"></p>"
          "<div id=\"details\" class=\"details\" aria-live=\"polite\"></div>" +
          LogPanel(anomalies && !input.run_directory.empty()) +
          "<details class=\"help\"><summary>Mouse and keyboard</summary><p id=\"timeline-help\">"

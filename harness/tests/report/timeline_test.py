@@ -1,0 +1,69 @@
+"""timeline_test.py CLEAVE: a reader who zooms into the report of a real store can read it."""
+import html
+import json
+import os
+import re
+import shutil
+import sys
+import unittest
+from pathlib import Path
+
+from scripted_test import main, needs_namespaces, run
+
+CLEAVE = Path(sys.argv.pop(1)).resolve()
+# Presses + again and again, and notes each time what the timeline writes. Printing paints it.
+PROBE = """<script>(async () => {
+  const root = document.documentElement, canvas = document.getElementById('timeline-canvas');
+  while (!root.dataset.ready && !root.dataset.error) await new Promise(go => setTimeout(go, 50));
+  const views = [];
+  canvas.getContext('2d').fillText = text => views.at(-1).push(text);
+  const press = key => canvas.dispatchEvent(new KeyboardEvent('keydown', {key}));
+  for (let zoom = 0; zoom < 10; ++zoom) {
+    views.push([]);
+    dispatchEvent(new Event('beforeprint'));
+    press('+');
+  }
+  const legend = document.getElementById('timeline-legend').innerText;
+  document.body.textContent = JSON.stringify({views, legend});
+})()</script>"""
+
+
+class Timeline(unittest.TestCase):
+    def zoom_into(self, target):
+        needs_namespaces()
+        if not shutil.which("chromium"):
+            self.skipTest("Chromium is not installed (apt-get install chromium)")
+        done = run(CLEAVE, "test", target, "--nemesis", "none", "--time-limit", "4s",
+                   "--store", target)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        folder = Path(target, "latest").resolve()
+        page = re.sub("<meta http-equiv=[^>]*>", "", (folder / "report.html").read_text(), 1)
+        (folder / "probed.html").write_text(page.replace("</body>", PROBE + "</body>"))
+        as_root = ["--no-sandbox"] if os.geteuid() == 0 else []
+        dom = run("chromium", "--headless", *as_root, "--disable-gpu", "--no-first-run",
+                  "--disable-background-networking", "--disable-component-update",
+                  "--host-resolver-rules=MAP * ~NOTFOUND", "--virtual-time-budget=60000",
+                  "--window-size=1280,900", f"--user-data-dir={folder}/profile", "--dump-dom",
+                  (folder / "probed.html").as_uri()).stdout
+        seen = json.loads(html.unescape(re.search("<body>(.*)</body>", dom, re.S)[1]))
+
+        events = [json.loads(line) for line in (folder / "history.jsonl").read_text().splitlines()]
+        written = {f'write "{event["key"]}" {event["value"]}' for event in events
+                   if event.get("f") == "write"}
+        labels = [[text for text in view if re.match(r"(. )?(read|write|cas) ", text)]
+                  for view in seen["views"]]
+        self.assertEqual(labels[0], [], "the whole run has no room for labels")
+        whole = max((view for view in labels if not any("…" in text for text in view)), key=len)
+        self.assertGreater(len(whole), 4, labels)
+        self.assertTrue(written & {text for view in labels for text in view}, labels)
+        self.assertIn("log line", seen["legend"])
+
+    def test_two_clients_on_each_node_of_etcd(self):
+        self.zoom_into("etcd")
+
+    def test_ten_clients_on_one_node_of_postgres(self):
+        self.zoom_into("postgres")
+
+
+if __name__ == "__main__":
+    main()
