@@ -1,5 +1,6 @@
 # A night of nightly.json on four runners. Copy this file to .github/workflows/, and set the
-# repository variable CLEAVE_REPOSITORY to the OWNER/NAME that has Cleave's sources.
+# repository variable CLEAVE_REPOSITORY to the OWNER/NAME that has Cleave's sources. The nightly.json
+# beside it has fixed tests, and a search in which each runner tries other runs.
 # It passes actionlint. It has not run on GitHub.
 name: Cleave nightly
 on:
@@ -100,10 +101,9 @@ jobs:
           rm -rf "earlier/$GITHUB_RUN_ID"  # of an earlier attempt
           last=$(find earlier -mindepth 1 -maxdepth 1 | sort -V | tail -n 1)
           cleave suite merge shards/* --output night ${last:+--against "$last"}
-      - name: Write the job summary and the trend
+      - name: Draw the trend
         if: ${{ !cancelled() && hashFiles('night/summary.md') != '' }}
         run: |
-          cat night/summary.md >>"$GITHUB_STEP_SUMMARY"
           install -D -m 644 -t "earlier/$GITHUB_RUN_ID" night/night.json night/runs.jsonl
           cleave trend night earlier/* --output night/trend.html
       - uses: actions/cache/save@v5
@@ -111,7 +111,12 @@ jobs:
         with:
           path: earlier
           key: cleave-nights-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v6
+      - name: Keep the JUnit file by itself, for tools that read test results
+        uses: actions/upload-artifact@v6
+        if: ${{ !cancelled() && hashFiles('night/junit.xml') != '' }}
+        with: {name: junit, path: night/junit.xml, overwrite: true}
+      - id: night
+        uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
         with:
           name: night
@@ -122,3 +127,13 @@ jobs:
             !night/runs/*/*/nodes/*/data
             !night/runs/*/*/nodes/*/cores
             !night/runs/*/*/saved
+      - name: Write the job summary
+        if: ${{ !cancelled() && hashFiles('night/summary.md') != '' }}
+        env:
+          ARTIFACT: ${{ steps.night.outputs.artifact-url }}
+        run: |
+          {
+            cat night/summary.md
+            echo
+            echo "[Download the night]($ARTIFACT) for its reports, index.html and trend.html."
+          } >>"$GITHUB_STEP_SUMMARY"

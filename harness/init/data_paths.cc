@@ -2,15 +2,14 @@
 // folder is hidden if it can be, and single files only if the folder also holds something else.
 #include "harness/init/data_paths.h"
 
-#include <fcntl.h>
 #include <re2/re2.h>
 
 #include <algorithm>
 #include <fstream>
+#include <sstream>
 
-#include "harness/base/child_process.h"
-#include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/git.h"
 #include "harness/controller/doctor/stray_files.h"
 #include "targets/common/user/private_fields.h"
 
@@ -54,13 +53,8 @@ bool IsTextFile(const fs::path& path) {
 }
 
 UserPaths FilesUnderGit(const fs::path& folder) {
-  const std::string git = FindUserProgram("git");
-  if (git.empty()) return {};
-  const ScopedFd nowhere(Checked(open("/dev/null", O_WRONLY | O_CLOEXEC), "/dev/null"));
-  const PipedProcess list(
-      {{git, "ls-files", "-z"}, MinimalEnvironment("/"), folder, -1, -1, nowhere.get()});
   UserPaths files;
-  std::ifstream names("/proc/self/fd/" + std::to_string(list.from.get()));
+  std::istringstream names(GitOutput(folder, {"ls-files", "-z"}));
   for (std::string name; std::getline(names, name, '\0');) {
     // Files such as .gitkeep only make an empty folder a part of the repository.
     if (!fs::path(name).filename().native().starts_with(".git")) files.insert(folder / name);

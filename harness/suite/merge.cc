@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/history/verdict_words.h"
 #include "harness/suite/night_builds.h"
+#include "harness/suite/results/changes.h"
 #include "harness/suite/suite.h"
 
 namespace cleave {
@@ -131,6 +132,7 @@ Night MergeShards(const std::vector<fs::path>& shards, const fs::path& output,
   whole.merged = true;
   whole.problems = std::move(problems);
   whole.runs.clear();
+  if (earlier != nullptr) whole.past = PastAfter(*earlier);
   const NightDirectory directory(output);
   if (!IsNight(output)) {
     directory.Save(whole);  // claims the directory, so that a merge that is killed can be repeated

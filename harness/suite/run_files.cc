@@ -134,6 +134,7 @@ RunAttempt ReadAttempt(const fs::path& run) {
   RunAttempt attempt = AttemptOfResults(results);
   attempt.has_report = fs::exists(run / "report.html");
   attempt.store_version = TextAt(At(test, "target"), "version");
+  attempt.build = BuildOfTest(test);
   attempt.missing = TextAt(test, "missing");
   attempt.recovery = LongestRecovery(results, test);
   return attempt;

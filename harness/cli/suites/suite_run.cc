@@ -20,6 +20,7 @@
 #include "harness/suite/night_builds.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/night_pages.h"
+#include "harness/suite/results/changes.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -288,6 +289,7 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
                 << aside.string() << "\n";
     }
   }
+  if (earlier) night.past = PastAfter(*earlier);
   SuiteConsole console(arguments.quiet, &options);
   options.on_result = [&](size_t test, const NightRun& run) {
     console.Print(SuiteResultLine(run));

@@ -38,8 +38,8 @@ int WriteTrend(const std::vector<std::string>& directories, const std::filesyste
 }  // namespace
 
 void AddTrend(CLI::App& app, Action* action) {
-  CLI::App* command = app.add_subcommand(
-      "trend", "Draw many runs of a suite: failure rate, recovery time, p50 and p99");
+  CLI::App* command =
+      app.add_subcommand("trend", "Draw many runs of a suite: which test failed with which build");
   auto nights = std::make_shared<std::vector<std::string>>();
   auto page = std::make_shared<std::string>("trend.html");
   command->add_option("folders", *nights, "output directories of `cleave suite`; quoted globs work")

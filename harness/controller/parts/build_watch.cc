@@ -6,7 +6,8 @@
 // --bin. The fingerprint is a hash of their hashes, without those of the system's programs that
 // only start a server. "inputs" are the target file and the other files that its commands name.
 // "own" are those of the files that are the user's own, and the modules that were opened in the
-// target file's folder: see kept_files.h.
+// target file's folder: see kept_files.h. "git" has the "commit" of that folder or of --bin, its
+// "subject", and whether tracked files were "edited".
 //
 // It also ends a run that uses nothing from --bin.
 #include <fcntl.h>
@@ -14,6 +15,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/git.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
@@ -69,6 +71,15 @@ fs::path BinOfFlags(const TargetInfo& target, const std::map<std::string, std::s
   return flags.contains("bin") && !IsSetting(target, "bin") ? flags.at("bin") : "";
 }
 
+/// Null unless the folder is in a repository.
+Json CommitOfFolder(const fs::path& folder) {
+  std::istringstream lines(GitOutput(folder, {"log", "-1", "--no-show-signature", "--format=%H%n%s"}));
+  std::string commit, subject;
+  if (!std::getline(lines, commit) || !std::getline(lines, subject)) return nullptr;
+  const bool edited = !GitOutput(folder, {"status", "--porcelain", "--untracked-files=no"}).empty();
+  return {{"commit", commit}, {"subject", Redact(subject)}, {"edited", edited}};
+}
+
 class BuildWatch : public RecordPart {
  public:
   BuildWatch(const Plan& plan, const TestSetup& setup)
@@ -92,6 +103,9 @@ class BuildWatch : public RecordPart {
     for (const auto& [file, other] : plan.replaced_files) {
       if (!bin_.empty() && LiesBelow(file, bin_)) from_bin_.insert(file);
     }
+    const bool own_file = !file_.empty() && !LiesBelow(file_, TargetsFolder());
+    if (!bin_.empty() && !IsFileOfSystem(bin_ / "")) git_ = CommitOfFolder(bin_);
+    if (git_.is_null() && own_file) git_ = CommitOfFolder(file_.parent_path());
     if (file_.empty()) return;
     Note(file_, &inputs_);
     for (const fs::path& file : FilesOfField("version")) Note(file, &inputs_);
@@ -99,7 +113,7 @@ class BuildWatch : public RecordPart {
       if (IsCodeFile(file) && !files_.contains(file)) Note(file, &inputs_);
     }
     // Last, because the lines above open files too.
-    if (!LiesBelow(file_, TargetsFolder())) project_.emplace(file_.parent_path(), true);
+    if (own_file) project_.emplace(file_.parent_path(), true);
   }
 
   asio::awaitable<void> BeforeClients() override {
@@ -137,6 +151,7 @@ class BuildWatch : public RecordPart {
     constexpr size_t kDigits = 16;
     Json& build = (*test)["target"]["build"];
     build["fingerprint"] = Sha256OfText(Join({hashes.begin(), hashes.end()})).substr(0, kDigits);
+    if (!git_.is_null()) build["git"] = git_;
     build["files"] = build["inputs"] = Json::object();
     for (const auto& [path, hash] : executed_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
@@ -280,6 +295,7 @@ class BuildWatch : public RecordPart {
   const fs::path run_ = weakly_canonical(setup_.directory.path());
   std::vector<FolderWatch> folders_;    // that of --bin first
   std::optional<FolderWatch> project_;  // the folder of the target file, unless that is shipped
+  Json git_;
   FileHashes files_, inputs_, modules_;
   FileHashes executed_;      // by the servers' processes
   CodeFiles last_executed_;  // at the last look that found any

@@ -17,9 +17,17 @@ constexpr char kNightProbe[] = R"(<script>onload = () => {
     const page = frame.contentDocument, all = selector => [...page.querySelectorAll(selector)];
     const root = page.documentElement, folded = root.scrollHeight, fold = all('#tests summary')[0];
     fold.click();
+    const filter = page.getElementById('filter'), counts = [];
+    for (const text of ['T1', 'T1 absent', '']) {
+      filter.value = text;
+      filter.dispatchEvent(new Event('input'));
+      counts.push(all(':is(#tests, #grid) tbody tr').filter(row => row.checkVisibility()).length);
+    }
+    lines.push([frame.id, 'filtered', ...counts].join(' '));
+    fold.parentElement.open = true;
     for (const width of [1280, 360]) {
       frame.width = width;
-      const drawn = all('#all circle').filter(dot => {
+      const drawn = all('#tests details[open] circle').filter(dot => {
         const box = dot.getBoundingClientRect(), chart = dot.closest('svg').getBoundingClientRect();
         return box.width > 0 && box.top >= chart.top && box.right <= chart.right;
       });
@@ -58,6 +66,8 @@ TEST(NightBrowser, TenThousandResultsAndTheirTrendFitWideAndNarrowWindows) {
   ASSERT_EQ(std::system(command.c_str()), 0);
   std::ostringstream seen;
   seen << std::ifstream(directory / "seen").rdbuf();
+  EXPECT_THAT(Shorten(seen.str(), 2000), testing::HasSubstr("night filtered 1111 0 50"));
+  EXPECT_THAT(Shorten(seen.str(), 2000), testing::HasSubstr("trend filtered 1 0 2"));
   for (const std::string width : {"1280", "360"}) {
     const std::string good = width + " overflow 0 styled true short true unfolds true dead 0";
     EXPECT_THAT(Shorten(seen.str(), 2000),

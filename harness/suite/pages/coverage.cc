@@ -177,17 +177,20 @@ std::string CoverageHtml(const TestDigest& test) {
                     FewOrFolded(dimension.covered), FewOrFolded(dimension.missing)});
   }
   const size_t earlier = test.test->explore.earlier_runs;
+  const std::string tables =
+      "<div class=\"covered\">" +
+      Table({"What varied", "Covered (runs)", "Not covered"}, rows,
+            "A fault counts only if it took effect") +
+      "</div>" + RarePathsHtml(dimensions) +
+      (left_out.empty() ? ""
+                        : Table({"What", "Left out", "Why"}, left_out,
+                                "A longer search would not try these either"));
   return "<h3>" + Escape(test.test->name) + "</h3><p>Every run began with <code>" +
          Escape(test.test->command) + "</code>." +
          (earlier > 0 ? " The search remembered " + CountOf(earlier, "earlier run") + "." : "") +
-         "</p><div class=\"covered\">" +
-         Table({"What varied", "Covered (runs)", "Not covered"}, rows,
-               "A fault counts only if it took effect") +
-         "</div>" + RarePathsHtml(dimensions) +
-         (left_out.empty() ? ""
-                           : Table({"What", "Left out", "Why"}, left_out,
-                                   "A longer search would not try these either")) +
-         TimeOfSearch(test) + NewBehaviour(test) + ExploredRuns(test);
+         "</p>" +
+         Fold("What the search tried, and where its time went", tables + TimeOfSearch(test)) +
+         NewBehaviour(test) + ExploredRuns(test);
 }
 
 std::string ShrunkHtml(const NightRun& run) {

@@ -9,9 +9,16 @@
 
 namespace cleave {
 
+/// The script of the frame shows it, and hides the rows and failures that lack the typed words.
+inline constexpr char kFilterOfTests[] =
+    R"(<input type="search" id="filter" hidden aria-label="Filter the tests")"
+    R"( placeholder="Filter by name, result or anomaly">)";
+
 /// `summary` is text, and `body` is HTML.
-inline std::string Fold(const std::string& summary, const std::string& body) {
-  return "<details><summary>" + Escape(summary) + "</summary>" + body + "</details>";
+inline std::string Fold(const std::string& summary, const std::string& body,
+                        const std::string& style = "") {
+  return (style.empty() ? "<details>" : "<details class=\"" + style + "\">") + "<summary>" +
+         Escape(summary) + "</summary>" + body + "</details>";
 }
 
 /// Shows the first `open` items, and folds the others in parts. `render` makes the HTML of a part.
@@ -22,7 +29,8 @@ std::string InParts(const std::vector<Item>& items, size_t open, const Render& r
   for (size_t begin = 0, end = 0; begin < items.size(); begin = end) {
     end = std::min(items.size(), begin == 0 ? open : begin + kPart);
     const std::string part = render(std::vector<Item>(items.data() + begin, items.data() + end));
-    html += begin == 0 ? part : Fold("Tests " + Grouped(begin + 1) + " to " + Grouped(end), part);
+    const std::string title = "Tests " + Grouped(begin + 1) + " to " + Grouped(end);
+    html += begin == 0 ? part : Fold(title, part, "part");
   }
   return html;
 }

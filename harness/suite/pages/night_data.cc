@@ -42,19 +42,35 @@ std::string CaseXml(const JUnitCase& test, const std::string& suite) {
          EscapeXml(test.text) + "</" + test.element + ">\n    </testcase>\n";
 }
 
+std::string PropertiesXml(const NightDigest& digest) {
+  std::string xml;
+  for (const TestedBuild& build : digest.Builds()) {
+    xml += R"(      <property name="build" value=")" + EscapeXml(build.Title()) + "\"/>\n";
+  }
+  return xml.empty() ? "" : "    <properties>\n" + xml + "    </properties>\n";
+}
+
 }  // namespace
 
 std::string NightJUnit(const NightDigest& digest) {
   std::vector<JUnitCase> cases;
   cases.reserve(digest.tests.size() + 1);
-  for (const TestDigest& test : digest.tests) cases.push_back(CaseOf(test));
+  std::map<std::string, std::string> changes;
+  for (const TestChange& test : digest.changes) {
+    changes[test.test] = test.history + "\n";
+    if (!test.differences.empty()) changes[test.test] += "Changed " + test.differences + "\n";
+  }
+  for (const TestDigest& test : digest.tests) {
+    cases.push_back(CaseOf(test));
+    cases.back().text += changes[test.test->name];
+  }
   if (digest.incomplete || digest.faultless || !digest.night->problems.empty()) {
     cases.push_back(
         {"the night is complete", "error", digest.headline, Join(digest.night->problems, "\n"), 0});
   }
   const std::string suite = EscapeXml("cleave." + digest.night->suite);
   std::map<std::string, size_t> counts;
-  std::string body;
+  std::string body = PropertiesXml(digest);
   double seconds = 0;
   for (const JUnitCase& test : cases) {
     ++counts[test.element];
@@ -85,6 +101,7 @@ std::string NightJson(const NightDigest& digest) {
     json["changes"].push_back(
         {{"change", test.change}, {"test", test.test}, {"before", test.before}, {"now", test.now}});
     if (!test.differences.empty()) json["changes"].back()["differences"] = test.differences;
+    if (!test.history.empty()) json["changes"].back()["history"] = test.history;
   }
   Json& findings = json["findings"] = Json::array();
   for (const RunGroup& group : digest.groups) {

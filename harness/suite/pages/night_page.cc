@@ -33,6 +33,8 @@ std::string NightBanner(const NightDigest& digest) {
                      "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
                      "</p><h1>" + VerdictBadge(digest.verdict()) + Escape(digest.headline) +
                      "</h1>";
+  if (const std::string builds = digest.BuildWords(); !builds.empty())
+    html += "<p>" + Escape(builds) + "</p>";
   if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
   html += FindingTableHtml(digest);
   for (size_t i = 0; i < digest.groups.size() && i < kMostInBanner; ++i) {
@@ -77,8 +79,11 @@ std::string ChangeTable(const NightDigest& digest) {
     const char* style = test.change == "new"     ? "badge invalid"
                         : test.change == "fixed" ? "badge valid"
                                                  : "badge";
+    const std::string differences =
+        test.differences.empty() ? ""
+                                 : "<div class=\"quiet\">" + Escape(test.differences) + "</div>";
     rows.push_back({Span(style, test.change), Span("test-name", test.test), Escape(test.before),
-                    Escape(test.now), Escape(test.differences)});
+                    Escape(test.now), Escape(test.history) + differences});
   }
   return TableOfTests({"Change", "Test", "Before", "Now", "What changed"}, rows, since);
 }
@@ -141,9 +146,12 @@ std::string FailingTests(const Night& night, const RunGroup& group,
   std::string html;
   for (const TestDigest& test : tests) {
     const NightRun& run = *test.runs.front();
-    html += "<div class=\"failing\"><h4>" + Escape(test.test->name) + "</h4><p class=\"why\">" +
-            WithCode(group.Sentence(run)) + " " +
-            LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output") + "</p>";
+    html += "<div class=\"failing\">";
+    if (!IsSearch(night)) html += "<h4>" + Escape(test.test->name) + "</h4>";
+    if (group.finding.runs.empty()) {  // The banner has the sentences of a search's findings.
+      html += "<p class=\"why\">" + WithCode(group.Sentence(run)) + " " +
+              LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output") + "</p>";
+    }
     const std::vector<Sighting> shown = group.Shown(run);
     for (size_t i = 1; i < shown.size(); ++i) {
       html += "<p class=\"why\">Also: " + WithCode(SentenceOf(*shown[i].anomaly)) + " " +
@@ -167,9 +175,9 @@ std::string FailingTests(const Night& night, const RunGroup& group,
 std::string GroupArticle(const Night& night, const RunGroup& group, size_t place) {
   const auto part = [&](const auto& tests) { return FailingTests(night, group, tests); };
   if (!group.finding.runs.empty()) {
-    const std::string title = group.cause + ": " + group.finding.ids[0];
-    const std::string body = "<article id=\"" + AnchorOfGroup(place) + "\">" + part(group.tests);
-    return Fold(title, body + "</article>");
+    return R"(<article class="anomaly status-failed" id=")" + AnchorOfGroup(place) +
+           "\"><header><h3>" + Escape(group.cause) + "</h3>" + Span("quiet", group.finding.ids[0]) +
+           "</header>" + part(group.tests) + "</article>";
   }
   return std::string("<article class=\"anomaly status-") + StatusName(group.status) +
          "\"><header><h3>" + Escape(group.cause) + "</h3>" +
@@ -209,6 +217,7 @@ std::string NightPage(const NightDigest& digest) {
     frame.body +=
         "<section class=\"night\" id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
   };
+  if (digest.tests.size() > 1) frame.body += kFilterOfTests;
   if (!digest.against.empty()) section("changes", "Changes", ChangeTable(digest));
   std::map<RunStatus, std::string, std::greater<>> articles;
   for (size_t i = 0; i < digest.groups.size(); ++i) {

@@ -110,7 +110,12 @@ std::string ChangesMarkdown(const NightDigest& digest) {
     text += "| " + test.change + " | " + Markdown(test.test) + " | " + Markdown(test.before) +
             " | " + Markdown(test.now + DifferencesNote(test)) + " |\n";
   }
-  return text + LeftOut(digest.changes.size(), kMostChanges, "test");
+  text += LeftOut(digest.changes.size(), kMostChanges, "test") + "\n";
+  for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
+    if (test.history.empty()) continue;
+    text += "- **" + Markdown(test.test) + "**: " + Markdown(test.history) + "\n";
+  }
+  return text;
 }
 
 }  // namespace
@@ -118,6 +123,8 @@ std::string ChangesMarkdown(const NightDigest& digest) {
 std::string NightMarkdown(const NightDigest& digest) {
   std::string text =
       "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
+  if (const std::string builds = digest.BuildWords(); !builds.empty())
+    text += "\n" + Markdown(builds) + "\n";
   if (!digest.calm_failure.empty()) text += "\n" + Markdown(digest.calm_failure) + "\n";
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
@@ -192,6 +199,7 @@ std::string NightText(const NightDigest& digest, bool terminal) {
     text += OneLine("  " + test.change + ": " + test.test + " (before: " + test.before +
                     "; now: " + test.now + DifferencesNote(test)) +
             ")\n";
+    if (!test.history.empty()) text += "    " + OneLine(test.history) + "\n";
   }
   text += LeftOut(digest.changes.size(), kMostChanges, "test");
   text += "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n";

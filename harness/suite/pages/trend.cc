@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <cmath>
-#include <span>
+#include <optional>
 
+#include "harness/base/words.h"
 #include "harness/suite/pages/folding.h"
-#include "harness/suite/results/digest.h"
+#include "harness/suite/pages/trend_grid.h"
+#include "harness/suite/results/changes.h"
 #include "reports/frame.h"
 #include "reports/html.h"
 
@@ -28,12 +30,10 @@ TrendUnit UnitOfFigure(size_t figure) {
 }
 
 /// The median and the quartiles over all runs that have measured it, by the nearest rank.
-TrendPoint Quartiles(std::span<const TestDigest> tests, double RunAttempt::*figure) {
+TrendPoint Quartiles(const TestDigest& test, double RunAttempt::*figure) {
   std::vector<double> values;
-  for (const TestDigest& test : tests) {
-    for (const NightRun* run : test.runs) {
-      if (run->first.error.empty() && run->first.*figure >= 0) values.push_back(run->first.*figure);
-    }
+  for (const NightRun* run : test.runs) {
+    if (run->first.error.empty() && run->first.*figure >= 0) values.push_back(run->first.*figure);
   }
   if (values.empty()) return {};
   std::sort(values.begin(), values.end());
@@ -41,22 +41,24 @@ TrendPoint Quartiles(std::span<const TestDigest> tests, double RunAttempt::*figu
   return {quartile(2), quartile(1), quartile(3)};
 }
 
-TrendFigures FiguresOfTests(std::span<const TestDigest> tests) {
-  TrendFigures figures;
-  for (const TestDigest& test : tests) {
-    figures.failures += test.failures();
-    figures.decided += test.decided();
-  }
-  figures.points = {FailureRate(figures.failures, figures.decided),
-                    Quartiles(tests, &RunAttempt::recovery),
-                    Quartiles(tests, &RunAttempt::p50),
-                    Quartiles(tests, &RunAttempt::p99),
-                    Quartiles(tests, &RunAttempt::rto),
-                    Quartiles(tests, &RunAttempt::rpo)};
-  return figures;
+/// `folder` is that of the night's page, and ends with a slash unless it is empty.
+TrendTest TrendOfTest(const TestDigest& test, const Night& night,
+                      const std::optional<std::string>& folder) {
+  const RunStatus worst = test.worst();
+  const auto run = std::ranges::find_if(
+      test.runs, [&](const NightRun* one) { return test.StatusOf(*one) == worst; });
+  std::string link = folder ? *folder + "index.html" : "";
+  if (folder && run != test.runs.end()) link = *folder + RelativeLink(EvidencePath((*run)->first));
+  return {.result = ResultOfTest(test, night),
+          .accepted = worst != RunStatus::kFailed,
+          .words = FailureWords(test),
+          .link = link,
+          .points = {FailureRate(test.failures(), test.decided()),
+                     Quartiles(test, &RunAttempt::recovery), Quartiles(test, &RunAttempt::p50),
+                     Quartiles(test, &RunAttempt::p99), Quartiles(test, &RunAttempt::rto),
+                     Quartiles(test, &RunAttempt::rpo)}};
 }
 
-/// Of one test, or with "" of all.
 std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string& test) {
   std::string html;
   for (size_t figure = 0; figure < kTrendTitles.size(); ++figure) {
@@ -64,9 +66,8 @@ std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string
     std::vector<TrendPoint> points;
     for (const TrendNight& night : nights) {
       labels.push_back(night.label);
-      points.push_back(test.empty()                 ? night.all.points[figure]
-                       : night.tests.contains(test) ? night.tests.at(test).points[figure]
-                                                    : TrendPoint());
+      points.push_back(night.tests.contains(test) ? night.tests.at(test).points[figure]
+                                                  : TrendPoint());
     }
     const auto measured = [](const TrendPoint& point) { return point.value >= 0; };
     if (figure >= kRtoFigure && std::ranges::none_of(points, measured)) continue;
@@ -75,41 +76,38 @@ std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string
   return "<div class=\"trend\">" + html + "</div>";
 }
 
-std::string RateWords(const TrendFigures& figures) {
-  if (figures.decided == 0) return "no run has a verdict";
-  return Grouped(figures.failures) + " of " + CountOf(figures.decided, "run") + " failed, " +
-         TrendWords(FailureRate(figures.failures, figures.decided), TrendUnit::kShare);
+std::string RateWords(size_t failures, size_t decided) {
+  if (decided == 0) return "no run has a verdict";
+  return Grouped(failures) + " of " + CountOf(decided, "run") + " failed";
 }
 
 std::string NightTable(const std::vector<TrendNight>& nights) {
   std::vector<Row> rows;
   for (auto night = nights.rbegin(); night != nights.rend(); ++night) {
-    const TrendFigures& all = night->all;
+    std::vector<std::string> builds;
+    builds.reserve(night->builds.size());
+    for (const TestedBuild& build : night->builds) builds.push_back(build.Title());
     rows.push_back({night->link.empty() ? Span("mark", night->label)
                                         : "<a class=\"mark\" href=\"" + Escape(night->link) +
                                               "\">" + Escape(night->label) + "</a>",
                     VerdictBadge(night->verdict),
-                    Grouped(all.failures) + " of " + Grouped(all.decided),
-                    night->undecided == 0 ? "" : Grouped(night->undecided),
-                    Span("mark", TrendWords(all.points[0], TrendUnit::kShare))});
-    for (size_t figure = 1; figure < all.points.size(); ++figure) {
-      rows.back().push_back(TrendValue(all.points[figure].value, UnitOfFigure(figure)));
-    }
+                    Grouped(night->failures) + " of " + Grouped(night->decided),
+                    night->runs == night->decided ? "" : Grouped(night->runs - night->decided),
+                    Escape(Join(builds))});
   }
-  return TableOfKnown({"Night", "Verdict", "Failed", "No verdict", "Failure rate", "Recovery",
-                       "p50", "p99", "RTO", "RPO"},
-                      rows, "The newest suite run comes first");
+  return TableOfKnown({"Night", "Verdict", "Failed", "No verdict", "Build"}, rows,
+                      "The newest suite run comes first");
 }
 
 std::string TrendsByTest(const std::vector<TrendNight>& nights) {
-  std::map<std::string, TrendFigures> sums;
+  std::map<std::string, TestNight> sums;
   for (const TrendNight& night : nights) {
-    for (const auto& [name, figures] : night.tests) {
-      sums[name].failures += figures.failures;
-      sums[name].decided += figures.decided;
+    for (const auto& [name, test] : night.tests) {
+      sums[name].failures += test.result.failures;
+      sums[name].decided += test.result.decided;
     }
   }
-  std::vector<std::pair<std::string, TrendFigures>> tests(sums.begin(), sums.end());
+  std::vector<std::pair<std::string, TestNight>> tests(sums.begin(), sums.end());
   std::stable_sort(tests.begin(), tests.end(), [](const auto& a, const auto& b) {
     return a.second.failures > b.second.failures;
   });
@@ -118,9 +116,11 @@ std::string TrendsByTest(const std::vector<TrendNight>& nights) {
     std::string html;
     for (const auto& [name, sum] : part) {
       charted += std::max<size_t>(nights.size(), 20);  // the axes take room too
-      const std::string words = name + ": " + RateWords(sum);
-      html += charted <= kMostChartedPoints ? Fold(words, TrendCharts(nights, name))
-                                            : "<p>" + Escape(words) + "</p>";
+      std::string words = name + ": " + RateWords(sum.failures, sum.decided);
+      if (sum.decided > 0)
+        words += ", " + TrendWords(FailureRate(sum.failures, sum.decided), TrendUnit::kShare);
+      html += charted <= kMostChartedPoints ? Fold(words, TrendCharts(nights, name), "test-charts")
+                                            : "<p class=\"test-charts\">" + Escape(words) + "</p>";
     }
     return html;
   });
@@ -139,17 +139,16 @@ TrendPoint FailureRate(size_t failures, size_t runs) {
 
 TrendNight TrendOf(const Night& night, const std::string& link) {
   const NightDigest digest = DigestNight(night);
-  TrendNight trend{night.suite,
-                   night.started,
-                   StartOf(night),
-                   link,
-                   digest.verdict(),
-                   0,
-                   FiguresOfTests(digest.tests),
-                   {}};
-  trend.undecided = night.runs.size() - trend.all.decided;
-  for (const TestDigest& test : digest.tests)
-    trend.tests[test.test->name] = FiguresOfTests({&test, 1});
+  TrendNight trend{night.suite, night.started, StartOf(night), link, digest.verdict()};
+  trend.runs = night.runs.size();
+  trend.builds = digest.Builds();
+  std::optional<std::string> folder;
+  if (!link.empty()) folder = link.substr(0, link.rfind('/') + 1);
+  for (const TestDigest& test : digest.tests) {
+    trend.failures += test.failures();
+    trend.decided += test.decided();
+    trend.tests[test.test->name] = TrendOfTest(test, night, folder);
+  }
   return trend;
 }
 
@@ -160,16 +159,15 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   Frame frame;
   frame.title = "Trend of " + last.suite;
   frame.navigation =
-      R"(<a href="#all">All tests</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
+      R"(<a href="#grid">Grid</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
   frame.body =
       "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) +
-      "</p><h1>In the last suite run " + RateWords(last.all) +
-      ".</h1></div><section id=\"all\"><h2>All tests</h2><p class=\"quiet\">The bars of the "
-      "failure rate "
-      "show its 95 % confidence interval. Known failures count, and runs without a verdict do not. "
-      "Times are medians over the runs of a suite run, with bars between the quartiles.</p>" +
-      TrendCharts(nights, "") + "</section><section id=\"tests\"><h2>By test</h2>" +
+      "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) + ".</h1></div>" +
+      kFilterOfTests + "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
+      "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
+      "rate show its 95 % confidence interval. Known failures count, and runs without a verdict do "
+      "not. Times are medians over the runs of a suite run, with bars between the quartiles.</p>" +
       TrendsByTest(nights) + "</section><section id=\"nights\"><h2>Nights</h2>" +
       NightTable(nights) + "</section>";
   frame.footer = "Written by <code>cleave trend</code>.";

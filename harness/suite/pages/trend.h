@@ -1,4 +1,4 @@
-// Many nights on one static page: failure rate, recovery time and latency, in all and by test.
+// Many nights on one static page: a grid of tests and nights, and then the figures of each test.
 #pragma once
 
 #include <array>
@@ -14,17 +14,20 @@ namespace cleave {
 /// With its 95 % Wilson score interval, which also works for few runs and for no failure.
 TrendPoint FailureRate(size_t failures, size_t runs);
 
-struct TrendFigures {
-  size_t failures = 0, decided = 0;
+struct TrendTest {
+  TestNight result;
+  bool accepted = false;             // all of its failures have a ticket
+  std::string words;                 // "2 of 3 failed: stale-read"
+  std::string link;                  // to the report of its worst run; "" if the night has no pages
   std::array<TrendPoint, 6> points;  // failure rate, recovery time, p50, p99, RTO, RPO
 };
 
 /// All that the page needs of a night, so that a year of them fits into memory.
 struct TrendNight {
   std::string suite, started, label, link, verdict;
-  size_t undecided = 0;  // runs without a verdict
-  TrendFigures all;
-  std::map<std::string, TrendFigures> tests;
+  size_t runs = 0, failures = 0, decided = 0;
+  std::vector<TestedBuild> builds = {};
+  std::map<std::string, TrendTest> tests = {};
 };
 
 /// `link` is the address of the night's page; "" if it has none.

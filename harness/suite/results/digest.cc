@@ -9,6 +9,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "harness/suite/results/changes.h"
 #include "harness/suite/results/refused_workload.h"
 #include "reports/facts.h"
 
@@ -139,87 +140,6 @@ std::string NightHeadline(const NightDigest& digest) {
          (digest.faultless ? " No fault took effect, so the search is vacuous." : "");
 }
 
-/// With `all`, also the anomalies beside the first of each run.
-std::set<std::string> FailureCauses(const TestDigest& test, bool all) {
-  std::set<std::string> causes;
-  for (const NightRun* run : test.runs) {
-    if (!test.Fails(*run)) continue;
-    causes.insert(run->causes.begin(), all ? run->causes.end() : run->causes.begin() + 1);
-  }
-  return causes;
-}
-
-std::string FailureWords(const TestDigest& test) {
-  if (test.decided() == 0) return test.runs.empty() ? "not run" : "no verdict";
-  const std::set<std::string> causes = FailureCauses(test, false);
-  return Grouped(test.failures()) + " of " + Grouped(test.decided()) + " failed" +
-         (causes.empty() ? "" : ": " + Join({causes.begin(), causes.end()}));
-}
-
-std::string_view ChangeOf(const TestDigest& before, const TestDigest& now) {
-  if (now.failures() == 0) {
-    if (before.failures() == 0) return "";
-    const bool clear = now.decided() > 0 && (now.searched || now.decided() == now.runs.size());
-    return clear ? "fixed" : "not judged";
-  }
-  // One defect shows as different anomalies from run to run, so one old anomaly is enough. But a
-  // test that was green by its tickets is new as soon as something else makes it red.
-  const std::set<std::string> old = FailureCauses(before, true), causes = FailureCauses(now, true);
-  const size_t shared =
-      std::count_if(causes.begin(), causes.end(),
-                    [&old](const std::string& cause) { return old.contains(cause); });
-  const bool turned_red = now.worst() == RunStatus::kFailed && before.worst() != RunStatus::kFailed;
-  return shared == 0 || (turned_red && shared < causes.size()) ? "new" : "still failing";
-}
-
-/// A test's options, each with its values: "--rate 100".
-std::set<std::string> OptionsOfTest(const NightTest& test) {
-  std::set<std::string> options;
-  for (size_t at = 0, end = 0; at < test.arguments.size(); at = end + 1) {
-    end = std::min(test.arguments.find(" --", at), test.arguments.size());
-    options.insert(test.arguments.substr(at, end - at));
-  }
-  return options;
-}
-
-/// A test may fail anew only because its command or its store has changed.
-std::string DifferencesOf(const TestDigest& before, const TestDigest& now) {
-  if (before.test == nullptr || now.test == nullptr) return "";
-  std::vector<std::string> parts;
-  const auto compare = [&](const char* what, const auto& values_of) {
-    const std::set<std::string> old = values_of(before), fresh = values_of(now);
-    if (old == fresh || old.empty() || fresh.empty()) return;
-    std::vector<std::string> gone, added;
-    std::ranges::set_difference(old, fresh, std::back_inserter(gone));
-    std::ranges::set_difference(fresh, old, std::back_inserter(added));
-    parts.push_back(what + (gone.empty() ? "none" : Join(gone, " ")) + " → " +
-                    (added.empty() ? "none" : Join(added, " ")));
-  };
-  compare("arguments: ", [](const TestDigest& test) { return OptionsOfTest(*test.test); });
-  compare("store version: ", [](const TestDigest& test) {
-    std::set<std::string> versions;
-    for (const NightRun* run : test.runs) versions.insert(run->first.store_version);
-    versions.erase("");
-    return versions;
-  });
-  return Join(parts, "; ");
-}
-
-std::vector<TestChange> ChangesSince(const Night& earlier, const std::vector<TestDigest>& tests) {
-  std::map<std::string, std::pair<TestDigest, TestDigest>> pairs;
-  for (const TestDigest& test : DigestTests(earlier)) pairs[test.test->name].first = test;
-  for (const TestDigest& test : tests) pairs[test.test->name].second = test;
-  std::vector<TestChange> changes;
-  for (const char* change : {"new", "fixed", "still failing", "not judged"}) {
-    for (const auto& [name, pair] : pairs) {
-      if (ChangeOf(pair.first, pair.second) != change) continue;
-      changes.push_back({change, name, FailureWords(pair.first), FailureWords(pair.second),
-                         DifferencesOf(pair.first, pair.second)});
-    }
-  }
-  return changes;
-}
-
 std::vector<SearchFinding> FindingsOfGroup(const RunGroup& group, const TestDigest& test) {
   return group.finding.runs.empty() ? FindingsOfSearch(test.runs) : std::vector{group.finding};
 }
@@ -261,6 +181,13 @@ RunStatus TestDigest::worst() const {
     if (StatusOf(*run) != RunStatus::kVacuous) worst = std::max(worst, StatusOf(*run));
   }
   return worst;
+}
+
+TestedBuild TestDigest::Build() const {
+  TestedBuild build;
+  for (const NightRun* run : runs) build.Add(run->first.build);
+  if (test != nullptr && test->explore.budget > 0) build.parts.erase(kSettingsPart);
+  return build;
 }
 
 std::string TestDigest::Command(const NightRun& run) const {
@@ -332,6 +259,30 @@ size_t NightDigest::Count(RunStatus status) const {
   return counts.contains(status) ? counts.at(status) : 0;
 }
 
+std::vector<TestedBuild> NightDigest::Builds() const {
+  std::map<std::string, TestedBuild> by_name;
+  for (const TestDigest& test : tests) {
+    TestedBuild build = test.Build();
+    if (!build.Name().empty()) by_name.try_emplace(build.Name(), std::move(build));
+  }
+  std::vector<TestedBuild> builds;
+  builds.reserve(by_name.size());
+  for (auto& [name, build] : by_name) builds.push_back(std::move(build));
+  // The user's own store comes before those that only serve as controls.
+  std::ranges::stable_partition(builds, [](const auto& build) { return !build.commit.empty(); });
+  return builds;
+}
+
+std::string NightDigest::BuildWords() const {
+  constexpr size_t kMostNamed = 3;
+  std::vector<std::string> titles;
+  for (const TestedBuild& build : Builds()) titles.push_back(build.Title());
+  if (titles.size() < 2) return titles.empty() ? "" : "Build " + titles[0] + ".";
+  const size_t more = titles.size() - std::min(titles.size(), kMostNamed);
+  titles.resize(titles.size() - more);
+  return "Builds " + Join(titles) + (more > 0 ? " and " + Grouped(more) + " more." : ".");
+}
+
 const char* NightDigest::verdict() const {
   return exit_code == 0 ? "valid" : exit_code == 1 ? "invalid" : "unknown";
 }
@@ -361,7 +312,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
   }
   if (earlier != nullptr) {
     digest.against = StartOf(*earlier);
-    digest.changes = ChangesSince(*earlier, digest.tests);
+    digest.changes = ChangesSince(*earlier, digest);
   }
   return digest;
 }

@@ -24,6 +24,8 @@ struct TestDigest {
   size_t failures() const;
   size_t decided() const;  // runs that say something about the store
   RunStatus worst() const;
+  /// A search varies the settings itself, so they are no part of its build.
+  TestedBuild Build() const;
   std::string Command(const NightRun& run) const;
 };
 
@@ -56,10 +58,11 @@ struct RunGroup {
 
 /// A test that failed in this night or in the earlier one.
 struct TestChange {
-  std::string change;  // "new", "fixed", "still failing" or "not judged"
+  std::string change;  // "new", "fixed", "still failing", "not seen" or "not judged"
   std::string test;
   std::string before, now;  // "2 of 3 failed: stale-read"
   std::string differences;  // "arguments: --rate 100 → --rate 200"; "": it is the same test
+  std::string history;      // "It has failed since build 9c0d1e2 …"
 };
 
 /// Points into the night, which must outlive it.
@@ -78,6 +81,9 @@ struct NightDigest {
   std::vector<TestChange> changes;
 
   size_t Count(RunStatus status) const;
+  std::vector<TestedBuild> Builds() const;
+  /// "Build 9c0d1e2 (Skip the sync)."; "" if none is known.
+  std::string BuildWords() const;
   /// "valid", "invalid" or "unknown".
   const char* verdict() const;
 };

@@ -110,6 +110,7 @@ void NightMembers(auto& night, const auto& visit) {
 void AddAttempt(const RunAttempt& attempt, Json& json) {
   AttemptMembers(attempt, Into(json));
   json["ok"] = attempt.ok;
+  if (!attempt.build.parts.empty()) json["build"] = ToJson(attempt.build);
   if (attempt.rto >= 0) json["rto_ms"] = attempt.rto;
   if (attempt.rpo >= 0) json["rpo_writes"] = attempt.rpo;
   if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
@@ -132,6 +133,7 @@ RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
   AttemptMembers(attempt, OutOf(json));
   if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
+  if (json.contains("build")) attempt.build = TestedBuildFromJson(json.at("build"));
   attempt.rto = json.value("rto_ms", -1.0);
   attempt.rpo = json.value("rpo_writes", -1.0);
   if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
@@ -197,6 +199,7 @@ Json ToJson(const Night& night) {
     TestMembers(test, Into(tests.emplace_back()));
     if (test.explore.budget > 0) ExplorationMembers(test.explore, Into(tests.back()["explore"]));
     if (!test.explore.shrinks) tests.back()["explore"]["shrinks"] = false;
+    if (night.past.contains(test.name)) tests.back()["past"] = ToJson(night.past.at(test.name));
   }
   return json;
 }
@@ -223,6 +226,8 @@ Night NightFromJson(const Json& json) {
   }
   for (const Json& test : json.at("tests")) {
     TestMembers(night.tests.emplace_back(), OutOf(test));
+    if (test.contains("past"))
+      night.past[night.tests.back().name] = TestPastFromJson(test.at("past"));
     if (!test.contains("explore")) continue;
     ExplorationMembers(night.tests.back().explore, OutOf(test.at("explore")));
     night.tests.back().explore.shrinks = test.at("explore").value("shrinks", true);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/suite/results/test_past.h"
 
 namespace cleave {
 
@@ -45,6 +46,7 @@ struct RunAttempt {
   std::string error;    // "environment", "timeout", "crash" or "unreadable"; "": none
   std::string reason;   // for the error, or else for the verdict
   std::string store_version;
+  TestedBuild build = {};
   std::vector<SeenAnomaly> anomalies;  // one of each name and kind
   double seconds = 0;
   double load = 0;  // the machine's highest load average during the run, per core
@@ -130,6 +132,7 @@ struct Night {
   std::vector<NightTest> tests;
   std::vector<NightRun> runs;
   std::vector<std::string> problems;  // of the night as a whole, such as a missing shard
+  std::map<std::string, TestPast> past = {};  // of each test, from the night of --against
 };
 
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.

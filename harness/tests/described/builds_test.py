@@ -4,6 +4,7 @@ import hashlib
 import json
 import os
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 from unittest import mock
@@ -253,6 +254,23 @@ class SuiteBuilds(BuildCase):
         self.build("bin", "broken")
         self.assertIn("beginning anew", self.suite(1, "--output", "out"))
         self.assertIn("2 runs passed", (self.folder / "out/earlier/latest/summary.md").read_text())
+
+    def test_merged_nights_name_the_commit_that_broke_a_test_and_its_fix(self):
+        git = ["git", "-C", self.folder, "-c", "user.name=t", "-c", "user.email=t@example.org"]
+        subprocess.check_call([*git, "init", "-q"])
+        for night, (kind, code) in enumerate([("fixed", 0), ("broken", 1), ("improved", 0)]):
+            self.build("bin", kind)
+            subprocess.check_call([*git, "add", "bin"])
+            subprocess.check_call([*git, "commit", "-qm", f"Make it {kind}"])
+            for shard in 1, 2:
+                self.suite(code, "--shard", f"{shard}/2", "--seed", 1, "--output", f"{night}-{shard}")
+            against = ["--against", night - 1] if night else []
+            self.cleave(code, "suite", "merge", f"{night}-1", f"{night}-2", "--output", night,
+                        *against)
+        self.assertRegex((self.folder / "1/summary.md").read_text(),
+                         r"(?s)\(bin/kvd\).*since build \w{8} \(Make it broken\).*Make it fixed")
+        self.assertRegex((self.folder / "2/summary.md").read_text(),
+                         r"(?s)\| fixed \|.*Make it improved.*since build \w{8} \(Make it broken")
 
     def test_a_merge_names_shards_of_different_builds(self):
         for shard, kind in [(1, "fixed"), (2, "improved")]:

@@ -185,6 +185,10 @@ TEST_F(ReleasedFiles, TheRunsOfTheSixthReleaseKeepTheirVerdicts) {
   EXPECT_THAT(Cleave("trend explore", 0, "d80f411"), HasSubstr("1 night"));
 }
 
+TEST_F(ReleasedFiles, TheNightsOfAllReleasesOpenInOneTrend) {
+  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("10 nights"));
+}
+
 TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
   std::ifstream in(top_ / "c9e10da/json-results.jsonl");
   for (const std::string run : {"failover-valid", "invalid"}) {

@@ -64,7 +64,8 @@ TEST_F(SuiteCommand, AllRowsAreCheckedBeforeTheFirstStarts) {
 TEST_F(SuiteCommand, TheSuiteOfTheRecipesIsAccepted) {
   const auto file =
       std::filesystem::path(__FILE__).parent_path() / "../../../docs/recipes/nightly.json";
-  EXPECT_THAT(Shell(R"("$c" suite --list ')" + file.string() + "'"), HasSubstr("53 runs"));
+  EXPECT_THAT(Shell(R"("$c" suite --list ')" + file.string() + "'"),
+              testing::AllOf(HasSubstr("53 runs"), HasSubstr("search")));
 }
 
 TEST_F(SuiteEndToEnd, ASecondNightOfShardsNamesWhatIsNewAndFixed) {

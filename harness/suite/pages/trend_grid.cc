@@ -1,0 +1,147 @@
+// See trend_grid.h.
+#include "harness/suite/pages/trend_grid.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "harness/suite/pages/folding.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostColumns = 30, kMostEvents = 3;
+
+struct GridRow {
+  std::string name;
+  std::string cells = {};
+  std::vector<std::string> events = {};  // "Broke with 9c0d1e2."
+  TestPast past = {};
+  size_t failures = 0, decided = 0;  // of the nights in the grid
+  bool fails_now = false;
+};
+
+constexpr char kFlaky[] = "Flaky: it passes and fails on one build.";
+
+/// Notes what the night changes. `row.past` does not have it yet.
+void NoteEvent(const TestNight& night, GridRow& row) {
+  const TestPast& past = row.past;
+  const bool failed = !past.broke.start.empty(), fails = night.failures > 0;
+  if (failed == fails || night.decided == 0) return;
+  const std::vector<std::string> parts = ChangedParts(past.same_build.build, night.build);
+  const std::string when =
+      night.build.Name().empty() ? "on " + night.start : "with " + night.build.Title();
+  const bool flaky = !row.events.empty() && row.events.back() == kFlaky;
+  std::string event = "Not seen again " + when + ", which may be luck.";
+  if (past.HasSameBuild(night)) {
+    // The build was blamed for a failure that comes and goes.
+    if (!fails && !past.passed_on_build && !flaky && past.broke.start == past.same_build.start)
+      row.events.pop_back();
+    event = kFlaky;
+  } else if (fails) {
+    event = (parts.empty() ? "Failed " : "Broke ") + when + ".";
+  } else if (past.IsFixedBy(night)) {
+    event = "Fixed " + when + ".";
+  }
+  // A flaky test fails and passes with any build, so only a clear fix says something new.
+  if (flaky && fails && night.failures < night.decided) return;
+  if (flaky && !fails && !past.IsFixedBy(night)) return;
+  if (!flaky || event != kFlaky) row.events.push_back(event);
+}
+
+std::string GridCell(const TrendTest& test, const TestPast& past) {
+  const TestNight& night = test.result;
+  const std::vector<std::string> parts = ChangedParts(past.same_build.build, night.build);
+  const char* style = night.failures == 0 ? (night.decided > 0 ? "valid" : "unknown")
+                      : test.accepted     ? "known"
+                                          : "invalid";
+  std::string text = night.failures > 0
+                         ? "✕ " + Grouped(night.failures) + "/" + Grouped(night.decided)
+                     : night.decided > 0 ? "✓ " + Grouped(night.decided)
+                                         : "?";
+  std::string title = test.words + (parts.empty() ? "" : "\nChanged: " + Join(parts));
+  const std::string address = test.link.empty() ? "" : " href=\"" + Escape(test.link) + "\"";
+  return std::string(parts.empty() ? "<td>" : "<td class=\"rebuilt\">") + "<a class=\"badge " +
+         style + "\"" + address + " title=\"" + Escape(title) + "\">" + text + "</a></td>";
+}
+
+std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first) {
+  std::map<std::string, GridRow> by_name;
+  for (const TrendNight& night : nights.subspan(first)) {
+    for (const auto& [name, test] : night.tests) by_name.try_emplace(name, GridRow{name});
+  }
+  std::vector<GridRow> rows;
+  for (auto& [name, row] : by_name) {
+    for (size_t i = 0; i < nights.size(); ++i) {
+      const auto found = nights[i].tests.find(name);
+      if (found == nights[i].tests.end()) {
+        if (i >= first) row.cells += "<td></td>";
+        continue;
+      }
+      const TrendTest& test = found->second;
+      if (i >= first) {
+        row.cells += GridCell(test, row.past);
+        row.failures += test.result.failures;
+        row.decided += test.result.decided;
+      }
+      NoteEvent(test.result, row);
+      row.past.Add(test.result);
+    }
+    row.fails_now = !row.past.broke.start.empty();
+    rows.push_back(std::move(row));
+  }
+  std::ranges::stable_sort(rows, std::greater(), [](const GridRow& row) {
+    return std::pair(row.fails_now, row.failures);
+  });
+  return rows;
+}
+
+std::string ColumnHeading(const TrendNight& night) {
+  const std::string day = Escape(night.label.substr(std::min<size_t>(5, night.label.size()), 11));
+  std::string html =
+      "<th scope=\"col\">" +
+      (night.link.empty() ? day : "<a href=\"" + Escape(night.link) + "\">" + day + "</a>");
+  // Without a commit, several stores have no common name.
+  if (!night.builds.empty() && (night.builds.size() == 1 || !night.builds[0].commit.empty())) {
+    const TestedBuild& build = night.builds[0];
+    html +=
+        "<code>" + Escape(build.Name()) + "</code>" + Span("subject", Shorten(build.subject, 60));
+  } else if (!night.builds.empty()) {
+    html += Span("subject", CountOf(night.builds.size(), "build"));
+  }
+  return html + "</th>";
+}
+
+std::string RowHtml(const GridRow& row) {
+  const size_t skipped = row.events.size() - std::min(row.events.size(), kMostEvents);
+  std::string words;
+  for (const std::string& event : std::span(row.events).subspan(skipped)) {
+    if (row.failures > 0) words += Span("quiet", event);
+  }
+  if (row.failures > 0) {
+    words +=
+        Span("quiet", Grouped(row.failures) + " of " + CountOf(row.decided, "run") + " failed.");
+  }
+  return "<tr><th scope=\"row\">" + Escape(row.name) + words + "</th>" + row.cells + "</tr>";
+}
+
+}  // namespace
+
+std::string TrendGrid(std::span<const TrendNight> nights) {
+  const size_t first = nights.size() - std::min(nights.size(), kMostColumns);
+  std::string head = "<thead><tr><th scope=\"col\">Test</th>";
+  for (const TrendNight& night : nights.subspan(first)) head += ColumnHeading(night);
+  head += "</tr></thead>";
+  const auto table = [&head](const std::vector<GridRow>& rows) {
+    std::string html = R"(<div class="scroll nights" tabindex="0"><table>)" + head + "<tbody>";
+    for (const GridRow& row : rows) html += RowHtml(row);
+    return html + "</tbody></table></div>";
+  };
+  return "<p class=\"quiet\">✕ 1/3: one of three runs failed, and grey means that the failure has "
+         "a "
+         "ticket. ✓ 3: all three passed. ?: no verdict. A line before a cell marks a changed "
+         "build. Times are in UTC.</p>" +
+         InParts(RowsOfGrid(nights, first), 50, table);
+}
+
+}  // namespace cleave

@@ -1,0 +1,115 @@
+// See tested_build.h.
+#include "harness/suite/results/tested_build.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "harness/base/json_at.h"
+#include "harness/base/system_files.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kDigitsOfName = 8, kDigitsOfPart = 12, kMostParts = 100;
+
+/// Files outside the project may lie elsewhere on the next machine.
+std::string NameOfPart(const std::filesystem::path& file, const std::filesystem::path& project) {
+  const std::string inside = file.lexically_relative(project);
+  return inside.empty() || inside.starts_with("..") ? file.filename().string() : inside;
+}
+
+/// FNV-1a, which is the same in every build of Cleave.
+std::string SumOfHashes(const std::string& one, const std::string& other) {
+  uint64_t sum = 0xcbf29ce484222325;
+  for (const unsigned char digit : one + other) sum = (sum ^ digit) * 0x100000001b3;
+  return std::to_string(sum);
+}
+
+std::map<std::string, std::string> HashesByName(const Json& build, const std::string& target) {
+  std::map<std::string, std::string> by_path, by_name;
+  for (const char* list : {"files", "own", "inputs"}) {
+    if (!At(build, list).is_object()) continue;
+    for (const auto& file : At(build, list).items()) {
+      by_path[file.key()] = TextAt(At(build, list), file.key()).substr(0, kDigitsOfPart);
+    }
+  }
+  // Beside a user's own build, a new shell or interpreter is no fix.
+  const bool own = !At(build, "own").empty();
+  for (const auto& [path, hash] : by_path) {
+    if (own && IsFileOfSystem(path)) continue;
+    std::string name = NameOfPart(path, std::filesystem::path(target).parent_path());
+    // Each line of runs.jsonl has these names, so a large project has only its top folders there.
+    if (by_path.size() > kMostParts && name.find('/') != std::string::npos) {
+      name.resize(name.find('/') + 1);
+    }
+    by_name[name] = by_name.contains(name) ? SumOfHashes(by_name.at(name), hash) : hash;
+  }
+  return by_name;
+}
+
+}  // namespace
+
+void TestedBuild::Add(const TestedBuild& other) {
+  if (Name().empty()) {
+    fingerprint = other.fingerprint;
+    commit = other.commit;
+    subject = other.subject;
+    edited = other.edited;
+  }
+  for (const auto& [name, hashes] : other.parts) parts[name].insert(hashes.begin(), hashes.end());
+}
+
+std::string TestedBuild::Name() const {
+  if (commit.empty()) return fingerprint.substr(0, kDigitsOfName);
+  return commit.substr(0, kDigitsOfName) + (edited ? " with edits" : "");
+}
+
+std::string TestedBuild::Title() const {
+  return Name() + (subject.empty() ? "" : " (" + subject + ")");
+}
+
+std::vector<std::string> ChangedParts(const TestedBuild& before, const TestedBuild& now) {
+  std::vector<std::string> changed;
+  for (const auto& [name, hashes] : now.parts) {
+    const auto old = before.parts.find(name);
+    if (old == before.parts.end()) continue;
+    if (std::ranges::find_first_of(hashes, old->second) == hashes.end()) changed.push_back(name);
+  }
+  return changed;
+}
+
+TestedBuild BuildOfTest(const Json& test) {
+  const Json &target = At(test, "target"), &options = At(test, "options");
+  const Json &seen = At(target, "build"), &git = At(seen, "git");
+  TestedBuild build = {TextAt(seen, "fingerprint"), TextAt(git, "commit"), TextAt(git, "subject"),
+                       At(git, "edited") == true};
+  for (const auto& [name, hash] : HashesByName(seen, TextAt(options, "target"))) {
+    build.parts[name] = {hash};
+  }
+  if (const std::string version = TextAt(target, "version"); !version.empty()) {
+    build.parts["the store's version"] = {version};
+  }
+  if (Json flags = At(options, "target_flags"); flags.is_object()) {
+    flags.erase("bin");  // Its files count, wherever they lie.
+    build.parts[kSettingsPart] = {TextAt(options, "bug") + DumpJson(flags)};
+  }
+  return build;
+}
+
+Json ToJson(const TestedBuild& build) {
+  Json json = {{"fingerprint", build.fingerprint}, {"parts", build.parts}};
+  if (!build.commit.empty()) {
+    json["git"] = {{"commit", build.commit}, {"subject", build.subject}, {"edited", build.edited}};
+  }
+  return json;
+}
+
+TestedBuild TestedBuildFromJson(const Json& json) {
+  const Json& git = At(json, "git");
+  TestedBuild build = {TextAt(json, "fingerprint"), TextAt(git, "commit"), TextAt(git, "subject"),
+                       At(git, "edited") == true};
+  if (json.contains("parts")) json.at("parts").get_to(build.parts);
+  return build;
+}
+
+}  // namespace cleave
