@@ -27,6 +27,7 @@
 #include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_files.h"
 #include "harness/controller/plan/plan_points.h"
+#include "harness/controller/plan/plan_project.h"
 #include "harness/controller/plan/plan_storm.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/harm_to_store.h"
@@ -119,6 +120,7 @@ struct CallerSide {
 TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& caller,
                     RunDirectory& directory, std::unique_ptr<RemoteCluster> connected) {
   RemoteCluster* const remote = connected.get();
+  const FrozenLayer frozen(plan, directory.path());
   const std::unique_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
   ActionBoard actions{plan.target->actions, RolesOfNodes(plan.target->roles, plan.options.nodes)};
@@ -200,7 +202,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const Judgement judgement = Judge(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
   SettleSavedData(directory, judgement.verdict == Verdict::kInvalid);
-  if (judgement.verdict == Verdict::kInvalid) KeepFilesOfRun(directory);
+  if (judgement.verdict == Verdict::kInvalid) KeepFilesOfRun(directory, FrozenProjectOf(plan));
   // If the store never came up, its error has said everything.
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
@@ -323,6 +325,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   const bool local = IsLocal(plan.options);
   RemoveDeadAuditScratch();
   RequireMachine(plan);
+  FrozenProjectOf(plan);
   LookAtMachines(&plan);
   KeepWayBack(&plan);
   if (!plan.brief) {

@@ -20,8 +20,11 @@ void NodeCalls::On(CallRule rule, Answer answer) {
 
 int NodeCalls::Hold(const std::filesystem::path& data_directory, const std::string& clock,
                     int board) {
+  bool has_disk = false;
   try {
     AnswerDiskCalls(data_directory, *this);
+    has_disk = !rules_.empty();
+    holds_renames_ = NoteRenamesAcrossMounts(data_directory, *this);
     if (!clock.empty()) AnswerClockCalls(clock, *this);
     if (board >= 0) WatchPoints(data_directory, board, *this);
     if (rules_.empty()) return 0;
@@ -34,7 +37,7 @@ int NodeCalls::Hold(const std::filesystem::path& data_directory, const std::stri
   listener_ = ScopedFd(HoldCalls(rules_));
   if (listener_.get() >= 0) return 0;
   if (!clock.empty() || board >= 0) return -1;
-  Note(kNoListener);
+  if (has_disk) Note(kNoListener);
   return 0;
 }
 
@@ -52,7 +55,7 @@ void NodeCalls::AnswerAll() const {
   for (bool noted = false;;) {
     const std::optional<HeldCall> call = HeldCall::Receive(listener_.get());
     // Before the next answer, because the server may be about to print its error and exit.
-    if (first_ && !noted && HeldCall::AnyWasInterrupted()) {
+    if ((first_ || holds_renames_) && !noted && HeldCall::AnyWasInterrupted()) {
       noted = unmodelled_->Append(kInterruptedCallsFile, "a signal interrupted a watched call\n");
     }
     if (call) first_ ? first_(*call) : Pass(*call);

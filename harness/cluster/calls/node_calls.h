@@ -19,7 +19,7 @@ class NodeCalls {
 
   /// To be called before the node's pid 1 is forked. `clock` is the file of the node's clock, or
   /// "". `board` is the descriptor of points/board.h, or -1. A node with none of these and without
-  /// a disk of its own gets no filter.
+  /// a disk or a view of its own gets no filter.
   int Hold(const std::filesystem::path& data_directory, const std::string& clock, int board = -1);
   /// To be called after the fork. Starts the threads that answer.
   int Serve(int own_pid_namespace);
@@ -44,11 +44,14 @@ class NodeCalls {
   std::vector<CallRule> rules_;
   std::vector<Answer> answers_;  // one for each rule
   Answer first_;
+  bool holds_renames_ = false;
   std::vector<std::function<void()>> threads_;
 };
 
-// These add their rules, and throw std::system_error. The first adds none for an ordinary folder.
+// These add their rules, and throw std::system_error. The first adds none for an ordinary folder,
+// and the second returns false without a view.
 void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& calls);
+bool NoteRenamesAcrossMounts(const std::filesystem::path& data_directory, NodeCalls& calls);
 void AnswerClockCalls(const std::string& clock_file, NodeCalls& calls);
 void WatchPoints(const std::filesystem::path& data_directory, int board, NodeCalls& calls);
 

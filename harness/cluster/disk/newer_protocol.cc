@@ -1,6 +1,7 @@
 // See newer_protocol.h.
 #include "harness/cluster/disk/newer_protocol.h"
 
+#include <fcntl.h>
 #include <linux/fuse.h>
 #include <unistd.h>
 
@@ -45,7 +46,10 @@ void AdaptRequest(int fuse, void* request) {
     AnswerInit(fuse, *header, *reinterpret_cast<const fuse_init_in*>(header + 1));
   }
   // The two have the same form and the same answer. O_TMPFILE in the flags tells them apart.
-  if (header->opcode == kTmpfileRequest) header->opcode = FUSE_CREATE;
+  // An overlay's probe lacks that flag, and after a refusal the overlay has no unnamed files.
+  if (header->opcode != kTmpfileRequest) return;
+  header->opcode = FUSE_CREATE;
+  reinterpret_cast<fuse_create_in*>(header + 1)->flags |= O_TMPFILE;
 }
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 #include "harness/cluster/view/file_view.h"
 
 #include <sys/mount.h>
+#include <sys/xattr.h>
 
 #include <algorithm>
 
@@ -24,24 +25,37 @@ DiskLayers LayersOfView(const ViewPlan& plan) {
           }};
 }
 
-/// A running server may remove files meanwhile.
+/// Nothing if it has gone: a running server may remove files meanwhile.
+std::optional<ViewChange> StateOfStored(const fs::path& stored, const fs::path& seen) {
+  struct stat file = {};
+  if (lstat(stored.c_str(), &file) != 0) return std::nullopt;
+  ViewChange change = {seen};
+  if (S_ISDIR(file.st_mode)) {
+    change.kind = ViewChange::kFolder;
+  } else if (S_ISCHR(file.st_mode)) {
+    change.kind = ViewChange::kRemoved;
+  } else {
+    change.size = S_ISREG(file.st_mode) ? file.st_size : 0;
+    change.modified = file.st_mtim.tv_sec * 1'000'000'000 + file.st_mtim.tv_nsec;
+  }
+  return change;
+}
+
 void ListStored(const fs::path& stored, const fs::path& seen, std::vector<ViewChange>* all) {
   std::error_code gone;
   for (fs::directory_iterator at(stored, gone), end; !gone && at != end; at.increment(gone)) {
-    struct stat file = {};
-    if (lstat(at->path().c_str(), &file) != 0) continue;
-    ViewChange change = {seen / at->path().filename()};
-    if (S_ISDIR(file.st_mode)) {
-      change.kind = ViewChange::kFolder;
-      ListStored(at->path(), change.path, all);
-    } else if (S_ISCHR(file.st_mode)) {
-      change.kind = ViewChange::kRemoved;
-    } else {
-      change.size = S_ISREG(file.st_mode) ? file.st_size : 0;
-      change.modified = file.st_mtim.tv_sec * 1'000'000'000 + file.st_mtim.tv_nsec;
-    }
-    all->push_back(std::move(change));
+    std::optional<ViewChange> change = StateOfStored(at->path(), seen / at->path().filename());
+    if (!change) continue;
+    if (change->kind == ViewChange::kFolder) ListStored(at->path(), change->path, all);
+    all->push_back(std::move(*change));
   }
+}
+
+/// An overlay marks a folder that has replaced one of the user's with such an attribute. Without
+/// them it is mounted all the same, and fails with EIO later. tmpfs has them since Linux 6.6.
+bool HasUserAttributes(const fs::path& folder) {
+  constexpr const char* kName = "user.cleave";
+  return setxattr(folder.c_str(), kName, "1", 1, 0) == 0 && removexattr(folder.c_str(), kName) == 0;
 }
 
 /// Each byte has the same chance. Returns "" if there is none.
@@ -70,7 +84,12 @@ FileView::FileView(std::string name, const PrivateFiles& files, const fs::path& 
   Checked(mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr), "sharing the mounts");
   fs::create_directories(folder_);
   if (fleeting_) Checked(mount("tmpfs", folder_.c_str(), "tmpfs", 0, nullptr), folder_);
+  if (fleeting_ && !HasUserAttributes(folder_)) umount2(folder_.c_str(), MNT_DETACH);
   try {
+    if (disk_ == nullptr && !HasUserAttributes(folder_)) {
+      throw OverlayRefused(errno, std::generic_category(),
+                           "extended attributes in " + folder_.string());
+    }
     Reset();
   } catch (const OverlayRefused& refusal) {
     plan_ = PlanView(files, run, false);
@@ -81,9 +100,31 @@ FileView::FileView(std::string name, const PrivateFiles& files, const fs::path& 
 
 FileView::~FileView() {
   NameMounts(name_, ScopedFd());
-  if (!fleeting_) return;
-  umount2(folder_.c_str(), MNT_DETACH);
-  rmdir(folder_.c_str());
+  std::error_code ignored;
+  if (fleeting_) {
+    umount2(folder_.c_str(), MNT_DETACH);
+    fs::remove_all(folder_, ignored);
+    return;
+  }
+  // People pass their runs on. A folder stays if the node has put something into it.
+  const PlantedFiles planted = Planted();
+  for (auto way = plan_.ways.rbegin(); way != plan_.ways.rend(); ++way) {
+    const fs::path stored = StoredAt(Below(), way->first);
+    if (planted(stored)) fs::remove(stored, ignored);
+  }
+}
+
+FileView::PlantedFiles FileView::Planted() const {
+  std::map<fs::path, ViewChange> planted;
+  for (const auto& [path, way] : plan_.ways) {
+    const auto file = planted_.find(path);
+    if (file == planted_.end() || plan_.folders.contains(path)) continue;
+    planted.emplace(StoredAt(Below(), path), file->second);
+  }
+  return [planted = std::move(planted)](const fs::path& stored) {
+    const auto found = planted.find(stored);
+    return found != planted.end() && StateOfStored(stored, found->second.path) == found->second;
+  };
 }
 
 void FileView::Reset(const std::function<void(const fs::path&)>& fill) {

@@ -13,8 +13,8 @@ namespace cleave {
 class FileView {
  public:
   /// The changes go to `folder`. `disk` is mounted there and outlives the view, or is nullptr.
-  /// `fleeting` keeps the changes in memory instead. If the kernel refuses overlays, the view is
-  /// made of copies. Throws std::runtime_error.
+  /// `fleeting` keeps the changes in memory if it can, and removes them in the end. If the kernel
+  /// refuses overlays, the view is made of copies. Throws std::runtime_error.
   FileView(std::string name, const PrivateFiles& files, const std::filesystem::path& run,
            std::filesystem::path folder, Disk* disk, bool fleeting);
   ~FileView();
@@ -27,6 +27,10 @@ class FileView {
   std::vector<ViewChange> Changes() const;
   /// The sizes of the node's own files, by their paths from the root of its disk.
   std::map<std::string, int64_t> StoredFiles() const;
+  /// Says of a path below the node's disk whether Cleave has put it there, and the node has left it
+  /// alone. These are copies of the user's files, which belong in no result. Any thread may call it.
+  using PlantedFiles = std::function<bool(const std::filesystem::path&)>;
+  PlantedFiles Planted() const;
   /// Does a task of the fault `damage`, whose files have the names of reports. It blocks.
   Json Damage(Json task, const std::filesystem::path& scratch) const;
 

@@ -32,4 +32,9 @@ void ReplaceFiles(const std::map<std::string, std::string>& files) {
 
 const std::set<std::filesystem::path>& ReplacedFiles() { return PathsWithOtherFiles(); }
 
+std::filesystem::path& FrozenRoot() {
+  static std::filesystem::path root;
+  return root;
+}
+
 }  // namespace cleave

@@ -16,4 +16,8 @@ void ReplaceFiles(const std::map<std::string, std::string>& files);
 /// Those of this process, without symbolic links. An overlay does not show their mounts by itself.
 const std::set<std::filesystem::path>& ReplacedFiles();
 
+/// Empty, or a folder on a file system of its own. It has copies of the user's files under their
+/// whole paths, which views show in place of the real ones. Set it before the cluster is made.
+std::filesystem::path& FrozenRoot();
+
 }  // namespace cleave

@@ -15,6 +15,7 @@
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
+#include "harness/cluster/view/replaced_files.h"
 
 namespace cleave {
 namespace {
@@ -73,6 +74,13 @@ void MirrorFolder(const fs::path& root, const fs::path& folder) {
   fs::create_directories(made);
   struct stat real = {};
   if (stat(folder.c_str(), &real) == 0) chmod(made.c_str(), real.st_mode | S_IRWXU);
+}
+
+/// Empty unless the frozen project has this file or folder.
+fs::path FrozenCopyOf(const fs::path& path) {
+  const fs::path copy = FrozenRoot() / path.relative_path();
+  std::error_code none;
+  return !FrozenRoot().empty() && exists(copy, none) ? copy : fs::path();
 }
 
 class ViewMounter {
@@ -153,6 +161,9 @@ class ViewMounter {
     fs::create_directory(place);
     std::string options = "userxattr,index=off,xino=off,lowerdir=";
     options += layer(masks_ / folder.relative_path()) + ":";
+    if (const fs::path frozen = FrozenCopyOf(folder); !frozen.empty()) {
+      options += layer(frozen) + ":";
+    }
     options += layer(folder);
     if (writable) {
       fs::create_directory(work);
@@ -227,7 +238,7 @@ void PlantView(const ViewPlan& plan, const fs::path& disk) {
     const fs::path stored = StoredAt(disk, path);
     if (way == ViewPlan::kHidden || exists(symlink_status(stored))) continue;
     MirrorFolder(disk / kRootLayer, path.parent_path());
-    if (plan.Overlays(path.parent_path())) continue;
+    if (way != ViewPlan::kCopied && plan.Overlays(path.parent_path())) continue;
     std::error_code gone;
     const fs::file_status real = symlink_status(path, gone);
     if (way == ViewPlan::kRunLink) {
@@ -237,8 +248,12 @@ void PlantView(const ViewPlan& plan, const fs::path& disk) {
     } else if (is_symlink(real)) {
       fs::copy_symlink(path, stored);
     } else if (way == ViewPlan::kCopied && !gone) {
-      fs::copy_file(path, stored);
-      fs::last_write_time(stored, fs::last_write_time(path));
+      const fs::path frozen = FrozenCopyOf(path), source = frozen.empty() ? path : frozen;
+      fs::copy_file(source, stored, gone);
+      if (gone && gone != std::errc::no_such_file_or_directory) {
+        throw fs::filesystem_error("copying", source, stored, gone);
+      }
+      if (!gone) fs::last_write_time(stored, fs::last_write_time(source, gone), gone);
     } else if (!gone) {
       MakeMountPoint(stored, false);
     }

@@ -2,6 +2,7 @@
 #include "harness/cluster/view/view_plan.h"
 
 #include <mntent.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 
@@ -38,6 +39,28 @@ PathSet EntriesOfFolder(const fs::path& folder) {
   return entries;
 }
 
+/// A user namespace knows only the user's first group, and shows all other ids as this one.
+bool IsWritableForStrangers(const fs::path& path) {
+  constexpr uid_t kUnmapped = 65'534;
+  struct stat file = {};
+  return lstat(path.c_str(), &file) == 0 &&
+         (file.st_uid == kUnmapped || file.st_gid == kUnmapped) &&
+         (S_ISDIR(file.st_mode) || S_ISREG(file.st_mode)) && access(path.c_str(), W_OK) == 0;
+}
+
+/// Whether it is cheap to copy the folder with all that is in it.
+bool IsSmallFolder(const fs::path& folder) {
+  int64_t room = 2 * kLargestCopy;
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end && room >= 0;
+       at.increment(error)) {
+    std::error_code no_file;
+    const auto size = static_cast<int64_t>(at->file_size(no_file));
+    room -= kRoomOfEntry + (no_file ? 0 : size);
+  }
+  return !error && room >= 0;
+}
+
 bool IsPattern(const fs::path& path) {
   return path.native().find_first_of("*#") != std::string::npos;
 }
@@ -56,7 +79,8 @@ class ViewPlanner {
     if (std::error_code none; is_directory(files.home, none)) {
       plan_.record.home = *private_.insert(fs::canonical(files.home)).first;
     }
-    for (const fs::path& folder : TemporaryFolders()) private_.insert(folder);
+    for (const fs::path& folder : TemporaryFolders()) temporary_.insert(folder);
+    private_.insert(temporary_.begin(), temporary_.end());
     for (const fs::path& path : files.shared) Share(path);
     for (const fs::path& path : files.data) AddData(path);
     plan_.needed = private_;
@@ -81,6 +105,7 @@ class ViewPlanner {
     for (const fs::path& path : shared_) plan_.ways[path] = ViewPlan::kShared;
     // In a user namespace, the kernel cannot copy up a folder that belongs to somebody else.
     plan_.folders.insert(plan_.needed.begin(), plan_.needed.end());
+    AdoptEntries(folder_);
     for (const auto& [path, way] : plan_.ways) {
       const bool on_disk = way == ViewPlan::kOverlay || way == ViewPlan::kRebuilt;
       if (on_disk) plan_.record.on_disk.push_back(path);
@@ -186,6 +211,30 @@ class ViewPlanner {
     }
   }
 
+  /// The kernel cannot copy up what belongs to another group of the user, such as a team's. A run
+  /// has the small files in its frozen project, so only a survey copies them.
+  void AdoptEntries(const fs::path& folder) {
+    constexpr size_t kMostFolders = 2'000;
+    for (const fs::path& path : EntriesOfFolder(folder)) {
+      if (!plan_.Overlays(path) || !IsWritableForStrangers(path)) continue;
+      if (std::error_code none; !is_directory(path, none)) {
+        if (survey_ && TakesRoom(path)) plan_.ways[path] = ViewPlan::kCopied;
+      } else if (plan_.folders.size() < kMostFolders && path.filename() != ".git" &&
+                 path != plan_.run.parent_path()) {
+        plan_.folders.insert(path);
+        AdoptEntries(path);
+      }
+    }
+  }
+
+  /// A start script removes or rewrites what it has left in a temporary folder. That fails for a
+  /// mount point. A run hides such data, but a survey does not know it yet.
+  bool CopiesTemporary(const fs::path& path) const {
+    return survey_ && overlays_ && room_ > 0 && LiesInAny(path, temporary_) &&
+           !LiesIn(path, plan_.record.home) && !LeadsToAny(path, plan_.needed) &&
+           !LeadsToAny(path, runs_) && !LeadsToAny(path, mounts_);
+  }
+
   void Rebuild(const fs::path& folder) {
     std::vector<fs::path> folders;
     for (const fs::path& path : EntriesOfFolder(folder)) {
@@ -209,19 +258,23 @@ class ViewPlanner {
       const bool beside_run = folder == plan_.run.parent_path() && !LeadsToAny(path, plan_.needed);
       if (!overlays_ && (beside_run || path.filename() == ".git")) {
         plan_.ways[path] = ViewPlan::kSealed;
+      } else if (CopiesTemporary(path) && IsSmallFolder(path)) {
+        plan_.ways[path] = ViewPlan::kCopied;
+        room_ -= kRoomOfEntry;
+        Rebuild(path);
       } else {
         Decide(path, true);
       }
     }
   }
 
-  /// Nothing outside the project is copied, because people share the folders of their runs.
+  /// A run copies nothing from outside the project, because a kill would leave it in the results.
   bool TakesRoom(const fs::path& file) {
     std::error_code error;
     const auto size = static_cast<int64_t>(file_size(file, error));
     if (error || size > kLargestCopy || room_ <= 0 || access(file.c_str(), R_OK) != 0) return false;
-    if (!LiesIn(file, folder_.native()) || LiesIn(plan_.record.home, folder_.native()))
-      return false;
+    const bool own = LiesIn(file, folder_.native()) && !LiesIn(plan_.record.home, folder_.native());
+    if (!own && !CopiesTemporary(file)) return false;
     room_ -= size + kRoomOfEntry;
     return true;
   }
@@ -229,7 +282,7 @@ class ViewPlanner {
   const fs::path folder_;
   const bool overlays_, survey_;
   PathSet mounts_ = MountPoints();
-  PathSet private_, runs_, shared_, hidden_, data_parents_;
+  PathSet private_, temporary_, runs_, shared_, hidden_, data_parents_;
   int64_t room_ = kRoomForCopies;
   ViewPlan plan_;
 };

@@ -7,6 +7,8 @@
 #include <array>
 #include <deque>
 
+#include "harness/controller/fingerprint/project_files.h"
+
 namespace cleave {
 namespace {
 
@@ -15,19 +17,9 @@ namespace fs = std::filesystem;
 /// The folder may be a whole project, and all programs of a user share a limit.
 constexpr size_t kMostWatches = 1000;
 
-bool HoldsResults(const fs::path& folder) {
-  std::error_code absent;
-  return exists(folder / "harness.log", absent) || exists(folder / "night.json", absent);
-}
-
-bool HoldsPackages(const fs::path& folder) {
-  std::error_code absent;
-  return folder.filename() == "node_modules" || exists(folder / "pyvenv.cfg", absent);
-}
-
 }  // namespace
 
-FolderWatch::FolderWatch(const fs::path& folder, bool only_own)
+FolderWatch::FolderWatch(const fs::path& folder)
     : events_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
   for (std::deque<fs::path> open = {folder}; !open.empty() && complete_; open.pop_front()) {
     Add(open.front());
@@ -37,7 +29,7 @@ FolderWatch::FolderWatch(const fs::path& folder, bool only_own)
       if (entry.is_symlink(unreadable)) {
         if (entry.is_regular_file(unreadable)) Add(entry.path());
       } else if (entry.is_directory(unreadable) && !hidden && !HoldsResults(entry.path())) {
-        if (!only_own || !HoldsPackages(entry.path())) open.push_back(entry.path());
+        open.push_back(entry.path());
       }
     }
   }

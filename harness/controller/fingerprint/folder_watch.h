@@ -13,8 +13,7 @@ namespace cleave {
 class FolderWatch {
  public:
   /// Also watches the folders below, and the files that their links lead to.
-  /// With `only_own`, it leaves out the packages that npm and pip have installed.
-  explicit FolderWatch(const std::filesystem::path& folder, bool only_own = false);
+  explicit FolderWatch(const std::filesystem::path& folder);
 
   /// The files that were opened or executed since the last call.
   std::set<std::filesystem::path> TakeOpened();

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdlib>
+#include <fstream>
 #include <map>
 
 #include "harness/base/json_at.h"
@@ -25,9 +26,8 @@ namespace fs = std::filesystem;
 fs::path FolderOfKeptFiles() { return CachePath("builds"); }
 
 /// Some file systems call every file executable, also a key or `.env`.
-bool MayBeKept(const fs::path& file) {
-  if (IsBinaryProgram(file)) return true;
-  const std::string text = ContentOfFile(file);
+bool MayBeKept(const fs::path& file, const std::string& text) {
+  if (text.starts_with("\177ELF")) return true;
   if (!text.starts_with("#!") && !HasEndingOfCode(file)) return false;
   return Redact(text) == text && text.find("PRIVATE KEY-----") == std::string::npos;
 }
@@ -40,12 +40,12 @@ void StampKeptFile(const fs::path& copy, const std::string& hash) {
   utimensat(AT_FDCWD, copy.c_str(), times.data(), 0);
 }
 
-void CopyIfUnchanged(const fs::path& file, const std::string& hash, const fs::path& folder) {
+void KeepContent(const std::string& content, const std::string& hash, const fs::path& folder) {
   std::string part = folder / "part-XXXXXX";
   if (ScopedFd(mkstemp(part.data())).get() < 0) return;
   std::error_code failed;
-  fs::copy_file(file, part, fs::copy_options::overwrite_existing, failed);
-  if (!failed && Sha256OfFile(part) == hash) {
+  std::ofstream(part, std::ios::binary) << content;
+  if (Sha256OfFile(part) == hash) {
     fs::permissions(part, fs::perms::owner_read | fs::perms::owner_exec, failed);
     fs::rename(part, folder / hash, failed);
   }
@@ -70,7 +70,7 @@ void RemoveOldestKeptFiles(const fs::path& folder, uintmax_t room) {
 
 }  // namespace
 
-void KeepFiles(const Json& files, const KeptFilesLimits& limits) {
+void KeepFiles(const Json& files, const KeptFilesLimits& limits, const FrozenProject* project) {
   const fs::path folder = FolderOfKeptFiles();
   if (folder.empty() || !files.is_object() || files.empty()) return;
   std::error_code no_cache;  // A comparison says what it lacks.
@@ -80,11 +80,15 @@ void KeepFiles(const Json& files, const KeptFilesLimits& limits) {
   uintmax_t used = 0;
   for (const auto& entry : files.items()) {
     const std::string hash = entry.value();
+    const FrozenProject::File* copy = project != nullptr ? project->Copy(entry.key()) : nullptr;
+    const bool frozen = copy != nullptr && copy->hash == hash;
     std::error_code gone;
-    const uintmax_t size = fs::file_size(entry.key(), gone);
+    const uintmax_t size = frozen ? copy->content.size() : fs::file_size(entry.key(), gone);
     if (gone || used + size > limits.of_run) continue;
-    const bool is_new = KeptFile(hash).empty();
-    if (is_new && MayBeKept(entry.key())) CopyIfUnchanged(entry.key(), hash, folder);
+    if (KeptFile(hash).empty()) {
+      const std::string content = frozen ? std::string(copy->content) : ContentOfFile(entry.key());
+      if (MayBeKept(entry.key(), content)) KeepContent(content, hash, folder);
+    }
     if (KeptFile(hash).empty()) continue;
     used += size;
     StampKeptFile(folder / hash, hash);
@@ -92,9 +96,9 @@ void KeepFiles(const Json& files, const KeptFilesLimits& limits) {
   RemoveOldestKeptFiles(folder, limits.in_all);
 }
 
-void KeepFilesOfRun(const fs::path& run) {
+void KeepFilesOfRun(const fs::path& run, const FrozenProject* project) {
   const Json test = TryParseJson(ContentOfFile(run / "test.json"));
-  KeepFiles(At(At(At(test, "target"), "build"), kOwnFilesKey));
+  KeepFiles(At(At(At(test, "target"), "build"), kOwnFilesKey), {}, project);
 }
 
 fs::path KeptFile(const std::string& hash) {

@@ -10,22 +10,26 @@
 #include <string>
 
 #include "harness/base/json.h"
+#include "harness/controller/fingerprint/frozen_project.h"
 
 namespace cleave {
 
-/// Keys of "build" in test.json: the user's own code that the run has used, with the SHA-256 of
-/// each path, and why that list may lack some.
+/// Keys of "build" in test.json: the user's own code, with the SHA-256 of each path, and why that
+/// list may lack some.
 inline constexpr char kOwnFilesKey[] = "own", kOwnFilesGapKey[] = "own-incomplete";
+/// Another one says which files have changed under the servers.
+inline constexpr char kChangedFilesKey[] = "changed";
 
 struct KeptFilesLimits {
   uintmax_t of_run = uintmax_t{256} << 20, in_all = uintmax_t{1} << 30;  // bytes
 };
 
-/// `files` has a hash for each path. Leaves out what has changed since, what is no code, and a
-/// script with a secret. The copies that were needed longest ago make room.
-void KeepFiles(const Json& files, const KeptFilesLimits& limits = {});
+/// `files` has a hash for each path. Leaves out what is no code, a script with a secret, and what
+/// has changed since and is not in `project`. The copies that were needed longest ago make room.
+void KeepFiles(const Json& files, const KeptFilesLimits& limits = {},
+               const FrozenProject* project = nullptr);
 /// The same for the own files in the run's test.json.
-void KeepFilesOfRun(const std::filesystem::path& run);
+void KeepFilesOfRun(const std::filesystem::path& run, const FrozenProject* project);
 
 /// Empty if there is no such copy.
 std::filesystem::path KeptFile(const std::string& hash);

@@ -90,6 +90,7 @@ constexpr RunCheck kRunChecks[] = {
     {"data", RequireJudgedData},
     {"servers", NoteInseparableServers},
     {"private-files", JudgePrivateFiles},
+    {"changed-files", JudgeChangedBuild},
     {.name = kFaultModel, .judge = JudgeUnmodelled, .needs_record = false},
 };
 

@@ -108,5 +108,7 @@ inline constexpr char kFaultModel[] = "fault-model";
 std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts);
 /// Has a result if a node had copies for a view, or has met old files or old data.
 std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts);
+/// Has a result if the run has failed after the store's code had changed. It doubts all anomalies.
+std::optional<CheckResult> JudgeChangedBuild(const RunFacts& facts);
 
 }  // namespace cleave

@@ -5,14 +5,16 @@
 // "files" are what the servers execute, the scripts that "start" names, and what the run uses from
 // --bin. The fingerprint is a hash of their hashes, without those of the system's programs that
 // only start a server. "inputs" are the target file and the other files that its commands name.
-// "own" are those of the files that are the user's own, and the modules that were opened in the
-// target file's folder: see kept_files.h. "git" has the "commit" of that folder or of --bin, its
+// "own" are those of the files that are the user's own, and the code in the target file's
+// folder: see kept_files.h. "changed" names the code that was not frozen, and has changed.
+// "git" has the "commit" of that folder or of --bin, its
 // "subject", and whether tracked files were "edited".
 //
 // It also ends a run that uses nothing from --bin.
 #include <fcntl.h>
 
 #include <algorithm>
+#include <chrono>
 #include <sstream>
 
 #include "harness/base/git.h"
@@ -21,11 +23,14 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/system_files.h"
 #include "harness/base/words.h"
+#include "harness/cluster/view/replaced_files.h"
 #include "harness/controller/fingerprint/code_files.h"
 #include "harness/controller/fingerprint/file_hash.h"
 #include "harness/controller/fingerprint/folder_watch.h"
 #include "harness/controller/fingerprint/kept_files.h"
 #include "harness/controller/parts/parts.h"
+#include "harness/controller/plan/plan_project.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
 #include "harness/run/request/run_place.h"
@@ -73,7 +78,8 @@ fs::path BinOfFlags(const TargetInfo& target, const std::map<std::string, std::s
 
 /// Null unless the folder is in a repository.
 Json CommitOfFolder(const fs::path& folder) {
-  std::istringstream lines(GitOutput(folder, {"log", "-1", "--no-show-signature", "--format=%H%n%s"}));
+  std::istringstream lines(
+      GitOutput(folder, {"log", "-1", "--no-show-signature", "--format=%H%n%s"}));
   std::string commit, subject;
   if (!std::getline(lines, commit) || !std::getline(lines, subject)) return nullptr;
   const bool edited = !GitOutput(folder, {"status", "--porcelain", "--untracked-files=no"}).empty();
@@ -86,7 +92,8 @@ class BuildWatch : public RecordPart {
       : setup_(setup),
         description_(setup.target.Description()),
         file_(plan.target->file),
-        bin_(BinOfFlags(*plan.target, plan.options.target_flags)) {
+        bin_(BinOfFlags(*plan.target, plan.options.target_flags)),
+        project_(FrozenProjectOf(plan)) {
     for (const fs::path& folder : {bin_, BinOfFlags(*plan.target, plan.options.upgrade_flags)}) {
       if (folder.empty()) continue;
       folders_.emplace_back(folder);
@@ -103,20 +110,23 @@ class BuildWatch : public RecordPart {
     for (const auto& [file, other] : plan.replaced_files) {
       if (!bin_.empty() && LiesBelow(file, bin_)) from_bin_.insert(file);
     }
-    const bool own_file = !file_.empty() && !LiesBelow(file_, TargetsFolder());
     if (!bin_.empty() && !IsFileOfSystem(bin_ / "")) git_ = CommitOfFolder(bin_);
-    if (git_.is_null() && own_file) git_ = CommitOfFolder(file_.parent_path());
+    if (git_.is_null() && project_ != nullptr) git_ = CommitOfFolder(file_.parent_path());
     if (file_.empty()) return;
     Note(file_, &inputs_);
     for (const fs::path& file : FilesOfField("version")) Note(file, &inputs_);
     for (const fs::path& file : FilesNamedBy(description_, file_.parent_path())) {
       if (IsCodeFile(file) && !files_.contains(file)) Note(file, &inputs_);
     }
-    // Last, because the lines above open files too.
-    if (own_file) project_.emplace(file_.parent_path(), true);
+    if (project_ == nullptr) return;
+    for (const auto& [path, file] : project_->files()) {
+      if (file.kind == FrozenProject::File::kCode) Note(path, &modules_);
+    }
   }
 
   asio::awaitable<void> BeforeClients() override {
+    clients_began_ =
+        std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
     Look();
     if (!MayUseBinLater()) RequireUseOfBin();
     co_return;
@@ -134,9 +144,13 @@ class BuildWatch : public RecordPart {
   }
 
   std::vector<std::string> Warnings() const override {
-    if (!ChecksBin() || servers_.empty() || server_from_bin_ || refused_) return {};
-    return {"the server does not come from --bin " + bin_.string() + ": it runs " +
-            Join({servers_.begin(), servers_.end()})};
+    std::vector<std::string> warnings;
+    if (!changed_.empty()) warnings.push_back(changed_);
+    if (ChecksBin() && !servers_.empty() && !server_from_bin_ && !refused_) {
+      warnings.push_back("the server does not come from --bin " + bin_.string() + ": it runs " +
+                         Join({servers_.begin(), servers_.end()}));
+    }
+    return warnings;
   }
 
   void AddTo(Json* test) override {
@@ -157,13 +171,17 @@ class BuildWatch : public RecordPart {
     for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : inputs_) build["inputs"][Redact(path)] = hash;
     for (const auto& [path, hash] : OwnFiles()) build[kOwnFilesKey][Redact(path)] = hash;
-    if (const std::string gap = WhyModulesAreMissed(); !gap.empty()) build[kOwnFilesGapKey] = gap;
+    if (project_ != nullptr && project_->lacks_code()) {
+      build[kOwnFilesGapKey] = "the project has more code than Cleave copies";
+    }
+    changed_ = ChangeWords();
+    if (!changed_.empty()) build[kChangedFilesKey] = Redact(changed_);
     for (const std::string& warning : Warnings()) (*test)["warnings"].push_back(Redact(warning));
   }
 
  private:
   bool IsInProject(const fs::path& file) const {
-    return project_ && LiesBelow(file, file_.parent_path());
+    return project_ != nullptr && LiesBelow(file, file_.parent_path());
   }
 
   FileHashes OwnFiles() const {
@@ -173,20 +191,49 @@ class BuildWatch : public RecordPart {
       return IsInProject(file.first) || (!bin_.empty() && BelongsToBin(file.first, bin_));
     };
     // A program elsewhere is an interpreter, unless it is all that the servers run.
-    if (!project_ || std::ranges::any_of(own, is_near)) std::erase_if(own, std::not_fn(is_near));
+    if (project_ == nullptr || std::ranges::any_of(own, is_near))
+      std::erase_if(own, std::not_fn(is_near));
     own.insert(modules_.begin(), modules_.end());
     std::erase_if(own, [](const auto& file) { return IsFileOfSystem(file.first); });
     return own;
   }
 
-  /// Older kernels do not tell of a file that is opened through an overlay.
-  std::string WhyModulesAreMissed() const {
-    for (const auto& [path, hash] : executed_) {
-      if (!IsInProject(path) || IsBinaryProgram(path)) continue;
-      if (!project_->complete()) return "there were too many folders or files to watch";
-      if (modules_.empty()) return "the kernel did not tell which modules the servers opened";
+  /// Whether the servers see a copy of it, which the user cannot change.
+  bool IsFrozen(const fs::path& file) const {
+    return !FrozenRoot().empty() && project_->Copy(file) != nullptr;
+  }
+
+  /// A start command may compile its program at each start, so a program must have another
+  /// content. A script may have been half written for a moment, so any write to it counts.
+  bool WasWritten(const fs::path& file, const std::string& hash) const {
+    if (ChangeTimeOf(file.c_str()) <= clients_began_ || IsFrozen(file)) return false;
+    return !IsBinaryProgram(file) || Sha256OfFile(file) != hash;
+  }
+
+  std::string ChangeWords() const {
+    constexpr size_t kMostNamed = 3;
+    if (clients_began_ == 0) return "";
+    std::set<std::string> changed;
+    for (const FileHashes* hashes : {&files_, &executed_, &modules_}) {
+      for (const auto& [path, hash] : *hashes) {
+        if (WasWritten(path, hash)) changed.insert(path);
+      }
     }
-    return "";
+    if (project_ != nullptr) {
+      for (const auto& [path, file] : project_->files()) {
+        if (file.kind != FrozenProject::File::kOnlyWatched) continue;
+        // Beside the frozen files, it must still be that of the command's beginning.
+        const int64_t now = ChangeTimeOf(std::string(path).c_str());
+        if (FrozenRoot().empty() ? now > clients_began_ : now != file.changed)
+          changed.emplace(path);
+      }
+    }
+    if (changed.empty()) return "";
+    std::vector<std::string> names(changed.begin(), changed.end());
+    names.resize(std::min(names.size(), kMostNamed));
+    if (changed.size() > kMostNamed)
+      names.push_back(Grouped(changed.size() - kMostNamed) + " more");
+    return Join(names) + (changed.size() == 1 ? " has" : " have") + " changed during the test";
   }
 
   CodeFiles FilesOfField(const char* field) const {
@@ -196,7 +243,12 @@ class BuildWatch : public RecordPart {
   /// Keeps the content that the run saw first. `source` is where to read it.
   void Note(const fs::path& file, FileHashes* hashes, const fs::path& source = {}) const {
     if (hashes->contains(file) || LiesBelow(file, run_)) return;
-    const std::string hash = Sha256OfFile(source.empty() ? file : source);
+    const FrozenProject::File* copy = project_ != nullptr ? project_->Copy(file) : nullptr;
+    const bool known = copy != nullptr && !copy->hash.empty() && source.empty() &&
+                       !ReplacedFiles().contains(file) &&
+                       (IsFrozen(file) || ChangeTimeOf(file.c_str()) == copy->changed);
+    const std::string hash =
+        known ? std::string(copy->hash) : Sha256OfFile(source.empty() ? file : source);
     if (!hash.empty()) (*hashes)[file] = hash;
   }
 
@@ -209,11 +261,6 @@ class BuildWatch : public RecordPart {
         if (!of_cleave && LiesBelow(file, bin_)) from_bin_.insert(file);
         if (IsCodeFile(file)) Note(file, &files_);
       }
-    }
-    if (!project_) return;
-    for (const fs::path& opened : project_->TakeOpened()) {
-      const fs::path file = SourceOfOpened(opened);
-      if (file != file_ && IsCodeFile(file)) Note(file, &modules_);
     }
   }
 
@@ -292,15 +339,17 @@ class BuildWatch : public RecordPart {
   const TestSetup& setup_;
   const Json description_;
   const fs::path file_, bin_;  // empty if there is no target file, or no --bin
+  const FrozenProject* const project_;  // nullptr: the target file is shipped, or there is none
   const fs::path run_ = weakly_canonical(setup_.directory.path());
-  std::vector<FolderWatch> folders_;    // that of --bin first
-  std::optional<FolderWatch> project_;  // the folder of the target file, unless that is shipped
+  std::vector<FolderWatch> folders_;  // that of --bin first
   Json git_;
   FileHashes files_, inputs_, modules_;
   FileHashes executed_;      // by the servers' processes
   CodeFiles last_executed_;  // at the last look that found any
   CodeFiles from_bin_;
   std::set<std::string> servers_;  // the programs of their processes
+  int64_t clients_began_ = 0;      // nanoseconds since 1970
+  std::string changed_;
   bool server_from_bin_ = false, refused_ = false;
 };
 

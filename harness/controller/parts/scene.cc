@@ -84,7 +84,8 @@ class KeptScene : public FailureScene {
     copied_nodes_ = nodes;
     std::map<std::string, DataSource> sources;
     for (Node* node : nodes) {
-      sources[node->name()] = {.files = Local(*node).DataBelowDisk(), .abandoned = &abandoned_};
+      sources[node->name()] = DataOf(*node);
+      sources[node->name()].abandoned = &abandoned_;
       Local(*node).before_start = [this, node] { EndCopyOf(node); };
     }
     copy_ = std::async(std::launch::async, [this, name, sources] {
@@ -111,6 +112,14 @@ class KeptScene : public FailureScene {
   static constexpr int kShareOfTime = 40;  // one part in so many
 
   static LocalNode& Local(Node& node) { return static_cast<LocalNode&>(node); }
+
+  static DataSource DataOf(Node& node) {
+    DataSource source = {Local(node).DataBelowDisk()};
+    if (const FileView* view = Local(node).view()) {
+      source.planted = std::make_shared<FileView::PlantedFiles>(view->Planted());
+    }
+    return source;
+  }
 
   bool IsWorthJudging(const TestOutcome& outcome, RunPhase phase) const {
     const bool before_healing = phase == RunPhase::kMain;
@@ -149,7 +158,8 @@ class KeptScene : public FailureScene {
     CollectCopy(1min);
     try {
       for (const auto& node : setup_.cluster.nodes()) {
-        sources[node->name()] = {Local(*node).DataBelowDisk(), Local(*node).DiskFolder()};
+        sources[node->name()] = DataOf(*node);
+        sources[node->name()].mount = Local(*node).DiskFolder();
         if (node->Running() && !node->Paused()) paused.emplace_back(node.get())->Pause();
       }
       why = saved_.Save("violation", sources);

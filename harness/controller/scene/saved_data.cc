@@ -61,15 +61,19 @@ std::string Mebibytes(uint64_t bytes) { return Grouped((bytes + (1 << 20) - 1) >
 uint64_t CopyData(const DataSource& from, const fs::path& to) {
   struct stat status = {};
   Checked(lstat(from.files.c_str(), &status), from.files);
-  uint64_t bytes = kRoomOfName;
+  const bool planted = from.planted && (*from.planted)(from.files);
+  if (planted && !S_ISDIR(status.st_mode)) return 0;
+  uint64_t bytes = planted ? 0 : kRoomOfName;
   if (S_ISDIR(status.st_mode)) {
     if (!to.empty()) CopyFolderItself(from.files, to);
     for (const fs::directory_entry& entry : fs::directory_iterator(from.files)) {
       const auto inside = [&](const fs::path& folder) {
         return folder.empty() ? folder : folder / entry.path().filename();
       };
-      bytes += CopyData({entry.path(), inside(from.mount), from.abandoned}, inside(to));
+      bytes +=
+          CopyData({entry.path(), inside(from.mount), from.abandoned, from.planted}, inside(to));
     }
+    if (planted && !to.empty() && rmdir(to.c_str()) == 0) return bytes;
     status.st_mode |= S_IRWXU;  // Otherwise the copy could not be removed.
   } else if (S_ISREG(status.st_mode)) {
     // FUSE writes a file's mapped pages whenever somebody closes it.
@@ -102,7 +106,8 @@ std::string SavedData::Save(const std::string& name,
     MakeRoom(most);
     Json names = Json::array();
     for (const auto& [node, source] : nodes) {
-      bytes += CopyData({source.files, {}, source.abandoned}, folder_ / name / node / "data");
+      bytes += CopyData({source.files, {}, source.abandoned, source.planted},
+                        folder_ / name / node / "data");
       names.push_back(node);
     }
     copies_.push_back({{"name", name}, {"nodes", names}, {"bytes", bytes}});

@@ -6,7 +6,9 @@
 
 #include <atomic>
 #include <filesystem>
+#include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <string>
 
@@ -21,6 +23,8 @@ struct DataSource {
   std::filesystem::path mount = {};
   /// Set before the files change. The copy then fails.
   const std::atomic<bool>* abandoned = nullptr;
+  /// Which files, and which folders without other files, are left out. May be null.
+  std::shared_ptr<const std::function<bool(const std::filesystem::path&)>> planted = nullptr;
 };
 
 /// Copies a folder with its modes, owners, times, links and holes into a new or empty one, and

@@ -121,6 +121,12 @@ class Views(Project):
     def test_an_old_log_excuses_no_bug(self):
         self.run_store(1, store("echo started >>old/file", nodes=2), *CALM)
 
+    def test_a_rename_between_the_mounts_of_a_node_is_no_fault_of_the_store(self):
+        for source, code in ("old/made", 1), (f"{self.top}/tmp/made", 2):
+            rename = f"{sys.executable} -c 'import os; os.rename(\"{source}\", \"new\")' || true"
+            said = self.run_store(code, store(f"touch {source}; {rename}", nodes=2), *CALM)
+            self.assertEqual("separate mounts" in said, code == 2, said)
+
     def test_a_client_sees_the_files_of_its_node_only_on_request(self):
         for asked in False, True:
             file = store("touch token", clients_see_node_files=asked,
@@ -156,6 +162,54 @@ class Views(Project):
                                     (255, {"data_paths": ["store"]}, "give --store another"),
                                     (255, {"shared_paths": ["none"]}, "none does not exist")]:
             self.assertIn(words, self.run_store(code, store(**fields), *FEW))
+
+
+RESTART = [{"after": {"log": "edited"}, "f": "start-kill", "value": {"shape": "all"}},
+           {"after": {"ms": 50}, "f": "stop-kill"}]
+
+
+class Edits(Project):
+    """The user saves half of a file while the clients work, and then the server restarts."""
+
+    def edit(self, code, file, name, *command):
+        faults = self.write("faults.json", {"faults": RESTART})
+        process = self.start(*(command or ["test", self.write("store.json", file)]), "--schedule",
+                             faults, "--time-limit", "6s", "--rate", "50", "--recovery-time", "3s")
+        self.await_file(process, "home/kv/store/*/*/history.jsonl")
+        history = next(self.folder.glob("store/*/*/history.jsonl"))
+        while '"ok"' not in history.read_text() and process.poll() is None:
+            time.sleep(0.02)
+        (self.folder / name).write_text("def half(")
+        with (history.parent / "nodes/n1/server.log").open("a") as log:
+            log.write("edited\n")
+        said = process.communicate(timeout=240)[0]
+        self.assertEqual(process.returncode, code, said)
+        self.assertIn("start-kill", history.read_text())
+        return said
+
+    def test_a_restarted_server_has_the_source_of_the_beginning(self):
+        self.assertNotIn("changed", self.edit(0, store(), "journal_store.py"))
+
+    def test_a_package_is_not_frozen_so_its_change_is_no_fault_of_the_store(self):
+        (self.folder / "node_modules").mkdir()
+        self.write("node_modules/part.py", "")
+        file = store(f"{sys.executable} node_modules/part.py")
+        self.assertIn("part.py has changed during", self.edit(2, file, "node_modules/part.py"))
+        self.cleave(2, "check", "store/latest")
+
+    def test_without_private_files_nothing_is_frozen_and_the_store_is_not_blamed(self):
+        file = store("cd {dir}", "{data}/journal", private_files=False)
+        del file["data_paths"]
+        self.assertIn("journal_store.py has changed", self.edit(2, file, "journal_store.py"))
+
+    def test_all_runs_of_a_suite_test_one_build(self):
+        self.write("store.json", store())
+        self.write("suite.json", {"seeds": 3, "tests": [
+            {"name": "kv", "args": ["store.json", *FEW]}]})
+        process = self.start("suite", "suite.json", "--output", "layers")
+        self.await_file(process, "home/kv/layers/night.json")
+        self.write("journal_store.py", "def half(")
+        self.assertIn("3 runs passed", process.communicate(timeout=240)[0])
 
 
 class Drafts(Project):
@@ -251,6 +305,12 @@ class Disks(Project):
         seen = self.stored("nodes/n1/seen").split()
         self.assertEqual((seen.count("old"), seen.count("data")), (2, 0))
 
+    def test_a_server_may_have_unnamed_files(self):
+        unnamed = f"{sys.executable} -c 'import os; os.open(\".\", os.O_TMPFILE | os.O_WRONLY)'"
+        if tuple(map(int, os.uname().release.split(".")[:2])) < (6, 10):
+            unnamed = ":"  # No overlay has them.
+        self.strike(0, store(unnamed), LOSS)
+
     def test_a_power_loss_of_an_unused_disk_has_no_effect(self):
         file = store(file="{logs}/journal lazy", private_files=False, copy=["journal_store.py"])
         del file["data_paths"]
@@ -287,6 +347,49 @@ class Machines(Project):
         if HAS_FUSE:
             self.strike(0, store(), LOSS)
             self.strike(1, store(file="data/journal lazy"), LOSS)
+
+    def test_the_results_have_no_copy_of_a_file_that_the_servers_left_alone(self):
+        # A mount below the project keeps it from having an overlay.
+        self.write(".env", "TOKEN=made-up")
+        self.write("settings", "old ")
+        self.inside("mount -t tmpfs none old")
+        self.run_store(1, store("echo new >>settings", nodes=2), *CALM)
+        files = [file for file in (self.folder / "store").rglob("*") if file.is_file()]
+        self.assertEqual([file for file in files if file.name in (".env", "journal_store.py")], [])
+        settings = {file.read_text() for file in files if file.name == "settings"}
+        self.assertEqual(settings, {"old new\n"})
+        self.assertTrue(any("saved" in file.parts and file.name == "settings" for file in files))
+
+    def initializes(self, before, file):
+        self.cleave(0, *Drafts.words(self, before, file))
+
+    def test_a_script_removes_its_data_where_memory_has_no_extended_attributes(self):
+        source = self.write("layers.c", """
+            #include <string.h>
+            #include <sys/syscall.h>
+            #include <unistd.h>
+            int mount(const char* from, const char* to, const char* type, long flags, void* data) {
+              if (type && !strcmp(type, "tmpfs")) type = "ramfs";
+              return syscall(SYS_mount, from, to, type, flags, data);
+            }""")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", self.top / "old.so", source], check=True)
+        self.variables["LD_PRELOAD"] = str(self.top / "old.so")
+        self.initializes("rm -r data; mkdir data", "data/journal")
+
+    def test_a_script_replaces_its_files_in_a_temporary_folder_with_a_mount_below(self):
+        for name in "drive", "kv":
+            (self.top / "tmp" / name).mkdir()
+        self.inside("mount -t tmpfs none $TMPDIR/drive")
+        self.initializes("rm -r $TMPDIR/kv; mkdir $TMPDIR/kv; exec >$TMPDIR/file", "$TMPDIR/kv/j")
+
+    def test_the_project_belongs_to_a_second_group(self):
+        if os.getuid() != 0:
+            self.skipTest("it needs root")
+        self.program = shutil.copy(CLEAVE, self.top / "cleave")
+        subprocess.run(["chown", "-R", "4711:4711", self.top], check=True)
+        subprocess.run(["chgrp", "-R", "4712", self.folder], check=True)
+        self.prefix = ["setpriv", "--reuid=4711", "--regid=4711", "--groups=4712"]
+        self.initializes("touch old/new; echo >>old/file", "data/journal")
 
 
 @unittest.skipUnless(HAS_FUSE, "this user cannot open /dev/fuse")
