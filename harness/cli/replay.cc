@@ -11,7 +11,6 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
-#include "harness/run/record/severity.h"
 #include "harness/shrink/fix_verdict.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/night_builds.h"
@@ -91,10 +90,6 @@ class Replays {
   ChildTrials& trials() { return trials_; }
   size_t failed() { return ends[TrialEnd::kFailed] + ends[TrialEnd::kOther]; }
 
-  /// If set, a run that only fails to recover is undecided, because other runs may have starved it.
-  bool shares_machine = false;
-  size_t crowded_out = 0;  // the runs that are undecided for that reason
-
   ReplayEnds ends;
   CommandEnd all;
   std::string example;  // the report of a run with the recorded failure
@@ -106,13 +101,11 @@ class Replays {
                               const Say& say) {
     options.keep_all = true;
     options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
-      const auto stalls = [](const SeenAnomaly& seen) { return IsStandstill(seen.name); };
-      if (shares_machine && end == TrialEnd::kOther &&
-          std::ranges::all_of(attempt.anomalies, stalls)) {
-        end = TrialEnd::kUndecided;
-        ++crowded_out;
-      }
       ++ends[end];
+      if (end == TrialEnd::kUndecided && !attempt.anomalies.empty()) {
+        return say("  " + folder + attempt.directory + ": undecided (" + attempt.anomalies[0].name +
+                   " beside other runs, which a repetition alone did not confirm)");
+      }
       all.Add(attempt);
       anomalies.insert(anomalies.end(), attempt.anomalies.begin(), attempt.anomalies.end());
       const Json target = TargetOfRun(directory_.path() / attempt.directory);
@@ -205,15 +198,35 @@ std::string OtherFailureInWords(const Original& original, const Replays& old_bui
 }
 
 /// What the user can do if the comparison cannot tell.
-std::string AdviceOnComparison(const FixVerdict& verdict, Replays& new_build) {
-  if (verdict.runs_needed > 0) return ": --runs " + std::to_string(verdict.runs_needed);
+std::string AdviceOnComparison(const FixVerdict& verdict, bool out_of_budget) {
   if (verdict.answer != FixVerdict::kCannotTell || SuiteConsole::Interrupted()) return "";
-  if (new_build.crowded_out > 0) return ". Other runs may have kept it from recovering: --jobs 1";
-  return new_build.trials().runs() == 0 ? ". Raise --budget, or lower --jobs on a busy machine"
-                                        : "";
+  if (verdict.runs_needed > 0) return ": --runs " + std::to_string(verdict.runs_needed);
+  return out_of_budget ? ". Raise --budget, or lower --jobs on a busy machine" : "";
 }
 
-/// The builds take turns, so that a change in the machine's load meets both.
+/// Makes the runs of both builds. Returns whether the budget or a signal has ended them.
+bool PlayComparison(const Original& original, const Rerun& rerun, Replays& old_build,
+                    Replays& new_build, Comparison* comparison) {
+  RunPool pool;
+  bool cut = false;
+  pool.Run([&] {
+    if (rerun.builds.may_be_same) RefuseSameBuild(old_build, new_build);
+    cut = new_build.trials().Now() >= rerun.limits.budget;
+    if (cut || comparison->Settled()) pool.Stop();
+    while (pool.HasRoom(comparison->jobs)) {
+      Comparison::Build* const build = comparison->Next();
+      if (build == nullptr) return;
+      Replays* const replays = build == &comparison->old_build ? &old_build : &new_build;
+      ++build->running;
+      replays->trials().Start(original.replay, &pool, [build, replays](TrialResult) {
+        --build->running;
+        build->ends = replays->ends;
+      });
+    }
+  });
+  return cut;
+}
+
 int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear,
                   SuiteConsole& console, const Replays::Say& say) {
   ChildTrialOptions options = rerun.trials;
@@ -221,42 +234,34 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
   Replays new_build(rerun, options, original.replay, "new/", say);
   options.request = rerun.old_build;
   options.replaced_files = rerun.builds.old_files;
+  options.repeats_alone = false;  // Only its recorded failure counts.
   Replays old_build(rerun, options, original.replay, "old/", say);
   old_build.trials().EndRunsEarly();
-  new_build.shares_machine = rerun.limits.jobs > 1;
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
       (until_clear ? "on each build until the answer is clear"
                    : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +
       ": " + SizeInWords(original.replay) + ".");
-  const auto judge = [&] {
-    return (until_clear ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
-  };
-  ShrinkOptions turn = rerun.limits;
-  size_t planned = until_clear ? kFailuresThatSettle : rerun.limits.fresh_runs;
-  for (size_t done = 0; done < planned;) {
-    turn.fresh_runs = std::min(planned - done, turn.jobs);
-    for (Replays* build : {&old_build, &new_build}) {
-      try {
-        MeasureFresh(original.replay, build->trials(), turn);
-      } catch (const std::runtime_error& error) {
-        return EndByEnvironment(error, build->all, rerun.plan);
-      }
-    }
-    if (rerun.builds.may_be_same) RefuseSameBuild(old_build, new_build);
-    done += turn.fresh_runs;
-    if (!until_clear) continue;
-    const bool open = judge().runs_needed > 0 && new_build.trials().runs() == done;
-    // While the old build fails every time, no run beyond the fifth is needed.
-    if (!open || old_build.ends[TrialEnd::kFailed] < done) planned = done + (open ? turn.jobs : 0);
+  Comparison comparison{until_clear ? 0 : rerun.limits.fresh_runs, rerun.limits.jobs};
+  bool cut = false;
+  try {
+    cut = PlayComparison(original, rerun, old_build, new_build, &comparison);
+  } catch (const UsageError&) {
+    throw;
+  } catch (const std::runtime_error& error) {
+    const bool of_new = new_build.ends[TrialEnd::kError] >= old_build.ends[TrialEnd::kError];
+    return EndByEnvironment(error, (of_new ? new_build : old_build).all, rerun.plan);
   }
 
-  const FixVerdict verdict = judge();
+  const FixVerdict verdict = comparison.Verdict();
+  const auto ending = [&](const Comparison::Build& build) {
+    const size_t planned = std::max(until_clear ? kFailuresThatSettle : 0, comparison.runs);
+    const size_t done = build.Decided();
+    return ReplayEnding(build.ends, done, cut ? std::max(done, planned) : done);
+  };
   console.Print(OtherFailureInWords(original, old_build, new_build));
-  const std::string advice = AdviceOnComparison(verdict, new_build);
-  console.Print("old build: " + ReplayEnding(old_build.ends, old_build.trials().runs(), planned) +
-                "new build: " + ReplayEnding(new_build.ends, new_build.trials().runs(), planned) +
-                verdict.Word() + ": " + verdict.reason + advice +
-                "\n  runs: " + rerun.output.string() + "\n");
+  console.Print("old build: " + ending(comparison.old_build) + "new build: " +
+                ending(comparison.new_build) + verdict.Word() + ": " + verdict.reason +
+                AdviceOnComparison(verdict, cut) + "\n  runs: " + rerun.output.string() + "\n");
   CommandEnd& all = new_build.all;
   if (!all.report.empty()) console.Print("  report: " + all.report.string() + "\n");
   all.exit_code = verdict.answer == FixVerdict::kFixed ? 0 : 2;
@@ -327,10 +332,11 @@ void AddReplay(CLI::App& app, Action* action) {
                    "hold: make one run at a time until one fails, and keep its faults and servers "
                    "until Enter is pressed")
       ->check(CLI::IsMember({"heal", "hold"}));
-  command->add_flag("--compare", arguments->compare,
-                    "run the recorded build and today's, or the one after --, in turns, and say "
-                    "\"fixed\" (exit 0), \"still fails\" (1) or \"cannot tell\" (2); without "
-                    "--runs until that is clear, or --budget (10m) ends");
+  command->add_flag(
+      "--compare", arguments->compare,
+      "run the recorded build and today's, or the one after --, side by side, and say "
+      "\"fixed\" (exit 0), \"still fails\" (1) or \"cannot tell\" (2); without "
+      "--runs until that is clear, or --budget (10m) ends");
   command->footer(
       R"(Exit: 0 all valid, 1 one was invalid, 2 undecided or incomplete, 130 interrupted by Ctrl-C,
 254 bad usage, 255 the environment failed.

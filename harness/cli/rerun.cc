@@ -209,6 +209,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   rerun.trials.wanted = original->result.anomalies;
   rerun.trials.check = CheckSuiteRows;
   rerun.trials.should_stop = SuiteConsole::Interrupted;
+  rerun.trials.repeats_alone = command == "replay";
   rerun.trials.consent = original->shared;
   if (dated) rerun.output = MakeDatedDirectory(rerun.output);
   return rerun;

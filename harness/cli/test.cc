@@ -23,15 +23,8 @@
 namespace cleave {
 namespace {
 
-/// What a suite tells its runs, by options that the help does not show.
-struct FromSuite {
-  int pid = 0;
-  std::string store;
-  double search_seconds = -1;  // that are left of the budget; negative: this is no search
-  bool accepts_failures = false;
-  std::vector<std::string> ends_at;
-  std::string replaced_files = "{}";  // JSON
-};
+/// The values of kOrderOption; empty if the user has started this run.
+using FromSuite = std::pair<std::string, std::string>;
 
 /// The run stays invalid.
 void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
@@ -48,18 +41,22 @@ void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
 }
 
 int RunOneTest(const TestRequest& request, const FromSuite& suite) {
-  if (suite.pid != 0) DieWithSuite(suite.pid);
-  if (suite.pid != 0) SetExitCodeOfCrash(kCrashedChild);
+  const auto& [store, order_text] = suite;
+  const RunOrder order = store.empty() ? RunOrder() : RunOrder::FromText(order_text);
+  if (order.parent != 0) DieWithSuite(order.parent);
+  if (order.parent != 0) SetExitCodeOfCrash(kCrashedChild);
+  if (order.haste > 0) HasteOfAudits() = order.haste;
   const auto began = std::chrono::steady_clock::now();
   Plan plan = MakePlan(ToTestOptions(request));
   // Only now, so that the recorded command does not repeat the run into the suite's directory.
-  if (!suite.store.empty()) plan.options.store = suite.store;
-  if (suite.search_seconds >= 0) {
-    plan.search_ends = began + std::chrono::milliseconds(std::llround(1000 * suite.search_seconds));
+  if (!store.empty()) plan.options.store = store;
+  if (order.search_seconds) {
+    plan.search_ends =
+        began + std::chrono::milliseconds(std::llround(1000 * *order.search_seconds));
   }
-  plan.accepts_failures = suite.accepts_failures;
-  plan.ends_at = suite.ends_at;
-  ParseJson(suite.replaced_files).get_to(plan.replaced_files);
+  plan.accepts_failures = order.accepts_failures;
+  plan.ends_at = order.ends_at;
+  plan.replaced_files = order.replaced_files;
   PlanOutcome outcome;
   try {
     outcome = RunPlan(plan);
@@ -85,13 +82,7 @@ void AddTest(CLI::App& app, Action* action) {
   AddTestOptions(command, request.get());
   AddJsonOption(command);
   auto suite = std::make_shared<FromSuite>();
-  command->add_option("--suite-pid", suite->pid)->group("");
-  command->add_option("--suite-store", suite->store)->group("");
-  command->add_option("--suite-haste", HasteOfAudits())->group("");
-  command->add_option("--suite-search", suite->search_seconds)->group("");
-  command->add_flag("--suite-accepts", suite->accepts_failures)->group("");
-  command->add_option("--suite-ends-at", suite->ends_at)->allow_extra_args(false)->group("");
-  command->add_option("--suite-files", suite->replaced_files)->group("");
+  command->add_option(kOrderOption, *suite)->group("");
   command->footer(
       "Starts a cluster of private Linux namespaces, without root. Ctrl-C ends the run early and "
       "checks\n"

@@ -126,6 +126,7 @@ void RunningTest::StopClients() {
 void RunningTest::Enter(RunPhase phase) {
   clock_.Enter(phase, runner_.Now(), RecoveryLimit());
   Log(std::string("phase ") + PhaseName(phase));
+  RecordPhase();
   if (phase == kAudit) return;  // It leaves no events, so the history lacks it.
   Json mark = {{"phase", PhaseName(phase)}};
   // Until now the clients may have waited for answers, and nobody asked anything new.

@@ -93,6 +93,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   void HurryAfterSignal();
   void SpareTimeOfSearch();
   void ExplainWait();
+  void RecordPhase(std::vector<std::string> late_nodes = {});
   void KeepDeadline();
   /// A lost machine or a full disk is the cause of all other failures, so the run ends at once.
   void NoticeLoss();

@@ -8,6 +8,7 @@
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/record/phase_file.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/test_state.h"
 
@@ -102,8 +103,19 @@ void RunningTest::ExplainWait() {
                                     : clock_.Notice(runner_.Now(), parts_);
   if (notice.empty()) return;
   Log(notice);
+  if (starts) RecordPhase(start_notice_.WaitingNames());
   progress_.Clear();
   std::fprintf(stderr, "cleave: %s\n", notice.c_str());
+}
+
+void RunningTest::RecordPhase(std::vector<std::string> late_nodes) {
+  try {
+    const PhaseRecord record{PhaseName(Phase()), std::move(late_nodes)};
+    if (Phase() != kDone) return setup_.directory.WriteFile(kPhaseFile, DumpJson(record.ToJson()));
+    std::filesystem::remove(setup_.directory.path() / kPhaseFile);
+  } catch (const std::runtime_error& error) {
+    Log(error.what());  // Only a line of progress depends on the file.
+  }
 }
 
 void RunningTest::KeepDeadline() {

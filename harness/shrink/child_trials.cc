@@ -1,14 +1,14 @@
-// See child_trials.h. Each run has a thread that waits for it.
+// See child_trials.h.
 #include "harness/shrink/child_trials.h"
 
 #include <cmath>
-#include <future>
 
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/run/audit/audit_haste.h"
 #include "harness/run/record/results.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/run/record/severity.h"
 #include "harness/shrink/original.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/results/findings.h"
@@ -35,6 +35,11 @@ ChildTrials::ChildTrials(ChildTrialOptions options, const NightDirectory& direct
     : options_(std::move(options)),
       directory_(directory),
       seeds_(Random::For(0, UtcName(std::chrono::system_clock::now()))) {}
+
+ChildTrials::~ChildTrials() {
+  std::error_code not_empty;
+  std::filesystem::remove(directory_.path() / "running", not_empty);
+}
 
 const Suite& ChildTrials::SuiteOf(const Scenario& scenario) {
   const std::string key = ScenarioKey(scenario);
@@ -84,40 +89,57 @@ double ChildTrials::Now() const { return options_.should_stop() ? HUGE_VAL : age
 
 std::vector<TrialResult> ChildTrials::Run(const std::vector<const Scenario*>& batch,
                                           double deadline) {
-  // All are planned first: that adds secrets to a list which the threads read.
-  std::vector<ChildRun> runs;
-  for (const Scenario* scenario : batch) {
-    const Suite& suite = SuiteOf(*scenario);
-    runs.push_back({suite.tests.data(), scenario->seed.value_or(seeds_.Below(1'000'000'000)),
-                    "runs/" + std::to_string(++started_), suite.redact});
-    runs.back().haste = haste_;
-    runs.back().replaced_files = options_.replaced_files;
-    if (!ends_early_) continue;
-    for (const SeenAnomaly& wanted : options_.wanted) runs.back().ends_at.push_back(wanted.name);
-  }
-  std::atomic<bool> stop = false;
-  std::vector<std::future<std::optional<RunAttempt>>> jobs;
-  jobs.reserve(runs.size());
-  for (const ChildRun& run : runs) {
-    jobs.push_back(std::async(std::launch::async, [&] { return RunChild(run, directory_, stop); }));
-  }
-  for (const auto& job : jobs) {
-    while (job.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
-      if (Now() >= deadline) stop = true;
+  for (const Scenario* scenario : batch) SuiteOf(*scenario);
+  std::vector<TrialResult> results(batch.size());
+  RunPool pool;
+  size_t next = 0;
+  pool.Run([&] {
+    for (; next < batch.size(); ++next) {
+      Start(*batch[next], &pool, [&results, i = next](TrialResult result) { results[i] = result; });
     }
-  }
-  std::error_code not_empty;
-  std::filesystem::remove(directory_.path() / "running", not_empty);
-  std::vector<TrialResult> results(jobs.size());
-  for (size_t i = 0; i < jobs.size(); ++i) {
-    const std::optional<RunAttempt> attempt = jobs[i].get();
-    if (!attempt) continue;
-    const std::filesystem::path run = directory_.path() / attempt->directory;
-    const int64_t time = TimeToAnomaly(run, *attempt, options_.wanted).value_or(batch[i]->time);
-    results[i].seconds = static_cast<double>(time) / 1e9;
-    results[i].end = Collect(*batch[i], *attempt);
-  }
+    if (Now() >= deadline) pool.Stop();
+  });
   return results;
+}
+
+void ChildTrials::Start(const Scenario& scenario, RunPool* pool,
+                        const std::function<void(TrialResult)>& done) {
+  const Suite& suite = SuiteOf(scenario);
+  ChildRun run = {suite.tests.data(), scenario.seed.value_or(seeds_.Below(1'000'000'000)),
+                  "runs/" + std::to_string(++started_), suite.redact};
+  run.order.haste = haste_;
+  run.order.replaced_files = options_.replaced_files;
+  for (const SeenAnomaly& wanted : options_.wanted) {
+    if (ends_early_) run.order.ends_at.push_back(wanted.name);
+  }
+  ChildRun again = run;
+  again.directory += "-alone";
+  const auto first = std::make_shared<std::optional<RunAttempt>>();
+  const auto alone = std::make_shared<std::optional<RunAttempt>>();
+  const auto repeat = [this, again, alone](const std::atomic<bool>& stop) {
+    if (!stalls_alone_) *alone = RunChild(again, directory_, stop);
+  };
+  const auto after_repetition = [this, &scenario, first, alone, done](bool) {
+    const bool failed = *alone && !(*alone)->anomalies.empty();
+    const bool recovered = *alone && !failed && (*alone)->error.empty();
+    stalls_alone_ |= failed;
+    const RunAttempt& attempt = failed ? **alone : **first;
+    done(Collect(scenario, attempt, recovered ? TrialEnd::kUndecided : EndOf(attempt)));
+  };
+  const auto after_first = [=, this, &scenario](bool crowded) {
+    if (!*first) return done({});
+    if (crowded && MayHaveStarved(**first)) return pool->Start({repeat, after_repetition, true});
+    done(Collect(scenario, **first, EndOf(**first)));
+  };
+  pool->Start({[this, run, first](const auto& stop) { *first = RunChild(run, directory_, stop); },
+               after_first});
+}
+
+bool ChildTrials::MayHaveStarved(const RunAttempt& attempt) const {
+  const auto stalls = [](const SeenAnomaly& seen) { return IsStandstill(seen.name); };
+  return options_.repeats_alone && !stalls_alone_ && !attempt.anomalies.empty() &&
+         std::ranges::all_of(attempt.anomalies, stalls) &&
+         (options_.wanted.empty() || EndOf(attempt) == TrialEnd::kOther);
 }
 
 TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
@@ -135,10 +157,11 @@ TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
   return attempt.verdict == "valid" ? TrialEnd::kValid : TrialEnd::kUndecided;
 }
 
-TrialEnd ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attempt) {
+TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attempt,
+                                 TrialEnd end) {
   constexpr size_t kHopeless = 3;
-  const TrialEnd end = EndOf(attempt);
   const std::filesystem::path run = directory_.path() / attempt.directory;
+  const int64_t time = TimeToAnomaly(run, attempt, options_.wanted).value_or(scenario.time);
   ++runs_;
   if (haste_ > 0) Hurry(run);
   if (end == TrialEnd::kError && ++errors_ == runs_ && errors_ >= kHopeless) {
@@ -159,7 +182,7 @@ TrialEnd ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attemp
   if (!options_.keep_all && !needless.empty()) {
     std::filesystem::remove_all(directory_.path() / needless, ignored);
   }
-  return end;
+  return {end, static_cast<double>(time) / 1e9};
 }
 
 void ChildTrials::KeepOnly(const std::optional<Scenario>& scenario) {

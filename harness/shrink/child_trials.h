@@ -7,6 +7,7 @@
 
 #include "harness/shrink/trials.h"
 #include "harness/suite/child_run.h"
+#include "harness/suite/run_pool.h"
 #include "harness/suite/stopwatch.h"
 
 namespace cleave {
@@ -20,17 +21,24 @@ struct ChildTrialOptions {
   bool keep_all = false;  // otherwise only one run that shows each thing stays
   std::function<void(TrialEnd, const RunAttempt&)> on_result;
   std::map<std::string, std::string> replaced_files = {};  // see Plan
+  /// Other runs may have starved a store that has only failed to recover. Unless that is wanted,
+  /// the run is repeated alone, and is undecided if the store recovers then.
+  bool repeats_alone = false;
 };
 
 class ChildTrials : public Trials {
  public:
   /// Runs lie in runs/ of the directory, which must outlive this.
   ChildTrials(ChildTrialOptions options, const NightDirectory& directory);
+  ~ChildTrials() override;
 
   bool Possible(const Scenario& scenario) override;
   /// Throws if the environment has failed in several runs, and in all so far.
   std::vector<TrialResult> Run(const std::vector<const Scenario*>& batch, double deadline) override;
   double Now() const override;
+  /// One run in a pool that other trials may share. Ask Possible before the pool's first job,
+  /// because that adds secrets to a list which the jobs read. The scenario must outlive the run.
+  void Start(const Scenario& scenario, RunPool* pool, const std::function<void(TrialResult)>& done);
 
   /// Until Publish, the audits wait only a few times as long as the replicas have needed so far,
   /// beginning with this run. Returns the seconds that a run with a divergence saves by that.
@@ -51,7 +59,8 @@ class ChildTrials : public Trials {
   /// Throws UsageError if the scenario is impossible.
   const Suite& SuiteOf(const Scenario& scenario);
   TrialEnd EndOf(const RunAttempt& attempt) const;
-  TrialEnd Collect(const Scenario& scenario, const RunAttempt& attempt);
+  bool MayHaveStarved(const RunAttempt& attempt) const;
+  TrialResult Collect(const Scenario& scenario, const RunAttempt& attempt, TrialEnd end);
 
   ChildTrialOptions options_;
   const NightDirectory& directory_;
@@ -62,8 +71,9 @@ class ChildTrials : public Trials {
   std::map<std::string, std::string> examples_;  // directories of runs
   std::map<std::string, std::string> others_;
   std::set<std::string> names_;
-  int64_t haste_ = 0;  // see ChildRun
+  int64_t haste_ = 0;  // see RunOrder
   bool ends_early_ = false;
+  bool stalls_alone_ = false;  // a repetition has failed too, so no further one is needed
   size_t files_ = 0, started_ = 0, runs_ = 0, errors_ = 0;
 };
 

@@ -14,9 +14,10 @@ constexpr double kMostLuck = 0.05;
 /// nine of ten comparisons.
 constexpr double kExpectedFailures = 8;
 
+/// Without the undecided ones.
 size_t RunsIn(const ReplayEnds& ends) {
   size_t runs = 0;
-  for (const auto& [end, count] : ends) runs += count;
+  for (const auto& [end, count] : ends) runs += end == TrialEnd::kUndecided ? 0 : count;
   return runs;
 }
 
@@ -66,12 +67,14 @@ FixVerdict JudgeFixBy(double luck, ReplayEnds old_build, ReplayEnds new_build) {
                                          CountOf(new_build[kOther], "run") +
                                          ", although not the recorded one"};
   }
-  const size_t old_runs = RunsIn(old_build), new_runs = RunsIn(new_build);
-  if (new_runs == 0) return {FixVerdict::kCannotTell, "no run of the new build has ended"};
-  if (const size_t open = new_runs - new_build[kValid]; open > 0) {
+  if (new_build[kError] > 0 || new_build[kUndecided] > new_build[kValid]) {
     return {FixVerdict::kCannotTell,
-            CountOf(open, "run") + " of the new build had no verdict, which may hide the failure"};
+            CountOf(new_build[kError] + new_build[kUndecided], "run") +
+                " of the new build had no verdict, which may hide the failure"};
   }
+  if (new_build[kValid] == 0) return {FixVerdict::kCannotTell, "no run of the new build has ended"};
+  const size_t old_runs = RunsIn(old_build);
+  if (old_runs == 0) return {FixVerdict::kCannotTell, "no run of the old build has a verdict"};
   if (luck > kMostLuck * (1 + 1e-9)) return TooRare(old_build[kFailed], old_runs);
   return {FixVerdict::kFixed,
           "without a fix, the chance of such a difference would be " + ChanceInWords(luck)};
@@ -94,6 +97,45 @@ FixVerdict JudgeFixSoFar(ReplayEnds old_build, ReplayEnds new_build) {
   const bool even = RunsIn(new_build) >= RunsIn(old_build);
   const double luck = even ? std::pow(0.5, old_build[TrialEnd::kFailed]) : 1;
   return JudgeFixBy(luck, std::move(old_build), std::move(new_build));
+}
+
+size_t Comparison::Build::Decided() const { return RunsIn(ends); }
+
+Comparison::Build* Comparison::Next() {
+  using enum TrialEnd;
+  // The load may have caused an undecided run, so each one takes a job away.
+  const size_t undecided = old_build.Count(kUndecided) + new_build.Count(kUndecided);
+  const size_t room = jobs - std::min(jobs - 1, undecided);
+  if (Settled() || old_build.running + new_build.running >= room) return nullptr;
+  size_t old_runs = runs, new_runs = runs;
+  if (runs == 0) {
+    const size_t failed = old_build.Count(kFailed), decided = old_build.Decided();
+    const size_t missing = kFailuresThatSettle - std::min(kFailuresThatSettle, failed);
+    // While the old build fails every time, no run beyond the fifth is needed.
+    const bool rare = missing > 0 && failed < decided;
+    old_runs = decided + (rare ? std::max(missing, (room + 1) / 2) : missing);
+    new_runs = std::max(kFailuresThatSettle, old_build.Begun());
+  }
+  if (old_build.Begun() >= old_runs) return new_build.Begun() < new_runs ? &new_build : nullptr;
+  if (new_build.Begun() >= new_runs) return &old_build;
+  // The new build begins, because one failure of it is an answer.
+  const auto share = [](const Build& build) { return std::pair(build.running, build.Begun()); };
+  return share(new_build) <= share(old_build) ? &new_build : &old_build;
+}
+
+bool Comparison::Settled() const {
+  const auto hopeless = [this](const Build& build) {
+    const size_t planned = runs > 0 ? runs : kFailuresThatSettle;
+    return build.Count(TrialEnd::kUndecided) > std::max(build.Decided(), planned);
+  };
+  // A run of the old build must show that its programs differ.
+  const bool failed = new_build.Decided() > new_build.Count(TrialEnd::kValid);
+  return hopeless(old_build) || hopeless(new_build) ||
+         (runs == 0 && failed && old_build.Decided() > 0);
+}
+
+FixVerdict Comparison::Verdict() const {
+  return (runs == 0 ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
 }
 
 }  // namespace cleave

@@ -23,8 +23,9 @@ struct FixVerdict {
   std::string Word() const;
 };
 
-/// "Fixed" needs that every run of the new build was valid, and that luck explains this with a
-/// chance of at most 5 %, by Fisher's exact test.
+/// "Fixed" needs that the new build was always valid, and that luck explains this with a chance of
+/// at most 5 %, by Fisher's exact test. Undecided runs count for neither build, but those of the
+/// new one must not be its majority.
 FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build);
 
 /// The same for a caller that asks after each turn, and stops once `runs_needed` is 0. If the
@@ -32,5 +33,28 @@ FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build);
 /// half at most. So the first five do in at most one of 32 comparisons, however long these go on.
 FixVerdict JudgeFixSoFar(ReplayEnds old_build, ReplayEnds new_build);
 inline constexpr size_t kFailuresThatSettle = 5;
+
+/// Chooses the runs of a comparison. Each build gets half of the jobs, so that both have the same
+/// time and meet the same load. An undecided run is repeated.
+struct Comparison {
+  struct Build {
+    ReplayEnds ends;
+    size_t running = 0;
+
+    size_t Count(TrialEnd end) const { return ends.contains(end) ? ends.at(end) : 0; }
+    size_t Decided() const;
+    size_t Begun() const { return Decided() + running; }
+  };
+
+  size_t runs = 0;  // of each build; 0: until the answer is clear
+  size_t jobs = 1;
+  Build old_build = {}, new_build = {};
+
+  /// The build that should start a run now, or nullptr.
+  Build* Next();
+  /// Whether the runs that are still going cannot change the answer.
+  bool Settled() const;
+  FixVerdict Verdict() const;
+};
 
 }  // namespace cleave

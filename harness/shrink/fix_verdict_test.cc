@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <functional>
+
 #include "harness/base/random.h"
 
 namespace cleave {
@@ -36,24 +38,59 @@ TEST(JudgeFix, TooFewRunsAreNotCalledARareFailure) {
   EXPECT_THAT(JudgeFix(Failing(2, 10), Failing(0, 10)).reason, testing::HasSubstr("too rarely"));
 }
 
-/// The share of comparisons that end with "fixed", if each stops as soon as it can.
+/// Plays a comparison in which a failure ends its run sooner. `end` gets whether the build is new.
+Comparison Played(Comparison comparison, const std::function<TrialEnd(bool)>& end) {
+  std::multimap<int, std::pair<Comparison::Build*, TrialEnd>> running;
+  for (int now = 0;; running.erase(running.begin())) {
+    while (Comparison::Build* build = comparison.Next()) {
+      const TrialEnd result = end(build == &comparison.new_build);
+      running.insert({now + (result == kFailed ? 1 : 5), {build, result}});
+      ++build->running;
+    }
+    if (running.empty() || comparison.Settled()) return comparison;
+    const auto [build, result] = running.begin()->second;
+    now = running.begin()->first;
+    --build->running;
+    ++build->ends[result];
+  }
+}
+
 double ShareCalledFixed(double old_rate, double new_rate, size_t jobs) {
   constexpr int kComparisons = 2000;
   Random random(jobs);
+  const auto end = [&](bool is_new) {
+    return random.Chance(is_new ? new_rate : old_rate) ? kFailed : kValid;
+  };
   int fixed = 0;
   for (int i = 0; i < kComparisons; ++i) {
-    ReplayEnds old_build, new_build;
-    FixVerdict verdict = {.reason = "", .runs_needed = 1};
-    while (verdict.runs_needed > 0) {
-      for (size_t run = 0; run < jobs; ++run) {
-        ++old_build[random.Chance(old_rate) ? kFailed : kValid];
-        ++new_build[random.Chance(new_rate) ? kFailed : kValid];
-      }
-      verdict = JudgeFixSoFar(old_build, new_build);
-    }
-    fixed += verdict.answer == FixVerdict::kFixed;
+    fixed += Played({.jobs = jobs}, end).Verdict().answer == FixVerdict::kFixed;
   }
   return static_cast<double>(fixed) / kComparisons;
+}
+
+TEST(JudgeFix, BothBuildsShareTheJobsAndTheNewOneBegins) {
+  Comparison comparison{.jobs = 5};
+  EXPECT_EQ(comparison.Next(), &comparison.new_build);
+  while (Comparison::Build* build = comparison.Next()) ++build->running;
+  EXPECT_EQ(comparison.new_build.running, 3U);
+  EXPECT_EQ(comparison.old_build.running, 2U);
+}
+
+TEST(JudgeFix, AnUndecidedRunIsRepeated) {
+  for (const size_t runs : {0, 5}) {
+    int new_runs = 0;
+    const Comparison played = Played({runs, 2}, [&](bool is_new) {
+      return !is_new ? kFailed : ++new_runs == 1 ? kUndecided : kValid;
+    });
+    EXPECT_EQ(played.Verdict().Word(), "fixed");
+    EXPECT_EQ(played.old_build.ends, (ReplayEnds{{kFailed, 5}}));
+    EXPECT_EQ(played.new_build.ends, (ReplayEnds{{kValid, 5}, {kUndecided, 1}}));
+  }
+}
+
+TEST(JudgeFix, ABuildThatNeverServesEndsTheComparison) {
+  const Comparison played = Played({}, [](bool is_new) { return is_new ? kUndecided : kFailed; });
+  EXPECT_THAT(played.Verdict().reason, testing::StartsWith("6 runs of the new build had no verd"));
 }
 
 TEST(JudgeFix, StoppingEarlyHardlyEverCallsAnUnchangedBuildFixed) {
@@ -78,9 +115,9 @@ TEST(JudgeFix, OneFailureOfTheNewBuildIsEnough) {
 }
 
 TEST(JudgeFix, RunsWithoutAVerdictProveNoFix) {
-  for (const TrialEnd end : {kUndecided, kError}) {
-    EXPECT_EQ(JudgeFix(Failing(10, 10), {{end, 1}, {kValid, 9}}).Word(), "cannot tell");
-  }
+  EXPECT_EQ(JudgeFix(Failing(10, 10), {{kError, 1}, {kValid, 9}}).Word(), "cannot tell");
+  EXPECT_EQ(JudgeFix(Failing(10, 10), {{kUndecided, 10}, {kValid, 9}}).Word(), "cannot tell");
+  EXPECT_EQ(JudgeFixSoFar(Failing(5, 5), {{kUndecided, 1}, {kValid, 4}}).Word(), "cannot tell");
   EXPECT_EQ(JudgeFix(Failing(10, 10), {}).Word(), "cannot tell");
   EXPECT_EQ(JudgeFix({{kOther, 10}}, Failing(0, 10)).Word(), "cannot tell");
 }

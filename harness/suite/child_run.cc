@@ -11,9 +11,12 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/random.h"
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secret_arguments.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/record/phase_file.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/severity.h"
 #include "harness/suite/run_files.h"
@@ -201,18 +204,10 @@ void CleanTexts(const ChildRun& run, const std::string& old_path, RunAttempt* at
 }
 
 std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store) {
+  RunOrder order = run.order;
+  order.parent = getpid();
   std::vector<std::string> words = {
-      "test",          "--quiet", "--seed",      std::to_string(run.seed),
-      "--suite-store", store,     "--suite-pid", std::to_string(getpid())};
-  if (run.search_seconds) {
-    words.insert(words.end(), {"--suite-search", std::to_string(*run.search_seconds)});
-    if (!run.test->expectation.known.empty()) words.emplace_back("--suite-accepts");
-  }
-  if (run.haste > 0) words.insert(words.end(), {"--suite-haste", std::to_string(run.haste)});
-  for (const std::string& name : run.ends_at) words.insert(words.end(), {"--suite-ends-at", name});
-  if (!run.replaced_files.empty()) {
-    words.insert(words.end(), {"--suite-files", DumpJson(Json(run.replaced_files))});
-  }
+      "test", "--quiet", "--seed", std::to_string(run.seed), kOrderOption, store, order.ToText()};
   if (run.test->agreed) words.emplace_back("--yes");
   // A run that upgrades to the release of its search begins with another one.
   const TestRequest fixed = run.test->request.Edited([&run](const GivenOption& given) {
@@ -224,7 +219,36 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
   return words;
 }
 
+PhaseRecord PhaseOfChild(const std::string& directory, const NightDirectory& night) {
+  const fs::path run = RunInStore(StoreOfChild(directory, night));
+  return PhaseRecord::FromJson(TryParseJson(run.empty() ? "" : ReadFileEnd(run / kPhaseFile)));
+}
+
 }  // namespace
+
+std::string RunOrder::ToText() const {
+  return DumpJson(Json{{"search-seconds", search_seconds.value_or(-1)},
+                       {"haste", haste},
+                       {"ends-at", ends_at},
+                       {"replaced-files", replaced_files},
+                       {"accepts-failures", accepts_failures},
+                       {"parent", parent}});
+}
+
+RunOrder RunOrder::FromText(const std::string& text) try {
+  const Json json = TryParseJson(text);
+  RunOrder order;
+  if (json.at("search-seconds") >= 0)
+    order.search_seconds = json.at("search-seconds").get<double>();
+  json.at("haste").get_to(order.haste);
+  json.at("ends-at").get_to(order.ends_at);
+  json.at("replaced-files").get_to(order.replaced_files);
+  json.at("accepts-failures").get_to(order.accepts_failures);
+  json.at("parent").get_to(order.parent);
+  return order;
+} catch (const Json::exception&) {
+  throw UsageError(std::string(kOrderOption) + " is only for the runs that Cleave starts itself");
+}
 
 std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,
                                    const std::atomic<bool>& stop) {
@@ -274,39 +298,25 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   return attempt;
 }
 
-/// The child's log from the beginning of its current phase on.
-static std::string LogOfLastPhase(const std::string& directory, const NightDirectory& night) {
-  const fs::path run = RunInStore(StoreOfChild(directory, night));
-  const std::string log = run.empty() ? "" : ReadFileEnd(run / "harness.log", 1 << 18);
-  return log.substr(std::min(log.rfind(" phase "), log.size()));
-}
-
 std::string NoteOnRecovery(const std::string& directory, const NightDirectory& night) {
-  constexpr std::string_view kWaits = "still waiting for ";  // see StartNotice
-  const std::string log = LogOfLastPhase(directory, night);
-  const size_t notice = log.rfind(kWaits), end = log.find(" to recover", notice);
-  if (end == std::string::npos) return "";
-  const size_t names = notice + kWaits.size();
-  return " (waits for " + log.substr(names, end - names) + ": see --recovery-time)";
+  const PhaseRecord now = PhaseOfChild(directory, night);
+  if (now.phase != "recovery" || now.late_nodes.empty()) return "";
+  return " (waits for " + Join(now.late_nodes) + ": see --recovery-time)";
 }
 
 bool AwaitsStore(const std::string& directory, const NightDirectory& night) {
-  const std::string log = LogOfLastPhase(directory, night);
-  return log.starts_with(" phase recovery\n") || log.starts_with(" phase final\n") ||
-         log.starts_with(" phase audit\n");
+  const std::string phase = PhaseOfChild(directory, night).phase;
+  return phase == "recovery" || phase == "final" || phase == "audit";
 }
 
 std::string WhatChildDoes(const std::string& directory, const NightDirectory& night) {
   constexpr std::pair<std::string_view, const char*> kWordsOfPhases[] = {
-      {" phase setup\n", "whose store is starting"},
-      {" phase main\n", "under load"},
-      {" phase heal\n", "whose faults are being healed"},
-      {" phase recovery\n", "whose store has not recovered yet"},
-      {" phase final\n", "in the final reads"},
-      {" phase audit\n", "whose data is being audited"}};
-  const std::string last = LogOfLastPhase(directory, night);
-  for (const auto& [line, words] : kWordsOfPhases) {
-    if (last.starts_with(line)) return words + NoteOnRecovery(directory, night);
+      {"setup", "whose store is starting"},      {"main", "under load"},
+      {"heal", "whose faults are being healed"}, {"recovery", "whose store has not recovered yet"},
+      {"final", "in the final reads"},           {"audit", "whose data is being audited"}};
+  const std::string now = PhaseOfChild(directory, night).phase;
+  for (const auto& [phase, words] : kWordsOfPhases) {
+    if (now == phase) return words + NoteOnRecovery(directory, night);
   }
   return "to end";
 }

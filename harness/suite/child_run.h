@@ -15,6 +15,23 @@ namespace cleave {
 /// The exit code by which a child tells its suite that a signal has killed its controller.
 inline constexpr int kCrashedChild = 253;
 
+/// What a child must know beside the options of its test. It gets this after kOrderOption, which
+/// the help does not show.
+struct RunOrder {
+  std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
+  int64_t haste = 0;                          // see HasteOfAudits; 0: none
+  std::vector<std::string> ends_at = {};      // see Plan, also for the next two
+  std::map<std::string, std::string> replaced_files = {};
+  bool accepts_failures = false;
+  int parent = 0;  // RunChild sets it: see DieWithSuite
+
+  std::string ToText() const;
+  /// Throws UsageError.
+  static RunOrder FromText(const std::string& text);
+};
+/// Its values are the child's store and the order. JSON cannot hold every path.
+inline constexpr char kOrderOption[] = "--suite-order";
+
 struct ChildRun {
   const SuiteTest* test = nullptr;
   uint64_t seed = 0;
@@ -22,11 +39,8 @@ struct ChildRun {
   Redactor redact;
   std::vector<std::string> explored = {};  // see ExploredRun::words
   std::string anomaly = {};                // the one to shrink; "": the run's worst
-  std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
-  size_t number = 0;                          // of `anomaly`: see SeenAnomaly
-  int64_t haste = 0;                          // see HasteOfAudits; 0: none
-  std::vector<std::string> ends_at = {};      // see Plan, also for the next one
-  std::map<std::string, std::string> replaced_files = {};
+  size_t number = 0;                       // of `anomaly`: see SeenAnomaly
+  RunOrder order = {};
 };
 
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after

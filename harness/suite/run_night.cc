@@ -1,13 +1,11 @@
-// See run_night.h. Each run has a thread, which waits for the child and then tidies its files.
-// Only the calling thread touches the night.
+// See run_night.h. A job's thread waits for the child and then tidies its files. Only the calling
+// thread touches the night.
 #include "harness/suite/run_night.h"
 
 #include <algorithm>
 #include <cmath>
-#include <future>
 #include <list>
 #include <set>
-#include <thread>
 
 #include "harness/base/suggest.h"
 #include "harness/run/record/run_directory.h"
@@ -16,6 +14,7 @@
 #include "harness/suite/explore_queue.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/run_files.h"
+#include "harness/suite/run_pool.h"
 #include "harness/suite/run_queue.h"
 #include "harness/suite/spare_cores.h"
 #include "harness/suite/stopwatch.h"
@@ -54,11 +53,10 @@ class NightRunner {
         night_(*night),
         folders_(TestFolders(suite, *night)),
         queue_(suite, *night) {}
-  ~NightRunner() { stop_ = true; }
 
   void Run() {
     Publish(true);
-    RunJobs();
+    Guarded([this] { RunJobs(); });
     for (size_t test = 0; test < suite_.tests.size(); ++test) {
       if (WantsToExplore(night_.tests[test])) Guarded([&] { Explore(test); });
     }
@@ -72,26 +70,24 @@ class NightRunner {
   struct Job {
     QueuedRun queued;
     Stopwatch age;
-    std::future<std::optional<NightRun>> result;
-    int seconds_after = 0;  // see RunningJob
+    std::optional<NightRun> result = {};  // only the job's thread writes it
   };
 
   void RunJobs() {
-    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
-      jobs_.remove_if([this](Job& job) { return Collect(job); });
+    pool_.Run([this] {
       interrupted_ |= options_.should_stop && options_.should_stop();
-      if (interrupted_ || (SecondsLeft() <= 0 && !LetsRunsFinish())) stop_ = true;
-      Guarded([this] { StartJobs(); });
-      if (jobs_.empty()) break;
+      if (interrupted_ || (SecondsLeft() <= 0 && !LetsRunsFinish())) pool_.Stop();
+      StartJobs();
+      if (jobs_.empty()) return;
       if (options_.on_progress) options_.on_progress(Progress());
       if (unpublished_ && published_.seconds() > kSecondsBetweenPages) Publish(false);
-    }
+    });
   }
 
   /// The runs of a search end their main phase with its budget, and then get their verdicts. Only
   /// the budget of the whole night is exact.
   bool LetsRunsFinish() const {
-    const bool repeats = !jobs_.empty() && std::ranges::all_of(Running(), &RunningJob::alone);
+    const bool repeats = !jobs_.empty() && std::ranges::all_of(pool_.Running(), &RunningJob::alone);
     return search_ && !search_->Useless() && !repeats && SecondsOfNight() > 0;
   }
 
@@ -112,8 +108,7 @@ class NightRunner {
     std::error_code ignored;
     std::filesystem::remove_all(directory_.path() / "running", ignored);
     search_ = std::make_unique<ExploreQueue>(suite_, test, share, options_.earlier, &night_);
-    stop_ = false;
-    RunJobs();
+    Guarded([this] { RunJobs(); });
     night_.tests[test].explore.finished = !Halted();
     search_.reset();
   }
@@ -130,7 +125,7 @@ class NightRunner {
     } catch (const std::exception& error) {
       if (night_.problems.empty())
         night_.problems.push_back("The suite stopped: " + suite_.redact(error.what()));
-      stop_ = true;
+      pool_.Stop();
     }
   }
 
@@ -143,35 +138,14 @@ class NightRunner {
     unpublished_ = false;
   }
 
-  std::vector<RunningJob> Running() const {
-    std::vector<RunningJob> running;
-    for (const Job& job : jobs_) {
-      running.push_back({job.queued.repeats.has_value(), job.seconds_after});
-    }
-    return running;
-  }
-
-  /// A number of jobs that the user has given also counts the runs that only wait.
-  void CountWaiting() {
-    if (!options_.add_jobs || !search_ || counted_.seconds() < 1) return;
-    counted_ = Stopwatch();
-    for (Job& job : jobs_) job.seconds_after += AwaitsStore(FolderOf(job.queued), directory_);
-  }
-
-  bool HasRoom() {
-    if (IsReserved(Running())) return false;
-    const bool adapts = options_.add_jobs && search_;
-    return std::ssize(jobs_) < options_.jobs ||
-           (adapts && spare_.AllowAnother(WorkingJobs(Running())));
-  }
-
   /// How many runs may share the machine, as far as one of them can know.
   int UsualJobs() const { return options_.add_jobs ? std::max(options_.jobs, 2) : options_.jobs; }
 
   void StartJobs() {
-    CountWaiting();
-    while (!stop_ && SecondsLeft() > 0 && HasRoom()) {
-      const bool idle = WorkingJobs(Running()) == 0;
+    // A number of jobs that the user has given also counts the runs that only wait.
+    const bool adapts = options_.add_jobs && search_;
+    while (SecondsLeft() > 0 && pool_.HasRoom(options_.jobs, adapts ? &spare_ : nullptr)) {
+      const bool idle = pool_.Idle();
       const std::optional<QueuedRun> next =
           search_ ? search_->Next(idle) : queue_.Next(SecondsLeft(), idle);
       if (!next) return;
@@ -179,9 +153,13 @@ class NightRunner {
       run.test = night_.tests[next->test].name;
       run.seed = next->seed;
       if (!next->repeats) run.explored = next->explored;
-      jobs_.push_back(
-          {*next, Stopwatch(),
-           std::async(std::launch::async, &NightRunner::Work, this, *next, std::move(run))});
+      const auto job = jobs_.insert(jobs_.end(), {*next, Stopwatch()});
+      pool_.Start(
+          {[this, job, run](const auto& stop) { job->result = Work(job->queued, run, stop); },
+           [this, job](bool) { Collect(job); }, next->repeats.has_value(),
+           [this, job, adapts] {
+             return adapts && AwaitsStore(FolderOf(job->queued), directory_);
+           }});
     }
   }
 
@@ -189,20 +167,22 @@ class NightRunner {
     return folders_[run.test] + "/" + std::to_string(run.seed) + (run.repeats ? "-alone" : "");
   }
 
-  std::optional<NightRun> Work(const QueuedRun& queued, NightRun run) const {
+  std::optional<NightRun> Work(const QueuedRun& queued, NightRun run,
+                               const std::atomic<bool>& stop) const {
     const SuiteTest& test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
       ChildRun child = {&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly};
       child.number = queued.number;
-      run.explored.shrunk = ShrinkChild(child, queued.shrink, UsualJobs(), directory_, stop_);
+      run.explored.shrunk = ShrinkChild(child, queued.shrink, UsualJobs(), directory_, stop);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
     const std::string folder = FolderOf(queued);
     const std::filesystem::path files = directory_.path() / folder;
     if (test.search) SetUnrecordedRunAside(files);
     ChildRun child = {&test, run.seed, folder, suite_.redact, run.explored.words};
-    child.search_seconds = queued.search_seconds;
-    const auto attempt = RunChild(child, directory_, stop_);
+    child.order.search_seconds = queued.search_seconds;
+    child.order.accepts_failures = queued.search_seconds && !test.expectation.known.empty();
+    const auto attempt = RunChild(child, directory_, stop);
     if (!attempt) return std::nullopt;
     if (queued.repeats) {
       run.alone = attempt;
@@ -228,23 +208,20 @@ class NightRunner {
     return run;
   }
 
-  /// Returns whether the job is over.
-  bool Collect(Job& job) {
-    if (job.result.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return false;
-    Guarded([&] {
-      const std::optional<NightRun> run = job.result.get();
-      if (!run) return;
-      const size_t place = job.queued.repeats.value_or(night_.runs.size());
-      if (!job.queued.repeats) night_.runs.emplace_back();
-      night_.runs[place] = *run;
-      unpublished_ = true;
-      if (search_ && !job.queued.repeats) spare_.Take(*run);
-      if (search_) search_->Finished(place, job.queued.repeats.has_value());
-      directory_.Append(night_.runs[place]);
-      if (!search_) queue_.Finished(job.queued.test, *run, place);
-      if (options_.on_result) options_.on_result(job.queued.test, *run);
-    });
-    return true;
+  void Collect(std::list<Job>::iterator ended) {
+    const Job job = std::move(*ended);
+    jobs_.erase(ended);
+    if (!job.result) return;
+    const NightRun& run = *job.result;
+    const size_t place = job.queued.repeats.value_or(night_.runs.size());
+    if (!job.queued.repeats) night_.runs.emplace_back();
+    night_.runs[place] = run;
+    unpublished_ = true;
+    if (search_ && !job.queued.repeats) spare_.Take(run);
+    if (search_) search_->Finished(place, job.queued.repeats.has_value());
+    directory_.Append(night_.runs[place]);
+    if (!search_) queue_.Finished(job.queued.test, run, place);
+    if (options_.on_result) options_.on_result(job.queued.test, run);
   }
 
   NightProgress Progress() const {
@@ -282,11 +259,11 @@ class NightRunner {
   const std::vector<std::string> folders_;
   RunQueue queue_;
   std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
-  Stopwatch age_, published_, counted_;
+  Stopwatch age_, published_;
   SpareCores spare_;
   bool unpublished_ = false, interrupted_ = false;
-  std::atomic<bool> stop_ = false;
-  std::list<Job> jobs_;  // last, because its destructor waits for threads that use the rest
+  std::list<Job> jobs_;
+  RunPool pool_;
 };
 
 }  // namespace

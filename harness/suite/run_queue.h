@@ -18,7 +18,7 @@ struct QueuedRun {
   bool seen_enough = false;  // the search has kept the servers' data of many failures
   std::string anomaly = {};  // the kind that it shrinks
   size_t number = 0;         // see SeenAnomaly
-  std::optional<double> search_seconds = {};  // see ChildRun
+  std::optional<double> search_seconds = {};  // see RunOrder
 };
 
 /// Every test gets its first seed before any gets its second, so a budget cuts seeds, not tests.

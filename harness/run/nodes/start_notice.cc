@@ -59,6 +59,13 @@ const Node& StartNotice::MostTelling(const Target& target) const {
   return failing == waiting_.end() ? *waiting_.front() : **failing;
 }
 
+std::vector<std::string> StartNotice::WaitingNames() const {
+  std::vector<std::string> names;
+  names.reserve(waiting_.size());
+  for (const Node* node : waiting_) names.push_back(node->name());
+  return names;
+}
+
 std::string StartNotice::Take(const Target& target, int64_t now, const CrashWatch* crashes) {
   const int64_t waited = now - began_;
   if (waiting_.empty() || waited < next_) return "";
@@ -68,12 +75,10 @@ std::string StartNotice::Take(const Target& target, int64_t now, const CrashWatc
   std::string why = target.WhyNotReady(node);
   if (why.empty()) why = "its server runs, but does not serve clients yet";
   if (!node.Running()) why = "its server does not run, and " + node.ExitDescription();
-  std::vector<std::string> names;
-  for (const Node* one : waiting_) names.push_back(one->name());
   const bool recovers = std::string_view(verb_) == "recover";
   const bool crashed = crashes != nullptr && crashes->LastStartCrashed(node);
   const std::string scene = first || full ? SceneOfWait(node, recovers, crashed) : "";
-  return Redact("still waiting for " + Join(names) + " to " + verb_ + " after " +
+  return Redact("still waiting for " + Join(WaitingNames()) + " to " + verb_ + " after " +
                 std::to_string(waited / kSecond) + " s. " + node.name() + ": " +
                 (full ? why : InOneLine(why)) + scene);
 }

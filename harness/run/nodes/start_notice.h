@@ -18,6 +18,7 @@ class StartNotice {
   void Begin(const Cluster& cluster, const char* verb, int64_t now);
   /// The nodes that the last probes have not found ready. None: the wait is over.
   void Waits(std::vector<Node*> nodes) { waiting_ = std::move(nodes); }
+  std::vector<std::string> WaitingNames() const;
   /// Returns "" unless it is time to tell. The pauses between two notices double. A notice
   /// leaves out the log of a start that `crashes` saw fail, because the verdict quotes it.
   std::string Take(const Target& target, int64_t now, const CrashWatch* crashes = nullptr);

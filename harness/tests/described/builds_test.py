@@ -183,7 +183,7 @@ class Fixes(BuildCase):
         said = self.cleave(1, *compare, "--quiet", "--jobs", "1", "--", "--recovery-time", "1s")
         self.assertRegex(said, r"^The new build fails in another way:\n    crashed: ")
 
-    def test_a_store_that_does_not_recover_beside_other_runs_is_undecided(self):
+    def test_a_store_that_does_not_recover_beside_other_runs_is_repeated_alone(self):
         self.write("client.py", """
             import sys
             from cleave_client import serve
@@ -203,8 +203,30 @@ class Fixes(BuildCase):
         compare = [*self.failed_run(), "--runs", "1", "--jobs"]
         self.build(".", "tiring")
         brief = ["--", "--recovery-time", "1s"]
-        self.assertRegex(self.cleave(2, *compare, "2", *brief), r"cannot tell: .*: --jobs 1\n")
-        self.assertIn("still fails: ", self.cleave(1, *compare, "1", *brief))
+        self.assertRegex(self.cleave(1, *compare, "2", *brief),
+                         r"(?s)new/runs/1-alone: invalid.*still fails: ")
+        self.assertNotIn("-alone", self.cleave(1, *compare, "1", *brief))
+        self.once("tiring")
+        self.assertRegex(self.cleave(2, *compare, "2", *brief),
+                         r"(?s)alone did not confirm.*new build: failed 0 of 1; 1 undecided\n")
+
+    def once(self, kind):
+        """Builds a fixed server, of which only the first start is of this kind."""
+        self.build(".", f'$(mkdir "{self.folder}/once" && echo {kind} || echo fixed)')
+
+    def test_an_undecided_run_is_repeated(self):
+        self.write("client.py", CLIENT.replace("serve(Client)", (
+            "class Busy:\n"
+            "    def read(self, *_): raise Fail('busy')\n"
+            "    write = read\n"
+            "serve(Busy if 'busy' in open(sys.argv[1] + '/build').read() else Client)"
+        )).replace("import serve", "import Fail, serve"))
+        self.build(".", "broken")
+        self.describe("./kvd")
+        compare = self.failed_run()
+        self.once("busy")
+        said = self.cleave(0, *compare, "--jobs", "2", "--", "--recovery-time", "3s")
+        self.assertIn("failed 5 of 5\nnew build: failed 0 of 5; 1 undecided\nfixed: ", said)
 
     def test_only_code_without_secrets_is_kept(self):
         self.write(".env", "TOKEN=abc\n")

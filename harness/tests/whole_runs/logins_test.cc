@@ -60,7 +60,7 @@ TEST_F(LoginsEndToEnd, NoProcessOfASuiteShowsThePassword) {
             "--connect unix://me@/");
   ExpectEnd("echo '{\"tests\": [{\"name\": \"a\", \"args\": \"redis --rate 20 --connect '" + url +
                 "'\"}]}' >suite.json; " + kProgram + " suite suite.json --yes" + look,
-            0, "--suite-pid.*--connect unix://me");
+            0, "--suite-order.*--connect unix://me");
 }
 
 TEST_F(LoginsEndToEnd, APasswordAmongTheArgumentsOfAClientGetsAWarning) {
