@@ -207,6 +207,9 @@ std::string AdviceOnComparison(const FixVerdict& verdict, bool out_of_budget) {
 /// Makes the runs of both builds. Returns whether the budget or a signal has ended them.
 bool PlayComparison(const Original& original, const Rerun& rerun, Replays& old_build,
                     Replays& new_build, Comparison* comparison) {
+  for (Replays* build : {&old_build, &new_build}) {
+    if (original.brief) build->trials().Possible(*original.brief);
+  }
   RunPool pool;
   bool cut = false;
   pool.Run([&] {
@@ -217,11 +220,13 @@ bool PlayComparison(const Original& original, const Rerun& rerun, Replays& old_b
       Comparison::Build* const build = comparison->Next();
       if (build == nullptr) return;
       Replays* const replays = build == &comparison->old_build ? &old_build : &new_build;
+      const bool brief = original.brief && build->Begun() < comparison->brief_runs;
       ++build->running;
-      replays->trials().Start(original.replay, &pool, [build, replays](TrialResult) {
-        --build->running;
-        build->ends = replays->ends;
-      });
+      replays->trials().Start(brief ? *original.brief : original.replay, &pool,
+                              [build, replays](TrialResult) {
+                                --build->running;
+                                build->ends = replays->ends;
+                              });
     }
   });
   return cut;
@@ -240,7 +245,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
   say("The run was " + ReplayResult(original.result) + ". Replaying it " +
       (until_clear ? "on each build until the answer is clear"
                    : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +
-      ": " + SizeInWords(original.replay) + ".");
+      ": " + SizeInWords(original.brief.value_or(original.replay)) + ".");
   Comparison comparison{until_clear ? 0 : rerun.limits.fresh_runs, rerun.limits.jobs};
   bool cut = false;
   try {
@@ -292,6 +297,7 @@ void PreferShrunkTest(bool quiet, Original* original) {
   };
   if (fixed(shrunk) != fixed(*original)) return;
   original->replay = shrunk.replay;
+  original->brief.reset();
   original->as_run = shrunk.as_run;
   std::vector<SeenAnomaly>& wanted = original->result.anomalies;
   wanted.insert(wanted.end(), shrunk.result.anomalies.begin(), shrunk.result.anomalies.end());
@@ -304,6 +310,7 @@ int ReplayRun(RerunArguments arguments) {
   if (until_clear && arguments.budget.empty()) arguments.budget = kBudgetOfComparison;
   ChooseRunOfSearch(&arguments);
   Original original = ReadOriginal(arguments.run, arguments.anomaly);
+  if (!until_clear) original.brief.reset();  // A fixed number of runs has no room for two tests.
   if (arguments.compare) PreferShrunkTest(arguments.quiet, &original);
   if (arguments.compare && arguments.on_failure == "hold") {
     throw UsageError("--compare counts failures, and cannot hold one: leave out --on-failure");

@@ -9,6 +9,7 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/shrink/outcome.h"
 #include "harness/shrink/requests/shrink_requests.h"
+#include "harness/shrink/size.h"
 #include "harness/shrink/sql/shrink_script.h"
 #include "reports/html.h"
 
@@ -64,7 +65,8 @@ int ShrinkRun(RerunArguments arguments) {
     WriteShrinkFiles(*script, directory.path());
     return SuiteConsole::Finish(1);
   }
-  if (!arguments.quiet) ShowShrinking(original, arguments.budget, &rerun);
+  if (!arguments.quiet && !IsAlreadySmall(original))
+    ShowShrinking(original, arguments.budget, &rerun);
   rerun.limits.only_if_frequent = arguments.parent != 0;  // A search has better uses for the time.
   ChildTrials trials(rerun.trials, directory);
   trials.EndRunsEarly();
@@ -78,10 +80,14 @@ int ShrinkRun(RerunArguments arguments) {
   if (!outcome.trail.steps.empty()) {
     smallest = outcome.trail.steps.back().scenario;
     trials.Publish(*smallest);
+  }
+  if (outcome.trail.unchanged) {
+    CopyOriginal(original, directory.path());
+  } else if (smallest) {
     outcome.fresh = MeasureFresh(*smallest, trials, rerun.limits);
     outcome.trail.out_of_budget |= std::cmp_less(outcome.fresh.runs, arguments.runs);
   }
-  trials.KeepOnly(smallest);
+  trials.KeepOnly(outcome.trail.unchanged ? std::nullopt : smallest);
   outcome.runs = trials.runs();
   outcome.interrupted = SuiteConsole::Interrupted();
   outcome.others = trials.others();
@@ -108,8 +114,8 @@ void AddShrink(CLI::App& app, Action* action) {
       R"(Writes schedule.json, suite.json, shrink.json and report.html, also after Ctrl-C.
 For the workload sql it writes script.sql and script.json: a few statements in a fixed order.
 For the workload api it also writes a script in the store's own language, and requests.json.
-Exit: 0 the run is valid, 1 its failure came back, 2 it did not, 130 interrupted by Ctrl-C,
-254 bad usage, 255 the environment failed.
+Exit: 0 the run is valid, 1 its failure came back or the run is already small, 2 it did not come
+back, 130 interrupted by Ctrl-C, 254 bad usage, 255 the environment failed.
 
 Example:
   cleave shrink store/latest --budget 5m --output small)");

@@ -177,7 +177,8 @@ TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& att
   if (end == TrialEnd::kFailed) needless.swap(examples_[ScenarioKey(scenario)]);
   if (end == TrialEnd::kOther) needless.swap(others_[attempt.anomalies[0].name]);
   if (end == TrialEnd::kError) needless.swap(others_[attempt.error + " error"]);
-  if (end != TrialEnd::kFailed || ScenarioKey(scenario) != published_) RemoveServerData(run);
+  const bool shown = options_.keep_all || ScenarioKey(scenario) == published_;
+  if (end != TrialEnd::kFailed || !shown) RemoveServerData(run);
   std::error_code ignored;
   if (!options_.keep_all && !needless.empty()) {
     std::filesystem::remove_all(directory_.path() / needless, ignored);

@@ -107,6 +107,10 @@ Comparison::Build* Comparison::Next() {
   const size_t undecided = old_build.Count(kUndecided) + new_build.Count(kUndecided);
   const size_t room = jobs - std::min(jobs - 1, undecided);
   if (Settled() || old_build.running + new_build.running >= room) return nullptr;
+  const size_t misses = old_build.Decided() - old_build.Count(kFailed) + undecided;
+  if (misses > 2 * (old_build.Count(kFailed) + 1)) {
+    brief_runs = std::min(brief_runs, std::max(old_build.Begun(), new_build.Begun()));
+  }
   size_t old_runs = runs, new_runs = runs;
   if (runs == 0) {
     const size_t failed = old_build.Count(kFailed), decided = old_build.Decided();

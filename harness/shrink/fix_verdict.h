@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -49,6 +50,9 @@ struct Comparison {
   size_t runs = 0;  // of each build; 0: until the answer is clear
   size_t jobs = 1;
   Build old_build = {}, new_build = {};
+  /// The first runs of each build take a brief test, because a longer one may meet another bug.
+  /// Next ends that for both builds at the same number, once the old one has mostly missed.
+  size_t brief_runs = SIZE_MAX;
 
   /// The build that should start a run now, or nullptr.
   Build* Next();

@@ -88,6 +88,15 @@ TEST(JudgeFix, AnUndecidedRunIsRepeated) {
   }
 }
 
+TEST(JudgeFix, TheBriefTestEndsOnlyIfTheOldBuildMostlyPassesIt) {
+  const auto brief_runs = [](int misses) {
+    const auto end = [&misses](bool is_new) { return is_new || misses-- > 0 ? kValid : kFailed; };
+    return Played({}, end).brief_runs;
+  };
+  EXPECT_EQ(brief_runs(2), SIZE_MAX);
+  EXPECT_EQ(brief_runs(3), 3U);
+}
+
 TEST(JudgeFix, ABuildThatNeverServesEndsTheComparison) {
   const Comparison played = Played({}, [](bool is_new) { return is_new ? kUndecided : kFailed; });
   EXPECT_THAT(played.Verdict().reason, testing::StartsWith("6 runs of the new build had no verd"));

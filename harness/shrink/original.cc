@@ -167,15 +167,15 @@ std::optional<Scenario> AsWritten(const Original& original, const TestOptions& o
   return Outlasting(Paired(std::move(scenario)), 0);
 }
 
-/// When the first write succeeded that began within the two times; nothing if none did by `end`.
-std::optional<int64_t> FirstWriteBetween(const History& history, int64_t begin, int64_t end) {
+/// The place of the first write that began within the two times, and succeeded by `end`.
+std::optional<size_t> FirstWriteBetween(const History& history, int64_t begin, int64_t end) {
   const std::span<const Times> times = history.times();
   const auto first = std::ranges::lower_bound(times, begin, {}, &Times::call);
   for (size_t i = first - times.begin(); i < times.size() && times[i].call < end; ++i) {
     const Operation& op = history.operations()[i];
     if (op.outcome != Outcome::kOk || times[i].ret > end) continue;
     if (IsRead(history.FunctionName(op.function), history.values().ToJson(op.input))) continue;
-    return times[i].ret;
+    return i;
   }
   return std::nullopt;
 }
@@ -190,8 +190,8 @@ void KeepWaitsForService(const History& history, const MainPhase& phase, Schedul
     if (healed != kNotHealed && fault.at - healed >= kRace && !fault.after &&
         fault.at <= phase.length) {
       const int64_t at = phase.begin + fault.at;
-      const std::optional<int64_t> wrote = FirstWriteBetween(history, phase.begin + healed, at);
-      if (wrote) fault.served = std::min((at - *wrote) / 2, kSecond);
+      const std::optional<size_t> wrote = FirstWriteBetween(history, phase.begin + healed, at);
+      if (wrote) fault.served = std::min((at - history.times()[*wrote].ret) / 2, kSecond);
     }
     healed = fault.f.starts_with("stop-") ? fault.at : kNotHealed;
   }
@@ -216,11 +216,27 @@ void PlanRepetitions(const RecordedRun& run, const MainPhase& phase, Original* o
   if (!original->written && !phase.has_steps) {
     KeepWaitsForService(run.history, phase, &replay.schedule);
   }
+  if (!original->written && stopped && !replay.ends_itself) {
+    original->brief = Outlasting(original->as_run, kSecond / 2);
+    original->brief->seed = options.seed;
+    KeepWaitsForService(run.history, phase, &original->brief->schedule);
+  }
   if (!original->written && time > once && !replay.ends_itself && !HasLastingFault(replay)) {
     replay = Repeated(replay, 1);
     replay.time = time;
   }
   replay.seed = options.seed;
+}
+
+/// Shrinking moves the first fault forward, where a store may not have a leader yet.
+void NoteFirstWrite(const History& history, const MainPhase& phase, Original* original) {
+  const auto first = FirstWriteBetween(history, phase.begin, phase.begin + phase.length);
+  if (!first || phase.has_steps) return;
+  original->write_function = history.FunctionName(history.operations()[*first].function);
+  const std::vector<ScheduledFault>& faults = original->as_run.schedule.faults;
+  if (faults.empty() || history.times()[*first].ret > phase.begin + faults[0].at) return;
+  original->as_run.after_write = original->recorded.after_write = true;
+  if (original->written) original->written->after_write = true;
 }
 
 void PutAnomalyFirst(const std::string& name, std::vector<SeenAnomaly>* anomalies) {
@@ -301,6 +317,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   original.about_time = IsStandstill(name);
   ReadRoundsAndStalls(stored, phase, &original);
   PlanRepetitions(stored, phase, &original);
+  NoteFirstWrite(stored.history, phase, &original);
   return original;
 }
 

@@ -19,6 +19,9 @@ struct Original {
   Scenario recorded;  // the same by role, and with time for the faults that were stopped early
   std::optional<Scenario> written;  // what --schedule had asked for
   Scenario replay;
+  /// If a violation stopped the run: a replay that ends soon after that time.
+  std::optional<Scenario> brief;
+  std::string write_function;    // of its first successful write; "": there was none
   std::vector<int64_t> accused;  // times of the anomaly's operations in the main phase; not empty
   std::vector<int64_t> rounds;   // when those of its storms began, on the same clock
   std::vector<LogStall> stalls;  // on that clock too

@@ -55,6 +55,12 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
   const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
                           : outcome.trail.out_of_budget ? " A larger --budget may get further."
                                                         : "";
+  if (outcome.trail.unchanged) {
+    const std::string size = SizeInWords(outcome.original.as_run);
+    if (outcome.runs == 0) return "The run is already small: " + size + ".";
+    return "Not shrunk: " + anomaly + " came back only in tests that are larger than the run (" +
+           size + ")." + cut;
+  }
   if (outcome.runs == 0) return "There was no time for a whole run." + cut;
   if (outcome.trail.steps.empty()) {
     return anomaly + " did not come back in " + CountOf(outcome.runs, "run") +
@@ -112,6 +118,7 @@ Json ShrinkJson(const ShrinkOutcome& outcome) {
   Json json = {{"version", 1},
                {"status", outcome.interrupted           ? "interrupted"
                           : outcome.trail.out_of_budget ? "out-of-budget"
+                          : outcome.trail.unchanged     ? "unchanged"
                           : steps.empty()               ? "not-reproduced"
                           : !IsConfirmed(outcome)       ? "unconfirmed"
                                                         : "shrunk"},
@@ -150,6 +157,20 @@ void WriteShrinkFiles(Json result, const std::filesystem::path& directory) {
   ReplaceFile(directory / "suite.json",
               "{\"version\": 1, \"tests\": [\n  " + DumpJson(result["row"]) + "\n]}\n");
   ReplaceFile(directory / "report.html", ShrinkPage(result, directory));
+}
+
+void CopyOriginal(const Original& original, const std::filesystem::path& directory) {
+  namespace fs = std::filesystem;
+  for (fs::recursive_directory_iterator entry(original.directory), end; entry != end; ++entry) {
+    const fs::path name = entry->path().lexically_relative(original.directory);
+    if (name == "saved" ||
+        (*name.begin() == "nodes" && (name.filename() == "data" || name.filename() == "cores"))) {
+      entry.disable_recursion_pending();
+    } else if (entry->is_regular_file() && !entry->is_symlink()) {
+      fs::create_directories((directory / "run" / name).parent_path());
+      fs::copy_file(*entry, directory / "run" / name);
+    }
+  }
 }
 
 std::string ShrinkText(const Json& result, const std::filesystem::path& directory) {

@@ -26,6 +26,8 @@ Json ShrinkJson(const ShrinkOutcome& outcome);
 /// Every shrinker writes shrink.json through this, because a search reads the outcome there. A
 /// result with a schedule also gets suite.json and report.html.
 void WriteShrinkFiles(Json result, const std::filesystem::path& directory);
+/// Makes the original the result's run/, without its servers' data.
+void CopyOriginal(const Original& original, const std::filesystem::path& directory);
 /// These two take the content of shrink.json.
 std::string ShrinkText(const Json& result, const std::filesystem::path& directory);
 std::string ShrinkPage(const Json& result, const std::filesystem::path& directory);

@@ -41,6 +41,10 @@ Schedule ScheduleToRun(const Scenario& scenario) {
     if (fault.after && fault.after->call.empty()) fault.after->delay = fault.at - before;
     before = fault.at;
   }
+  constexpr int64_t kSomeWrites = 100 * kMillisecond;
+  if (scenario.after_write && !schedule.faults.empty() && !schedule.faults[0].after) {
+    schedule.faults[0].served = schedule.faults[0].served.value_or(kSomeWrites);
+  }
   return schedule;
 }
 

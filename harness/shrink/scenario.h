@@ -23,6 +23,7 @@ struct Scenario {
   std::string change = "";                      // how it came about: "fewer nodes"
   bool one_key = false;                         // at a time; otherwise as many as the run had
   bool least_load = false;                      // it comes from LeastLoad, and gets no more clients
+  bool after_write = false;                     // its first fault waits until a write has succeeded
 };
 
 /// One fault: the places of its two operations in a schedule.

@@ -3,6 +3,7 @@
 
 #include "harness/shrink/candidates.h"
 #include "harness/shrink/edits.h"
+#include "harness/shrink/size.h"
 #include "harness/shrink/storm_candidates.h"
 
 namespace cleave {
@@ -48,12 +49,14 @@ class ShrinkSearch {
         contest_(trials, ToleranceOf(original), options.jobs) {}
 
   ShrinkTrail Run() {
+    if (IsAlreadySmall(original_)) return Unchanged();
     if (options_.only_if_frequent && !FailsSoon()) return {{}, contest_.hurried()};
     NarrowStalls();
     const bool frequent = ShortenStorm(original_.recorded) || MakeFrequent();
     if (!frequent && !contest_.Failing().empty()) Take(contest_.Failing()[0]);
     if (!steps_.empty()) {
       Reduce(frequent);
+      if (!Trim()) return Unchanged();
       Confirm();
       UndoSlowSteps();
     }
@@ -62,6 +65,12 @@ class ShrinkSearch {
 
  private:
   const Scenario& best() const { return steps_.back().scenario; }
+
+  ShrinkTrail Unchanged() {
+    ShrinkStep step = {original_.as_run, {.failed = 1, .runs = 1}};
+    step.scenario.change = "the run itself";
+    return {{step}, contest_.hurried(), TimeOfOriginal(), true};
+  }
 
   bool Take(const std::optional<Scenario>& scenario) {
     if (!scenario) return false;
@@ -97,7 +106,7 @@ class ShrinkSearch {
     Scenarios earlier = {whole_};
     for (const ShrinkStep& step : steps_) earlier.push_back(step.scenario);
     const auto last = std::find_if(earlier.rbegin(), earlier.rend(), [this](const Scenario& one) {
-      return !IsClearlySlower(TimeOf(one), TimeOfOriginal());
+      return !IsClearlySlower(TimeOf(one), TimeOfOriginal()) && !IsLarger(original_, one);
     });
     if (last == earlier.rend()) return;
     last->change = "back to what fails sooner";
@@ -217,12 +226,40 @@ class ShrinkSearch {
           const double deadline =
               DeadlineBefore(options_.fresh_runs + 2 * kRunsToConfirm, pass.major ? 0.3 : 0.5);
           const std::optional<Scenario> next = contest_.Winner(candidates, hurdle, deadline);
-          gained = next && (pass.major || !IsClearlySlower(TimeOf(*next), TimeOf(best()))) &&
-                   Take(next);
+          gained =
+              next && (pass.major || !IsClearlySlower(TimeOf(*next), TimeOf(best()))) && Take(next);
         }
         if (pass.propose == FewerFaults && FaultCount(best()) < faults) ShortenStorm(best());
       }
     }
+  }
+
+  Scenarios NoLarger(const Scenarios& candidates) const {
+    Scenarios list;
+    for (const Scenario& candidate : candidates) {
+      Scenario trimmed = Trimmed(original_, candidate);
+      if (!IsLarger(original_, trimmed)) list.push_back(std::move(trimmed));
+    }
+    return list;
+  }
+
+  const Scenario& MostFrequent(const Scenarios& candidates) {
+    const auto rate = [this](const Scenario& one) { return contest_.TallyOf(one).rate(); };
+    return *std::ranges::max_element(candidates, {}, rate);
+  }
+
+  /// Takes back what has made the test larger than the run. Returns false if nothing else fails.
+  bool Trim() {
+    if (!IsLarger(original_, best())) return true;
+    Scenarios earlier = {whole_};
+    for (const ShrinkStep& step : steps_) earlier.insert(earlier.begin(), step.scenario);
+    const Scenarios candidates = NoLarger(earlier);
+    if (candidates.empty()) return false;
+    const double deadline = DeadlineBefore(options_.fresh_runs, 0.2);
+    std::optional<Scenario> next = contest_.Winner(candidates, kFrequent, deadline);
+    if (!next) next = MostFrequent(candidates);
+    next->change = "no larger than the run";
+    return contest_.TallyOf(*next).failed > 0 && Take(next);
   }
 
   /// A step may have passed by luck. Then it is taken back, or the result is amplified again.
@@ -232,19 +269,17 @@ class ShrinkSearch {
     if (contest_.Winner({best()}, kReliable, DeadlineBefore(options_.fresh_runs, 0.3))) return;
     for (int round = 0; round < kRounds && kReliable.Rejects(contest_.TallyOf(best())); ++round) {
       Scenarios candidates = Amplified(original_, best());
-      const Scenario longer = Repeated(best(), 2);
+      const Scenario longer = Trimmed(original_, Repeated(best(), 2));
       for (const ShrinkStep& step : steps_) {
         if (FaultCount(step.scenario) == faults) candidates.push_back(step.scenario);
       }
       std::ranges::stable_sort(candidates, {}, &Scenario::time);
       // What repeats already is a race, and more rounds are sure to help.
       candidates.insert(best().schedule.repeat ? candidates.begin() : candidates.end(), longer);
+      candidates = NoLarger(candidates);
       const double deadline = DeadlineBefore(3 * options_.fresh_runs, 0.3);
       std::optional<Scenario> next = contest_.Winner(candidates, kReliable, deadline);
-      if (!next && !best().schedule.repeat) {
-        next = std::ranges::max(candidates, {},
-                                [this](const Scenario& s) { return contest_.TallyOf(s).rate(); });
-      }
+      if (!next && !best().schedule.repeat) next = MostFrequent(candidates);
       if (!next || ScenarioKey(*next) == ScenarioKey(best())) next = longer;
       if (contest_.TallyOf(*next).failed == 0) return;
       next->change = "more reliable";

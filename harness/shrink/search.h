@@ -27,6 +27,8 @@ struct ShrinkTrail {
   std::vector<ShrinkStep> steps;  // the last is the result; empty: the failure never came back
   bool out_of_budget = false;
   double original_time_to_fail = 0;  // see FailureTally
+  /// The only step is the run itself, because it was small, or because only larger tests failed.
+  bool unchanged = false;
 };
 
 ShrinkTrail Shrink(const Original& original, Trials& trials, const ShrinkOptions& options);

@@ -60,6 +60,12 @@ Original RunWith(const std::vector<std::string>& faults) {
   return original;
 }
 
+/// For a run that no violation has stopped.
+ShrinkTrail ShrinkWhole(Original run, Trials& trials, const ShrinkOptions& options) {
+  run.as_run = run.recorded;
+  return Shrink(run, trials, options);
+}
+
 std::vector<int64_t> StartsOf(const Scenario& scenario, const std::string& fault) {
   std::vector<int64_t> times;
   for (const ScheduledFault& operation : scenario.schedule.faults) {
@@ -73,7 +79,7 @@ TEST(ShrinkSearch, KeepsTwoCulpritsThatAreFarApart) {
     return !StartsOf(s, "kill").empty() && !StartsOf(s, "cpu").empty();
   });
   const Original run = RunWith({"kill", "pause", "pause", "pause", "pause", "cpu", "pause"});
-  EXPECT_EQ(SizeInWords(Shrink(run, trials, {.jobs = 4}).steps.back().scenario),
+  EXPECT_EQ(SizeInWords(ShrinkWhole(run, trials, {.jobs = 4}).steps.back().scenario),
             "2 faults, 3 nodes, 3 clients, 5 s");
 }
 
@@ -84,7 +90,8 @@ TEST(ShrinkSearch, ARaceBecomesFewFaultsThatFailReliably) {
   };
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     ModelTrials trials(seed, race);
-    const auto steps = Shrink(RunWith(std::vector<std::string>(12, "kill")), trials, {4}).steps;
+    const auto steps =
+        ShrinkWhole(RunWith(std::vector<std::string>(12, "kill")), trials, {4}).steps;
     ASSERT_FALSE(steps.empty()) << seed;
     EXPECT_LE(FaultCount(steps.back().scenario), 3u) << seed;
     std::ostringstream trail;
@@ -100,7 +107,7 @@ TEST(ShrinkSearch, ARunThatIsLongerThanTheBudgetShrinksWithOneJob) {
   std::vector<std::string> faults(500, "pause");
   faults[498] = "kill";
   ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "kill").empty(); });
-  EXPECT_EQ(StepsInWords(Shrink(RunWith(faults), trials, {}).steps.back().scenario),
+  EXPECT_EQ(StepsInWords(ShrinkWhole(RunWith(faults), trials, {}).steps.back().scenario),
             (std::vector<std::string>{"at 1 s: kill leader", "at 2 s: end kill"}));
 }
 
@@ -129,7 +136,7 @@ TEST(ShrinkSearch, ARareRaceKeepsItsOneLogLine) {
       const bool opens = HasStorm(s) && std::ranges::count(lines, "k") > 0;
       return opens ? 0.8 / static_cast<double>(lines.size()) : 0;
     });
-    const auto steps = Shrink(StormyRun("rounds", 16), trials, {4}).steps;
+    const auto steps = ShrinkWhole(StormyRun("rounds", 16), trials, {4}).steps;
     ASSERT_FALSE(steps.empty()) << seed;
     EXPECT_EQ(StalledLines(steps.back().scenario), std::vector<std::string>{"k"}) << seed;
   }
@@ -139,7 +146,7 @@ TEST(ShrinkSearch, ARaceKeepsBothOfItsLogLines) {
   const std::vector<std::string> both = {"b", "e"};
   ModelTrials trials(
       1, [&](const Scenario& s) { return std::ranges::includes(StalledLines(s), both); });
-  const Scenario small = Shrink(StormyRun("rounds", 6), trials, {4}).steps.back().scenario;
+  const Scenario small = ShrinkWhole(StormyRun("rounds", 6), trials, {4}).steps.back().scenario;
   EXPECT_EQ(StepsInWords(small)[0], "at 1 s: stall the threads that log `b`, `e`");
 }
 
@@ -149,7 +156,7 @@ TEST(ShrinkSearch, AStormKeepsTheRoundsBeforeTheAnomaly) {
   EXPECT_EQ(last.schedule.faults[0].value["seed"], 1120);
   EXPECT_EQ(last.time, 5 * kSecond);
   ModelTrials trials(1, HasStorm);
-  EXPECT_EQ(StepsInWords(Shrink(StormyRun("chase"), trials, {4}).steps.back().scenario),
+  EXPECT_EQ(StepsInWords(ShrinkWhole(StormyRun("chase"), trials, {4}).steps.back().scenario),
             (std::vector<std::string>{"at 1 s: storm rounds", "at 2 s: end storm"}));
 }
 
@@ -162,7 +169,7 @@ TEST(ShrinkSearch, AStormOfLeadersLosesTheRoundsThatDoNotMatter) {
     const Json rounds = s.schedule.faults[0].value.value("rounds", Json::array({135}));
     return std::count(rounds.begin(), rounds.end(), 135) > 0;
   });
-  const Scenario shrunk = Shrink(run, trials, {4, 3600}).steps.back().scenario;
+  const Scenario shrunk = ShrinkWhole(run, trials, {4, 3600}).steps.back().scenario;
   EXPECT_EQ(shrunk.schedule.faults[0].value["rounds"], Json::array({135}));
 }
 
@@ -171,14 +178,14 @@ TEST(ShrinkSearch, AShortStormThatMissesOnceIsStillTaken) {
   ModelTrials trials(1, [&](const Scenario& s) {
     return HasStorm(s) && s.time >= 5 * kSecond && (s.time > 5 * kSecond || ++short_runs > 1);
   });
-  EXPECT_EQ(Shrink(StormyRun("chase"), trials, {4}).steps.at(0).scenario.time, 5 * kSecond);
+  EXPECT_EQ(ShrinkWhole(StormyRun("chase"), trials, {4}).steps.at(0).scenario.time, 5 * kSecond);
 }
 
 TEST(ShrinkSearch, TwoChangesOfLeaderReplaceAStormThatFailsOnlyIfItIsLong) {
   ModelTrials trials(1, [](const Scenario& s) {
     return HasStorm(s) ? s.time > 20 * kSecond : !StartsOf(s, "hold").empty() && FaultCount(s) > 1;
   });
-  const ShrinkTrail trail = Shrink(StormyRun("chase"), trials, {4});
+  const ShrinkTrail trail = ShrinkWhole(StormyRun("chase"), trials, {4});
   const std::vector<std::string> steps = StepsInWords(trail.steps.back().scenario);
   EXPECT_EQ(steps.at(0), "after 20 ok operations: partition leader");
   EXPECT_EQ(steps.at(1), "0.03 s after another node leads: hold leader");
@@ -192,14 +199,14 @@ TEST(ShrinkSearch, FewerFaultsAreNoGainIfTheyTakeLongerToFail) {
   ModelTrials trials(1, [](const Scenario& s) {
     return (FaultCount(s) == 2 && s.time == 8 * kSecond) || s.time >= 12 * kSecond;
   });
-  EXPECT_EQ(Shrink(run, trials, {4}).steps.back().scenario.time, 8 * kSecond);
+  EXPECT_EQ(ShrinkWhole(run, trials, {4}).steps.back().scenario.time, 8 * kSecond);
 }
 
 TEST(ShrinkSearch, AStormBecomesOnlyAFaultThatItContains) {
   const auto first_step = [](const std::string& shape, const std::string& enough) {
     ModelTrials trials(
         1, [&](const Scenario& s) { return HasStorm(s) || !StartsOf(s, enough).empty(); });
-    return StepsInWords(Shrink(StormyRun(shape), trials, {4}).steps.back().scenario)[0];
+    return StepsInWords(ShrinkWhole(StormyRun(shape), trials, {4}).steps.back().scenario)[0];
   };
   EXPECT_EQ(first_step("rounds", "partition"), "at 1 s: partition leader");
   EXPECT_EQ(first_step("kill", "kill"), "at 1 s: kill leader");
@@ -213,29 +220,89 @@ TEST(ShrinkSearch, ARaceWithoutFaultsKeepsTwoClientsAndOneKey) {
   ModelTrials trials(1, [](const Scenario& s) {
     return s.clients >= 2 && s.schedule.nodes >= 3 && (s.ops == 0 || s.ops >= 8);
   });
-  EXPECT_EQ(SizeInWords(Shrink(run, trials, {2, 180}).steps.back().scenario),
+  EXPECT_EQ(SizeInWords(ShrinkWhole(run, trials, {2, 180}).steps.back().scenario),
             "no faults, 3 nodes, 2 clients, 1 key at a time, 8 operations");
+}
+
+TEST(ShrinkSearch, ASmallRunIsItsOwnResultWithoutAnyRun) {
+  Original run = RunWith({"kill"});
+  run.as_run = run.recorded;
+  run.as_run.time = 1100 * kMillisecond;
+  ModelTrials trials(1, [](const Scenario&) { return 1; });
+  const ShrinkTrail trail = Shrink(run, trials, {4});
+  EXPECT_TRUE(trail.unchanged);
+  EXPECT_EQ(SizeInWords(trail.steps.back().scenario), "1 fault, 5 nodes, 10 clients, 1.1 s");
+  EXPECT_EQ(trials.Now(), 0);
+}
+
+TEST(ShrinkSearch, TheResultIsNeverLargerThanTheRun) {
+  for (uint64_t seed = 1; seed <= 40; ++seed) {
+    Original run = RunWith(std::vector<std::string>(1 + seed % 3, "kill"));
+    run.as_run = run.recorded;
+    run.recorded.time += 4 * kSecond;  // as after a violation
+    ModelTrials trials(seed, [seed](const Scenario& s) {
+      const double work = static_cast<double>(s.time * s.clients) / 1e9;
+      return FaultCount(s) > 0 ? 1 - std::pow(0.999, work * static_cast<double>(seed)) : 0;
+    });
+    const ShrinkTrail trail = Shrink(run, trials, {4});
+    ASSERT_FALSE(trail.steps.empty()) << seed;
+    const Scenario& result = trail.steps.back().scenario;
+    EXPECT_LE(result.time, run.as_run.time) << seed;
+    EXPECT_LE(FaultCount(result), FaultCount(run.as_run)) << seed;
+    if (FaultCount(result) < FaultCount(run.as_run)) continue;
+    EXPECT_TRUE(result.clients <= 10 && result.rate <= 100 && !result.schedule.repeat) << seed;
+  }
+}
+
+TEST(ShrinkSearch, IfOnlyLongerTestsFailTheRunStaysAsItIs) {
+  ModelTrials trials(1, [](const Scenario& s) { return s.time > 4 * kSecond; });
+  Original run = RunWith({"kill"});
+  run.as_run = run.recorded;
+  run.recorded.time += 4 * kSecond;
+  EXPECT_TRUE(Shrink(run, trials, {4, 1200}).unchanged);
+}
+
+TEST(ShrinkSearch, AStormThatPlayedNoRoundIsNotReplaced) {
+  Original run = StormyRun("leaders");
+  run.rounds.clear();
+  ModelTrials trials(1, [](const Scenario& s) {
+    EXPECT_TRUE(StartsOf(s, "partition").empty() && StartsOf(s, "kill").empty());
+    return FaultCount(s) > 0;
+  });
+  EXPECT_TRUE(HasStorm(ShrinkWhole(run, trials, {4}).steps.back().scenario));
+}
+
+TEST(ShrinkSearch, TheFirstFaultWaitsForAWrite) {
+  Original run = RunWith({"pause", "pause", "kill"});
+  run.recorded.after_write = true;
+  ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "kill").empty(); });
+  EXPECT_EQ(StepsInWords(ShrinkWhole(run, trials, {4}).steps.back().scenario).at(0),
+            "at 1 s, or once the store serves: kill leader");
+  run = StormyRun("leaders");
+  run.write_function = "write";
+  EXPECT_EQ(StepsInWords(Handovers(run, run.recorded).at(0)).at(0),
+            "after 10 ok writes: partition leader");
 }
 
 TEST(ShrinkSearch, ForASearchItGivesUpAfterAFewRuns) {
   int runs = 0;
   ModelTrials never(1, [&runs](const Scenario&) { return 0 * ++runs; });
-  EXPECT_TRUE(Shrink(RunWith({"kill"}), never, {.only_if_frequent = true}).steps.empty());
+  EXPECT_TRUE(ShrinkWhole(RunWith({"kill"}), never, {.only_if_frequent = true}).steps.empty());
   EXPECT_EQ(runs, 6);
   ModelTrials always(1, [](const Scenario&) { return 1; });
-  EXPECT_FALSE(Shrink(RunWith({"kill"}), always, {.only_if_frequent = true}).steps.empty());
+  EXPECT_FALSE(ShrinkWhole(RunWith({"kill"}), always, {.only_if_frequent = true}).steps.empty());
 }
 
 TEST(ShrinkSearch, GivesUpOnAFailureThatNeverComesBack) {
   ModelTrials trials(1, [](const Scenario&) { return 0; });
-  const ShrinkTrail trail = Shrink(RunWith({"kill"}), trials, {4});
+  const ShrinkTrail trail = ShrinkWhole(RunWith({"kill"}), trials, {4});
   EXPECT_TRUE(trail.steps.empty());
   EXPECT_FALSE(trail.out_of_budget);
 }
 
 TEST(ShrinkSearch, ASmallBudgetEndsWithTheBestSoFar) {
   ModelTrials trials(1, [](const Scenario& s) { return FaultCount(s) > 0; });
-  const ShrinkTrail trail = Shrink(RunWith({"kill", "pause"}), trials, {4, 20});
+  const ShrinkTrail trail = ShrinkWhole(RunWith({"kill", "pause"}), trials, {4, 20});
   EXPECT_TRUE(trail.out_of_budget);
   EXPECT_EQ(FaultCount(trail.steps.at(0).scenario), 1u);
   EXPECT_LT(trials.Now(), 20);
@@ -247,7 +314,7 @@ TEST(ShrinkSearch, AMinorityNeverBecomesAMajority) {
   std::swap(faults[1], faults[2]);  // now they overlap
   std::swap(faults[1].at, faults[2].at);
   ModelTrials trials(1, [](const Scenario& s) { return FaultCount(s) == 2; });
-  EXPECT_EQ(Shrink(run, trials, {4}).steps.back().scenario.schedule.nodes, 5);
+  EXPECT_EQ(ShrinkWhole(run, trials, {4}).steps.back().scenario.schedule.nodes, 5);
 }
 
 TEST(ShrinkSearch, ReplacementsKeepTheirDistanceAndTheirNodes) {
@@ -260,7 +327,8 @@ TEST(ShrinkSearch, ReplacementsKeepTheirDistanceAndTheirNodes) {
       EXPECT_EQ(text.find("leader", text.find("stop-replace")), std::string::npos) << text;
       return times.size() == 2 ? 0.7 : 0;
     });
-    EXPECT_FALSE(Shrink(RunWith({"replace", "cpu", "cpu", "replace"}), trials, {4}).steps.empty());
+    EXPECT_FALSE(
+        ShrinkWhole(RunWith({"replace", "cpu", "cpu", "replace"}), trials, {4}).steps.empty());
   }
 }
 
@@ -271,7 +339,7 @@ TEST(ShrinkSearch, AStoreThatDidNotRecoverIsNotHurried) {
     EXPECT_TRUE(s.op_timeout == 2 * kSecond && s.rate <= 100 && s.schedule.nodes == 5);
     return 0.3;
   });
-  EXPECT_FALSE(Shrink(run, trials, {4}).steps.empty());
+  EXPECT_FALSE(ShrinkWhole(run, trials, {4}).steps.empty());
 }
 
 }  // namespace

@@ -44,6 +44,12 @@ std::vector<std::string> SuspectLines(const Original& original, const Scenario& 
   return lines;
 }
 
+/// A storm that has played no round cannot have caused the failure. Faults in its place could only
+/// find another one.
+bool HasPlayedStorm(const Original& original, const Scenario& scenario) {
+  return HasStorm(scenario) && !original.rounds.empty();
+}
+
 bool StartsLeaderStorm(const ScheduledFault& fault) {
   return StartsStorm(fault) && InfoOf(fault).Has(kSendsRequests);
 }
@@ -132,7 +138,7 @@ Scenarios FewerLines(const Original& original, const Scenario& scenario) {
 
 Scenarios LastRounds(const Original& original, const Scenario& scenario) {
   Scenarios list;
-  if (original.rounds.empty() || !HasStorm(scenario) || HasLastingFault(original.recorded)) {
+  if (!HasPlayedStorm(original, scenario) || HasLastingFault(original.recorded)) {
     return list;
   }
   std::set<std::string> all;
@@ -175,7 +181,8 @@ Scenarios Handovers(const Original& original, const Scenario& scenario) {
           {"after": {"ms": 0}, "f": "stop-hold"},
           {"after": {"leader": "new", "ms": 300}, "f": "stop-partition"}])"};
   Scenarios list;
-  if (!HasStorm(scenario) || scenario.ends_itself || original.has_roles || original.about_time) {
+  if (!HasPlayedStorm(original, scenario) || scenario.ends_itself || original.has_roles ||
+      original.about_time) {
     return list;
   }
   for (const std::string_view faults : kSchedules) {
@@ -184,6 +191,12 @@ Scenarios Handovers(const Original& original, const Scenario& scenario) {
     next.schedule.nodes = scenario.schedule.nodes;
     int64_t at = 0;
     for (ScheduledFault& fault : next.schedule.faults) fault.at = at += fault.after->delay;
+    for (ScheduledFault& fault : next.schedule.faults) {
+      // Reads succeed before the first write, and about half of the operations are reads.
+      if (fault.after->ok == 0 || original.write_function.empty()) continue;
+      fault.after->f = original.write_function;
+      fault.after->ok /= 2;
+    }
     next.time = kTime;
     if (next.rate > 0) next.rate = std::max(next.rate, kLeastRate);
     next.clients = std::max(next.clients, kClientsOfNode * next.schedule.nodes);
@@ -193,9 +206,9 @@ Scenarios Handovers(const Original& original, const Scenario& scenario) {
 }
 
 // Tolerance allows the kill only in place of a storm that kills.
-Scenarios WithoutStorms(const Original&, const Scenario& scenario) {
+Scenarios WithoutStorms(const Original& original, const Scenario& scenario) {
   Scenarios list;
-  if (!HasStorm(scenario)) return list;
+  if (!HasPlayedStorm(original, scenario)) return list;
   for (const std::string plain : {"partition", "kill"}) {
     Scenario& other = list.emplace_back(scenario);
     other.change = "a " + plain + " in place of the storm";

@@ -39,7 +39,10 @@ TEST_F(ShrinkEndToEnd, RunsOfReleasesAreReplayedAndStayAsTheyAre) {
   Run(1, "replay d49a42c/invalid --runs 2");
   EXPECT_THAT(Run(0, "replay d49a42c/invalid --runs 1 -- --bug ''"), HasSubstr("failed 0 of 1"));
   EXPECT_THAT(Run(0, "shrink d49a42c/valid"), HasSubstr("no anomaly to shrink"));
-  EXPECT_THAT(Run(2, "shrink d49a42c/invalid --budget 1ms"), HasSubstr("no time for a whole run"));
+  EXPECT_THAT(Run(1, "shrink d49a42c/invalid --output out"), HasSubstr("run is already small"));
+  EXPECT_EQ(Result()["runs"], 0);
+  EXPECT_EQ(Result()["after"]["words"], Result()["before"]["words"]);
+  EXPECT_THAT(ReadFileEnd(folder_.path() / "out/report.html"), HasSubstr("class=\"anomaly\""));
   EXPECT_EQ(Shell(sums).output, before);
 }
 
@@ -75,13 +78,14 @@ TEST_F(ShrinkEndToEnd, CtrlCLeavesTheCulpritWithAReportAndARowThatFails) {
     {"at":2,"f":"start-kill","value":{"shape":"all"}}, {"at":2.2,"f":"stop-kill"}]})");
   Run(1,
       "test raft --bug log-not-persisted --workload set --nodes 3 --rate 50 --time-limit 4s "
-      "--schedule faults.json");
+      "--keep-going --schedule faults.json");
+  EXPECT_THAT(Run(2, "shrink store/latest --budget 1ms"), HasSubstr("no time for a whole run"));
   const ProgramResult shrunk = Shell(
       std::string(kProgram) +
       " shrink store/latest --anomaly lost --output out 2>log & "
       "until grep -qs ': 1 fault' log || ! kill -0 $!; do sleep 0.1; done; kill -INT $!; wait $!");
   ASSERT_EQ(shrunk.exit_code, 130) << shrunk.output;
-  EXPECT_THAT(shrunk.output, HasSubstr(" s: kill all"));
+  EXPECT_THAT(shrunk.output, HasSubstr("serves: kill all"));
   EXPECT_EQ(Result()["status"], "interrupted");
   EXPECT_EQ(Result()["after"]["faults"], 1);
   const std::string page = ReadFileEnd(folder_.path() / "out/report.html");
