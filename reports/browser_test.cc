@@ -154,14 +154,16 @@ class Browser : public ::testing::Test {
     const SampleRun run = MakeSampleRun(options);
     WriteSampleLogs(options, directory_);
     std::string page =
-        RenderReport({directory_, run.history, run.test, run.schedule, run.results}, limits_);
+        RenderReport({written_in_.empty() ? directory_.path() : directory_ / written_in_,
+                      run.history, run.test, run.schedule, run.results},
+                     limits_);
     if (probe != nullptr) {
       page = std::regex_replace(page, std::regex("<meta http-equiv=[^>]*>"), "",
                                 std::regex_constants::format_first_only);
       page.insert(page.rfind("</body>"), probe);
     }
-    const std::filesystem::path file = directory_ / "it's-moved/report.html";
-    std::filesystem::create_directory(file.parent_path());
+    const std::filesystem::path file = directory_ / opened_in_ / "report.html";
+    std::filesystem::create_directories(file.parent_path());
     std::ofstream(file, std::ios::binary) << page;
     const std::string command =
         "timeout -k 5 120 " + Chromium() +
@@ -181,6 +183,7 @@ class Browser : public ::testing::Test {
 
   TemporaryDirectory directory_;
   ReportLimits limits_;
+  std::string written_in_, opened_in_ = "it's-moved";
 };
 
 TEST_F(Browser, DrawsUnderItsOwnPolicy) {
@@ -202,6 +205,16 @@ TEST_F(Browser, EveryControlWorks) {
   EXPECT_THAT(root, HasSubstr("/it'\\''s-moved' --on-failure hold\""));
   EXPECT_THAT(root, HasSubstr("data-themed=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-requests=\"0\""));
+}
+
+TEST_F(Browser, CommandsNeverNameTheLinkToTheLatestRun) {
+  written_in_ = "store/kv/20270102T020000.000Z";
+  const SampleOptions options = {.operations = 100, .verdict = "invalid"};
+  for (const std::string store : {"store", "copy"}) {
+    opened_in_ = store + "/latest";
+    EXPECT_THAT(Load(options, kProbe),
+                HasSubstr("/" + store + "/kv/20270102T020000.000Z --on-failure hold\""));
+  }
 }
 
 TEST_F(Browser, APageThatLeavesOperationsOutHasTheSameThroughputAndLinks) {

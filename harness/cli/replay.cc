@@ -284,7 +284,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
 
 /// The shrunk test fails sooner and more often. It counts only if it has tested the same store.
 void PreferShrunkTest(bool quiet, Original* original) {
-  const std::filesystem::path folder = ShrunkFolderOf(original->directory);
+  const std::filesystem::path folder = ShrunkFolderOf(*original);
   if (folder.empty()) return;
   const Original shrunk = ReadOriginal(folder / "run", "");
   const auto fixed = [](const Original& run) {

@@ -40,7 +40,7 @@ Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   const std::string& target = original.request.options().target;
   if (IsPiped(target) || (target.ends_with(".json") && !fs::exists(target))) {
     throw UsageError("the run's target file " + target +
-                     " is gone. Name it at the end: -- --target FILE");
+                     " is gone. Run this in its checkout, or name it at the end: -- --target FILE");
   }
   const ScopedFd schedule(Checked(memfd_create("schedule", MFD_CLOEXEC), "memfd_create"));
   const std::string file = "/dev/fd/" + std::to_string(schedule.get());
@@ -145,9 +145,9 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
                    "with --connect or --cluster)")
       ->check(CLI::Range(1, 256));
   command
-      ->add_option(
-          "--output", a->output,
-          "a new or empty directory (default: store/" + command->get_name() + "/<UTC time>)")
+      ->add_option("--output", a->output,
+                   "a new or empty directory (default: store/" + command->get_name() +
+                       "/<UTC time>, in the run's --store)")
       ->type_name("DIR");
   command->add_flag("--yes,-y", a->yes,
                     "do not ask before touching other machines or a running store, or before "
@@ -163,14 +163,21 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   const int64_t budget = arguments.budget.empty() ? INT64_MAX : ParseDuration(arguments.budget);
   if (budget == 0) throw UsageError("--budget must be more than 0");
   const bool dated = arguments.output.empty();
-  rerun.output = dated ? "store/" + command : arguments.output;
+  rerun.output =
+      dated ? (original->store / command).lexically_normal() : fs::path(arguments.output);
   RequireOutsideOf(original->directory, rerun.output);
   if (!dated && fs::exists(rerun.output) &&
       !(fs::is_directory(rerun.output) && fs::is_empty(rerun.output))) {
     throw UsageError(arguments.output + " is not an empty directory: choose another --output");
   }
   const TestRequest changes = ParseTestChanges(arguments.changes);
-  const TestRequest recorded = ParseTestWords(original->words);
+  const TestRequest stored = ParseTestWords(original->words);
+  const ProjectMove move = FindProjectMove(stored, fs::current_path());
+  if (!move.from.empty()) {
+    std::cerr << "cleave: note: using " << move.to.string() << " in place of the run's "
+              << Printable(move.from.string()) << "\n";
+  }
+  const TestRequest recorded = move.Apply(stored);
   original->request = FixedRequest(recorded, changes, original->as_run.ends_itself);
   if (command == "replay") original->request = original->request.With(FailoverRequest(recorded));
   if (!changes.Has(&TestOptions::workload)) ChooseWorkloadOfRun(arguments.yes, original);
@@ -189,7 +196,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
     rerun.old_build = old.request;
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
-  if (old_plan) rerun.builds = RequireTwoBuilds(original->directory, *old_plan, plan);
+  if (old_plan) rerun.builds = RequireTwoBuilds(original->directory, move, *old_plan, plan);
   for (const std::string& note : rerun.builds.notes) {
     std::cerr << "cleave: note: " << Printable(note) << "\n";
   }

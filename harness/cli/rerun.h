@@ -10,7 +10,7 @@ namespace cleave {
 void AddRerunOptions(CLI::App* command, RerunArguments* arguments);
 
 /// Gives the original its request, checks that it can run again, and asks for consent.
-/// The default output is store/COMMAND/<UTC time>. Throws UsageError before it writes anything.
+/// The default output is STORE/COMMAND/<UTC time>. Throws UsageError before it writes anything.
 Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments, Original* original);
 
 }  // namespace cleave

@@ -15,6 +15,7 @@
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/by_role.h"
 #include "harness/shrink/edits.h"
+#include "harness/shrink/places.h"
 #include "harness/suite/run_files.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
@@ -302,6 +303,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   const MainPhase phase = MainPhaseOf(stored.history, options.during);
   Original original;
   original.directory = fs::canonical(run);
+  original.store = StoreOfRun(original.directory, options.store, fs::current_path());
   original.result = ReadAttempt(run);
   std::vector<SeenAnomaly>& anomalies = original.result.anomalies;
   PutAnomalyFirst(anomaly, &anomalies);

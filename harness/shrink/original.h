@@ -11,6 +11,7 @@ namespace cleave {
 
 struct Original {
   std::filesystem::path directory;
+  std::filesystem::path store;  // see StoreOfRun
   RunAttempt result;
   std::vector<std::string> words;  // that followed `cleave test` in the recorded command
   TestRequest request;             // what no scenario changes: see FixedRequest

@@ -35,6 +35,19 @@ std::string FlagOfPlan(const Plan& plan, const std::string& name) {
   return flags.contains(name) ? flags.at(name) : "";
 }
 
+Json BuildOfMovedRun(const fs::path& run, const ProjectMove& move) {
+  Json build = At(TargetOfRun(run), "build");
+  for (const char* key : {"files", kOwnFilesKey}) {
+    if (!At(build, key).is_object()) continue;
+    Json moved = Json::object();
+    for (const auto& file : build[key].items()) {
+      moved[move.Apply(fs::path(file.key())).string()] = file.value();
+    }
+    build[key] = moved;
+  }
+  return build;
+}
+
 /// The system's programs and Cleave's own may have been updated, which is no fix of the store.
 void RestoreOldBuild(const Json& build, TwoBuilds* builds) {
   const Json& own = At(build, kOwnFilesKey);
@@ -80,8 +93,9 @@ void TakeProgramsFrom(const fs::path& bin, const Json& build, const fs::path& pr
 
 }  // namespace
 
-TwoBuilds RequireTwoBuilds(const fs::path& run, const Plan& before, const Plan& after) {
-  const Json build = At(TargetOfRun(run), "build");
+TwoBuilds RequireTwoBuilds(const fs::path& run, const ProjectMove& move, const Plan& before,
+                           const Plan& after) {
+  const Json build = BuildOfMovedRun(run, move);
   const std::string old_bin = FlagOfPlan(before, "bin"), new_bin = FlagOfPlan(after, "bin");
   TwoBuilds builds;
   RestoreOldBuild(build, &builds);
@@ -98,11 +112,13 @@ TwoBuilds RequireTwoBuilds(const fs::path& run, const Plan& before, const Plan& 
   return builds;
 }
 
-fs::path ShrunkFolderOf(const fs::path& run) {
+fs::path ShrunkFolderOf(const Original& original) {
+  const fs::path& run = original.directory;
   const fs::path of_search = run.string() + kShrunkSuffix;
   std::vector<fs::path> folders = {of_search};
   std::error_code none;
-  for (const char* parent : {"store/shrink", "."}) {
+  for (const fs::path& parent :
+       std::set<fs::path>{original.store / "shrink", "store/shrink", "."}) {
     for (const auto& entry : fs::directory_iterator(parent, none)) folders.push_back(entry.path());
   }
   std::erase_if(folders, [&](const fs::path& folder) {

@@ -5,6 +5,7 @@
 
 #include "harness/controller/plan/plan.h"
 #include "harness/shrink/original.h"
+#include "harness/shrink/places.h"
 
 namespace cleave {
 
@@ -15,10 +16,11 @@ struct TwoBuilds {
 };
 
 /// Throws UsageError if they cannot differ, or if the old build was overwritten and has no copy.
-TwoBuilds RequireTwoBuilds(const std::filesystem::path& run, const Plan& before, const Plan& after);
+TwoBuilds RequireTwoBuilds(const std::filesystem::path& run, const ProjectMove& move,
+                           const Plan& before, const Plan& after);
 
 /// The folder of the newest confirmed result of `cleave shrink` for this run; empty if there is
-/// none. It looks where a search puts it, in store/shrink, and in the working directory's folders.
-std::filesystem::path ShrunkFolderOf(const std::filesystem::path& run);
+/// none. It looks where a search puts it, in STORE/shrink, and in the working directory's folders.
+std::filesystem::path ShrunkFolderOf(const Original& original);
 
 }  // namespace cleave

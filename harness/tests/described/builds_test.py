@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 from unittest import mock
 
-from described_test import Case
+from described_test import CLEAVE, Case
 
 from scripted_test import run_and_report
 
@@ -165,6 +165,34 @@ class Fixes(BuildCase):
         self.assertIn("old build: failed 3 of 3\nnew build: failed 0 of 3\nfixed: ", said)
         self.cleave((0, 2), *search, "clean", "--budget", "1s")
         self.assertIn("has no finding", self.cleave(254, "replay", "clean"))
+
+    def test_a_downloaded_night_is_replayed_and_compared_in_another_checkout(self):
+        runner = self.folder / "runner"
+        self.build("runner", "broken")
+        self.describe("{dir}/kvd")
+        self.write("suite.json", {"tests": [
+            {"name": "kv", "args": " ".join(["kv.json", *CALM]), "seeds": [1]}]})
+        for name in "kv.json", "client.py", "suite.json":
+            (self.folder / name).rename(runner / name)
+        self.cleave(1, "suite", runner / "suite.json", "--output", runner / "night")
+        shutil.rmtree(self.folder / "cache")
+        laptop = runner.rename(self.folder / "laptop")
+        replay = [CLEAVE, "replay", "night/runs/kv/1", "--runs"]
+        said = subprocess.run([*replay, "1"], cwd=laptop, capture_output=True, text=True)
+        self.assertIn("failed 1 of 1", said.stdout, said.stderr)
+        self.assertIn(f"using {laptop} in place of the run's {runner}\n", said.stderr)
+        self.build("laptop", "fixed")
+        said = subprocess.run([*replay, "3", "--compare"], cwd=laptop, capture_output=True,
+                              text=True)
+        self.assertIn("\nfixed: ", said.stdout, said.stderr)
+
+    def test_a_replay_goes_to_the_store_of_its_run(self):
+        self.build(".", "broken")
+        self.describe("./kvd")
+        self.run_kv(1, "--store", "runs")
+        self.assertIn("runs: runs/replay/", self.cleave(1, "replay", "runs/latest", "--runs", "1"))
+        self.cleave(1, "replay", "runs/replay/latest/runs/1", "--runs", "1")
+        self.assertFalse((self.folder / "store").exists())
 
     def test_bin_replaces_a_program_that_the_file_names_by_its_path(self):
         self.build(".", "broken")
