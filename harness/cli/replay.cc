@@ -206,7 +206,7 @@ std::string AdviceOnComparison(const FixVerdict& verdict, bool out_of_budget) {
 
 /// Makes the runs of both builds. Returns whether the budget or a signal has ended them.
 bool PlayComparison(const Original& original, const Rerun& rerun, Replays& old_build,
-                    Replays& new_build, Comparison* comparison) {
+                    Replays& new_build, FixComparison* comparison) {
   for (Replays* build : {&old_build, &new_build}) {
     if (original.brief) build->trials().Possible(*original.brief);
   }
@@ -217,7 +217,7 @@ bool PlayComparison(const Original& original, const Rerun& rerun, Replays& old_b
     cut = new_build.trials().Now() >= rerun.limits.budget;
     if (cut || comparison->Settled()) pool.Stop();
     while (pool.HasRoom(comparison->jobs)) {
-      Comparison::Build* const build = comparison->Next();
+      FixComparison::Build* const build = comparison->Next();
       if (build == nullptr) return;
       Replays* const replays = build == &comparison->old_build ? &old_build : &new_build;
       const bool brief = original.brief && build->Begun() < comparison->brief_runs;
@@ -246,7 +246,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
       (until_clear ? "on each build until the answer is clear"
                    : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +
       ": " + SizeInWords(original.brief.value_or(original.replay)) + ".");
-  Comparison comparison{until_clear ? 0 : rerun.limits.fresh_runs, rerun.limits.jobs};
+  FixComparison comparison{until_clear ? 0 : rerun.limits.fresh_runs, rerun.limits.jobs};
   bool cut = false;
   try {
     cut = PlayComparison(original, rerun, old_build, new_build, &comparison);
@@ -258,7 +258,7 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
   }
 
   const FixVerdict verdict = comparison.Verdict();
-  const auto ending = [&](const Comparison::Build& build) {
+  const auto ending = [&](const FixComparison::Build& build) {
     const size_t planned = std::max(until_clear ? kFailuresThatSettle : 0, comparison.runs);
     const size_t done = build.Decided();
     return ReplayEnding(build.ends, done, cut ? std::max(done, planned) : done);

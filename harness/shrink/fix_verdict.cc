@@ -99,9 +99,9 @@ FixVerdict JudgeFixSoFar(ReplayEnds old_build, ReplayEnds new_build) {
   return JudgeFixBy(luck, std::move(old_build), std::move(new_build));
 }
 
-size_t Comparison::Build::Decided() const { return RunsIn(ends); }
+size_t FixComparison::Build::Decided() const { return RunsIn(ends); }
 
-Comparison::Build* Comparison::Next() {
+FixComparison::Build* FixComparison::Next() {
   using enum TrialEnd;
   // The load may have caused an undecided run, so each one takes a job away.
   const size_t undecided = old_build.Count(kUndecided) + new_build.Count(kUndecided);
@@ -127,7 +127,7 @@ Comparison::Build* Comparison::Next() {
   return share(new_build) <= share(old_build) ? &new_build : &old_build;
 }
 
-bool Comparison::Settled() const {
+bool FixComparison::Settled() const {
   const auto hopeless = [this](const Build& build) {
     const size_t planned = runs > 0 ? runs : kFailuresThatSettle;
     return build.Count(TrialEnd::kUndecided) > std::max(build.Decided(), planned);
@@ -138,7 +138,7 @@ bool Comparison::Settled() const {
          (runs == 0 && failed && old_build.Decided() > 0);
 }
 
-FixVerdict Comparison::Verdict() const {
+FixVerdict FixComparison::Verdict() const {
   return (runs == 0 ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
 }
 

@@ -37,7 +37,7 @@ inline constexpr size_t kFailuresThatSettle = 5;
 
 /// Chooses the runs of a comparison. Each build gets half of the jobs, so that both have the same
 /// time and meet the same load. An undecided run is repeated.
-struct Comparison {
+struct FixComparison {
   struct Build {
     ReplayEnds ends;
     size_t running = 0;

@@ -39,10 +39,10 @@ TEST(JudgeFix, TooFewRunsAreNotCalledARareFailure) {
 }
 
 /// Plays a comparison in which a failure ends its run sooner. `end` gets whether the build is new.
-Comparison Played(Comparison comparison, const std::function<TrialEnd(bool)>& end) {
-  std::multimap<int, std::pair<Comparison::Build*, TrialEnd>> running;
+FixComparison Played(FixComparison comparison, const std::function<TrialEnd(bool)>& end) {
+  std::multimap<int, std::pair<FixComparison::Build*, TrialEnd>> running;
   for (int now = 0;; running.erase(running.begin())) {
-    while (Comparison::Build* build = comparison.Next()) {
+    while (FixComparison::Build* build = comparison.Next()) {
       const TrialEnd result = end(build == &comparison.new_build);
       running.insert({now + (result == kFailed ? 1 : 5), {build, result}});
       ++build->running;
@@ -69,9 +69,9 @@ double ShareCalledFixed(double old_rate, double new_rate, size_t jobs) {
 }
 
 TEST(JudgeFix, BothBuildsShareTheJobsAndTheNewOneBegins) {
-  Comparison comparison{.jobs = 5};
+  FixComparison comparison{.jobs = 5};
   EXPECT_EQ(comparison.Next(), &comparison.new_build);
-  while (Comparison::Build* build = comparison.Next()) ++build->running;
+  while (FixComparison::Build* build = comparison.Next()) ++build->running;
   EXPECT_EQ(comparison.new_build.running, 3U);
   EXPECT_EQ(comparison.old_build.running, 2U);
 }
@@ -79,7 +79,7 @@ TEST(JudgeFix, BothBuildsShareTheJobsAndTheNewOneBegins) {
 TEST(JudgeFix, AnUndecidedRunIsRepeated) {
   for (const size_t runs : {0, 5}) {
     int new_runs = 0;
-    const Comparison played = Played({runs, 2}, [&](bool is_new) {
+    const FixComparison played = Played({runs, 2}, [&](bool is_new) {
       return !is_new ? kFailed : ++new_runs == 1 ? kUndecided : kValid;
     });
     EXPECT_EQ(played.Verdict().Word(), "fixed");
@@ -98,7 +98,8 @@ TEST(JudgeFix, TheBriefTestEndsOnlyIfTheOldBuildMostlyPassesIt) {
 }
 
 TEST(JudgeFix, ABuildThatNeverServesEndsTheComparison) {
-  const Comparison played = Played({}, [](bool is_new) { return is_new ? kUndecided : kFailed; });
+  const FixComparison played =
+      Played({}, [](bool is_new) { return is_new ? kUndecided : kFailed; });
   EXPECT_THAT(played.Verdict().reason, testing::StartsWith("6 runs of the new build had no verd"));
 }
 
