@@ -55,15 +55,25 @@ TEST(Night, TheSameBuildIsNeverFixed) {
   std::vector nights = {BuiltNight({"ff"}, 1, 'a'), BuiltNight({"pp"}, 2, 'a')};
   for (NightRun& run : nights[1].runs) run.first.build.commit = "eeeeeeee";  // of a README
   EXPECT_EQ(LastChange(nights).change, "not seen");
-  EXPECT_EQ(LastChange(nights).history,
-            "The build is the same, so it is not fixed: 2 of 4 runs have failed.");
+  EXPECT_THAT(LastChange(nights).history,
+              HasSubstr("The build is the same, so it is not fixed: 2 of 4 runs have failed"));
   nights.push_back(BuiltNight({"pf"}, 3, 'a'));
-  EXPECT_THAT(LastChange(nights).history, HasSubstr("rare: 3 of 6 runs have failed"));
+  EXPECT_THAT(LastChange(nights).history, HasSubstr("to blame: 3 of 6 runs have failed"));
   // Half of the old build's runs have passed too.
   nights.push_back(BuiltNight({"pp"}, 4, 'b'));
   EXPECT_EQ(LastChange(nights).change, "not seen");
   nights.back() = BuiltNight({"pppp"}, 4, 'b');
   EXPECT_EQ(LastChange(nights).change, "fixed");
+}
+
+TEST(Night, AFailureThatWasNeverFixedIsNotBlamedOnTheNextCommit) {
+  std::vector nights = {BuiltNight({"pfp"}, 1, 'a'), BuiltNight({"ppp"}, 2, 'b'),
+                        BuiltNight({"ppf"}, 3, 'c')};
+  EXPECT_EQ(LastChange(nights).history,
+            "It is flaky, so no recent change need be to blame: 2 of 9 runs have failed, the first "
+            "of them with build aaaaaaaa (Change a) of 2026-11-01 01:17 UTC.");
+  nights[0] = BuiltNight({"fff"}, 1, 'a');
+  EXPECT_THAT(LastChange(nights).history, HasSubstr("It has failed since build cccccccc"));
 }
 
 TEST(Night, AnUnknownBuildIsNeverFixed) {
@@ -247,7 +257,9 @@ TEST(Trend, TheGridTellsARegressionAndItsFixFromAFlakyTest) {
   EXPECT_THAT(page, HasSubstr("|11-02 01:17|bbbbbbbb|Change b|"));
   EXPECT_THAT(page, HasSubstr("|t0|Broke with bbbbbbbb (Change b).|Fixed with cccccccc (Change c)."
                               "|6 of 15 runs failed.|✓ 3|✕ 3/3|✕ 3/3|✓ 3|✓ 3|"));
-  EXPECT_THAT(page, HasSubstr("|t1|Flaky: it passes and fails on one build.|2 of 15 runs failed."));
+  EXPECT_THAT(
+      page,
+      HasSubstr("|t1|Flaky: it fails on and off, without a fix in between.|2 of 15 runs failed."));
 }
 
 }  // namespace

@@ -16,37 +16,31 @@ struct GridRow {
   std::string name;
   std::string cells = {};
   std::vector<std::string> events = {};  // "Broke with 9c0d1e2."
+  size_t settled = 0;                    // how many of them are about failures that were fixed
   TestPast past = {};
   size_t failures = 0, decided = 0;  // of the nights in the grid
   bool fails_now = false;
 };
 
-constexpr char kFlaky[] = "Flaky: it passes and fails on one build.";
-
-/// Notes what the night changes. `row.past` does not have it yet.
+/// Adds the night to the row's past, and notes what it has changed.
 void NoteEvent(const TestNight& night, GridRow& row) {
-  const TestPast& past = row.past;
-  const bool failed = !past.broke.start.empty(), fails = night.failures > 0;
-  if (failed == fails || night.decided == 0) return;
-  const std::vector<std::string> parts = ChangedParts(past.same_build.build, night.build);
+  const TestPast before = row.past;
+  row.past.Add(night);
+  const bool failed = !before.broke.start.empty(), fails = !row.past.broke.start.empty();
+  if (failed == fails) return;
   const std::string when =
       night.build.Name().empty() ? "on " + night.start : "with " + night.build.Title();
-  const bool flaky = !row.events.empty() && row.events.back() == kFlaky;
-  std::string event = "Not seen again " + when + ", which may be luck.";
-  if (past.HasSameBuild(night)) {
-    // The build was blamed for a failure that comes and goes.
-    if (!fails && !past.passed_on_build && !flaky && past.broke.start == past.same_build.start)
-      row.events.pop_back();
-    event = kFlaky;
+  if (before.unfixed.failures == 0) row.settled = row.events.size();
+  if (row.past.flaky) {
+    row.events.resize(row.settled);  // A build may have been blamed for its first failure.
+    row.events.emplace_back("Flaky: it fails on and off, without a fix in between.");
   } else if (fails) {
-    event = (parts.empty() ? "Failed " : "Broke ") + when + ".";
-  } else if (past.IsFixedBy(night)) {
-    event = "Fixed " + when + ".";
+    const bool rebuilt = !ChangedParts(before.same_build.build, night.build).empty();
+    row.events.push_back((rebuilt ? "Broke " : "Failed ") + when + ".");
+  } else {
+    row.events.push_back(before.IsFixedBy(night) ? "Fixed " + when + "."
+                                                 : "Not seen " + when + ", which may be luck.");
   }
-  // A flaky test fails and passes with any build, so only a clear fix says something new.
-  if (flaky && fails && night.failures < night.decided) return;
-  if (flaky && !fails && !past.IsFixedBy(night)) return;
-  if (!flaky || event != kFlaky) row.events.push_back(event);
 }
 
 std::string GridCell(const TrendTest& test, const TestPast& past) {
@@ -85,7 +79,6 @@ std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first
         row.decided += test.result.decided;
       }
       NoteEvent(test.result, row);
-      row.past.Add(test.result);
     }
     row.fails_now = !row.past.broke.start.empty();
     rows.push_back(std::move(row));

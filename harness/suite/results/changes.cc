@@ -93,34 +93,30 @@ std::string DifferencesOf(const TestDigest& before, const TestDigest& now,
   return Join(parts, "; ");
 }
 
-std::string RateOfBuild(const TestNight& sum) {
-  return Grouped(sum.failures) + " of " + CountOf(sum.decided, "run");
-}
-
 /// Says which builds pass and fail. `past` does not have `tonight` yet.
 std::string HistoryOf(std::string_view change, const TestPast& past, const TestNight& tonight) {
-  TestPast whole = past;
-  whole.Add(tonight);
-  const std::string rate = RateOfBuild(whole.same_build) + " have failed.";
   if (change == "not judged") return "";
   if (change == "fixed") {
     return "It passes with " + tonight.Words() + ". It had failed since " + past.broke.Words() +
            ".";
   }
+  TestPast whole = past;
+  whole.Add(tonight);
+  const TestNight& sum = whole.unfixed.failures > 0 ? whole.unfixed : past.unfixed;
+  const std::string rate = Grouped(sum.failures) + " of " + CountOf(sum.decided, "run") +
+                           " have failed, the first of them " +
+                           (sum.build.Name().empty() ? "on " : "with ") + sum.Words() + ".";
   if (change == "not seen") {
     if (past.HasSameBuild(tonight)) return "The build is the same, so it is not fixed: " + rate;
-    if (ChangedParts(past.same_build.build, tonight.build).empty()) {
-      return "The builds are not known, so this may be luck.";
-    }
-    return "This may be luck, because the old build failed only " + RateOfBuild(past.same_build) +
-           ".";
+    const bool known = !ChangedParts(past.same_build.build, tonight.build).empty();
+    return (known ? "This may be luck: " : "The builds are not known, so this may be luck: ") +
+           rate;
   }
-  const TestNight &passed = whole.passed, &broke = whole.broke;
-  if (whole.passed_on_build) {
-    return "The same build has also passed, so the failure is rare: " + rate;
-  }
-  return "It has failed since " + broke.Words() + "." +
-         (passed.start.empty() ? "" : " It last passed with " + passed.Words() + ".");
+  if (whole.flaky && change == "new")
+    return "It is flaky, so no recent change need be to blame: " + rate;
+  return "It has failed since " + whole.broke.Words() + "." +
+         (whole.passed.start.empty() ? "" : " It last passed with " + whole.passed.Words() + ".") +
+         (whole.flaky ? " It is flaky: " + rate : "");
 }
 
 }  // namespace

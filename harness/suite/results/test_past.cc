@@ -12,6 +12,7 @@ void PastMembers(auto& past, const auto& visit) {
   visit("passed", past.passed);
   visit("broke", past.broke);
   visit("same_build", past.same_build);
+  visit("unfixed", past.unfixed);
 }
 
 }  // namespace
@@ -21,15 +22,22 @@ std::string TestNight::Words() const {
 }
 
 void TestPast::Add(const TestNight& night) {
+  constexpr size_t kRunsToForgetFailure = 100;
   if (night.decided == 0) return;
-  if (night.failures == 0) {
-    passed = night;
-    broke = {};
-  } else if (broke.start.empty()) {
-    broke = night;
+  const bool same = HasSameBuild(night), fails = night.failures > 0, failed = !broke.start.empty();
+  const bool fixed = failed && !fails && IsFixedBy(night);
+  if (fails != failed) flaky = flaky || same || (fails && unfixed.failures > 0);
+  if (fails && unfixed.failures == 0)
+    unfixed = {night.start, night.build, 0, same ? same_build.decided : 0};
+  unfixed.failures += night.failures;
+  unfixed.decided += night.decided;
+  if (fixed || (!fails && unfixed.decided > kRunsToForgetFailure * unfixed.failures)) {
+    unfixed = {};
+    flaky = false;
   }
-  const bool same = HasSameBuild(night);
-  passed_on_build = night.failures == 0 || (same && passed_on_build);
+  if (!fails) passed = night;
+  if (fails != failed) broke = fails ? night : TestNight();
+
   TestNight sum = night;
   if (same) {
     sum.start = same_build.start;
@@ -47,14 +55,13 @@ bool TestPast::HasSameBuild(const TestNight& night) const {
 
 bool TestPast::IsFixedBy(const TestNight& night) const {
   constexpr double kMostLuck = 0.1;
-  if (ChangedParts(same_build.build, night.build).empty()) return false;
-  const double rate =
-      static_cast<double>(same_build.failures) / static_cast<double>(same_build.decided);
+  if (unfixed.failures == 0 || ChangedParts(same_build.build, night.build).empty()) return false;
+  const double rate = static_cast<double>(unfixed.failures) / static_cast<double>(unfixed.decided);
   return std::pow(1 - rate, night.decided) <= kMostLuck;
 }
 
 Json ToJson(const TestPast& past) {
-  Json json = {{"passed_on_build", past.passed_on_build}};
+  Json json = {{"flaky", past.flaky}};
   PastMembers(past, [&json](const char* name, const TestNight& night) {
     if (night.start.empty()) return;
     json[name] = {{"start", night.start},
@@ -67,7 +74,7 @@ Json ToJson(const TestPast& past) {
 
 TestPast TestPastFromJson(const Json& json) {
   TestPast past;
-  past.passed_on_build = At(json, "passed_on_build") == true;
+  past.flaky = At(json, "flaky") == true;
   PastMembers(past, [&json](const char* name, TestNight& night) {
     const Json& stored = At(json, name);
     night = {TextAt(stored, "start"), TestedBuildFromJson(At(stored, "build")),

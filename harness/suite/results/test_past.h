@@ -19,16 +19,17 @@ struct TestNight {
 };
 
 struct TestPast {
-  TestNight passed;              // the last night without a failure
-  TestNight broke;               // the first failure since then
-  TestNight same_build;          // the sum of the latest nights, as long as they had one build
-  bool passed_on_build = false;  // in one of those nights
+  TestNight passed;      // the last night without a failure
+  TestNight broke;       // the first failure since then
+  TestNight same_build;  // the sum of the latest nights, as long as they had one build
+  TestNight unfixed;     // the first failure since the last fix, with the sum of all runs since
+  bool flaky = false;    // it has passed and failed without a fix
 
   /// Nights come in their order. One without a verdict changes nothing.
   void Add(const TestNight& night);
   bool HasSameBuild(const TestNight& night) const;
   /// Whether a night without a failure shows a fix. That needs a changed build, and more runs than
-  /// the old build would pass by luck.
+  /// would pass by luck.
   bool IsFixedBy(const TestNight& night) const;
 };
 
