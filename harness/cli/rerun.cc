@@ -14,6 +14,7 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/plan/plan_project.h"
 #include "harness/controller/run_plan.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
@@ -196,6 +197,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
     rerun.old_build = old.request;
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
+  FrozenProjectOf(plan);  // All runs test this build.
   if (old_plan) rerun.builds = RequireTwoBuilds(original->directory, move, *old_plan, plan);
   for (const std::string& note : rerun.builds.notes) {
     std::cerr << "cleave: note: " << Printable(note) << "\n";

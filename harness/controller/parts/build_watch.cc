@@ -206,7 +206,9 @@ class BuildWatch : public RecordPart {
   /// A start command may compile its program at each start, so a program must have another
   /// content. A script may have been half written for a moment, so any write to it counts.
   bool WasWritten(const fs::path& file, const std::string& hash) const {
-    if (ChangeTimeOf(file.c_str()) <= clients_began_ || IsFrozen(file)) return false;
+    if (ChangeTimeOf(file.c_str()) <= clients_began_) return false;
+    // Each failed run renews the times of the copies that stand for an old build.
+    if (IsFrozen(file) || ReplacedFiles().contains(file)) return false;
     return !IsBinaryProgram(file) || Sha256OfFile(file) != hash;
   }
 
@@ -222,6 +224,7 @@ class BuildWatch : public RecordPart {
     if (project_ != nullptr) {
       for (const auto& [path, file] : project_->files()) {
         if (file.kind != FrozenProject::File::kOnlyWatched) continue;
+        if (ReplacedFiles().contains(path)) continue;
         // Beside the frozen files, it must still be that of the command's beginning.
         const int64_t now = ChangeTimeOf(std::string(path).c_str());
         if (FrozenRoot().empty() ? now > clients_began_ : now != file.changed)

@@ -1,4 +1,5 @@
 """private_files_test.py CLEAVE [CLASS]: nodes with their own view of the user's files."""
+import glob
 import json
 import os
 import shutil
@@ -65,7 +66,7 @@ class Project(Case):
 
     def await_file(self, process, pattern):
         end = time.monotonic() + 120
-        while not list(self.top.glob(pattern)):
+        while not glob.glob(pattern, root_dir=self.top, recursive=True):
             if process.poll() is not None:
                 self.fail(process.stdout.read())
             self.assertLess(time.monotonic(), end)
@@ -122,7 +123,8 @@ class Views(Project):
         self.run_store(1, store("echo started >>old/file", nodes=2), *CALM)
 
     def test_a_rename_between_the_mounts_of_a_node_is_no_fault_of_the_store(self):
-        for source, code in ("old/made", 1), (f"{self.top}/tmp/made", 2):
+        other = "/tmp" if self.top.is_relative_to("/var/tmp") else "/var/tmp"
+        for source, code in ("old/made", 1), (f"{other}/made", 2):
             rename = f"{sys.executable} -c 'import os; os.rename(\"{source}\", \"new\")' || true"
             said = self.run_store(code, store(f"touch {source}; {rename}", nodes=2), *CALM)
             self.assertEqual("separate mounts" in said, code == 2, said)
@@ -174,10 +176,10 @@ class Edits(Project):
     def edit(self, code, file, name, *command):
         faults = self.write("faults.json", {"faults": RESTART})
         process = self.start(*(command or ["test", self.write("store.json", file)]), "--schedule",
-                             faults, "--time-limit", "6s", "--rate", "50", "--recovery-time", "3s")
+                             faults, "--time-limit", "8s", "--rate", "50", "--recovery-time", "3s")
         self.await_file(process, "home/kv/store/*/*/history.jsonl")
         history = next(self.folder.glob("store/*/*/history.jsonl"))
-        while '"ok"' not in history.read_text() and process.poll() is None:
+        while '"ok","f":"write"' not in history.read_text() and process.poll() is None:
             time.sleep(0.02)
         (self.folder / name).write_text("def half(")
         with (history.parent / "nodes/n1/server.log").open("a") as log:
@@ -193,7 +195,7 @@ class Edits(Project):
     def test_a_package_is_not_frozen_so_its_change_is_no_fault_of_the_store(self):
         (self.folder / "node_modules").mkdir()
         self.write("node_modules/part.py", "")
-        file = store(f"{sys.executable} node_modules/part.py")
+        file = store(f"PYTHONPATH=node_modules {sys.executable} -Bm part")
         self.assertIn("part.py has changed during", self.edit(2, file, "node_modules/part.py"))
         self.cleave(2, "check", "store/latest")
 
@@ -205,7 +207,7 @@ class Edits(Project):
     def test_all_runs_of_a_suite_test_one_build(self):
         self.write("store.json", store())
         self.write("suite.json", {"seeds": 3, "tests": [
-            {"name": "kv", "args": ["store.json", *FEW]}]})
+            {"name": "kv", "args": "store.json --nemesis none --ops 40 --op-timeout 30s"}]})
         process = self.start("suite", "suite.json", "--output", "layers")
         self.await_file(process, "home/kv/layers/night.json")
         self.write("journal_store.py", "def half(")
@@ -372,7 +374,8 @@ class Machines(Project):
               if (type && !strcmp(type, "tmpfs")) type = "ramfs";
               return syscall(SYS_mount, from, to, type, flags, data);
             }""")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", self.top / "old.so", source], check=True)
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", self.top / "old.so", self.folder / source],
+                       check=True)
         self.variables["LD_PRELOAD"] = str(self.top / "old.so")
         self.initializes("rm -r data; mkdir data", "data/journal")
 
