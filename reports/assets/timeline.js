@@ -159,7 +159,7 @@ const drawLabel = (context, i, y, left, right, until) => {
   if (Math.max(inside, behind) < 26) return;
   let text = ['', '\u2715 ', '? '][outcome] + describe(i);
   const needed = context.measureText(text).width, within = needed <= inside || inside >= behind;
-  const room = within ? inside : behind;
+  const room = Math.min(within ? inside : behind, needed);
   if (needed > room) text = text.slice(0, Math.max(Math.floor(text.length * room / needed) - 2, 1)) + '\u2026';
   context.fillStyle = within && outcome === 0 ? palette.surface : palette.ink;
   context.fillText(text, (within ? left : right) + margin, y, room);
@@ -261,8 +261,8 @@ const drawTimeline = () => {
     }
     if (!detailed) return drawDense(context, lane, y, height, width);
     for (let place = ranges[row][0]; place < ranges[row][1]; ++place) {
-      const next = place + 1 < lane.used ? xOf(run.call[lane.operations[place + 1]], width) : width;
-      drawOperation(context, lane.operations[place], y, height, width, Math.min(next, width));
+      const next = place + 1 < lane.used ? xOf(run.call[lane.operations[place + 1]], width) : Infinity;
+      drawOperation(context, lane.operations[place], y, height, width, next);
     }
   });
   drawGaps(context, laneLeft, width, shape.head, bottom - shape.head);

@@ -50,12 +50,9 @@ class Timeline(unittest.TestCase):
         events = [json.loads(line) for line in (folder / "history.jsonl").read_text().splitlines()]
         written = {f'write "{event["key"]}" {event["value"]}' for event in events
                    if event.get("f") == "write"}
-        labels = [[text for text in view if re.match(r"(. )?(read|write|cas) ", text)]
-                  for view in seen["views"]]
-        self.assertEqual(labels[0], [], "the whole run has no room for labels")
-        whole = max((view for view in labels if not any("…" in text for text in view)), key=len)
-        self.assertGreater(len(whole), 4, labels)
-        self.assertTrue(written & {text for view in labels for text in view}, labels)
+        labels = {text for view in seen["views"] for text in view}
+        self.assertGreater(len(written & labels), 1, labels)
+        self.assertTrue(any(re.fullmatch(r'read "\w+" = \w+', text) for text in labels), labels)
         self.assertIn("log line", seen["legend"])
 
     def test_two_clients_on_each_node_of_etcd(self):
