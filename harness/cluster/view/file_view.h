@@ -28,7 +28,7 @@ class FileView {
   /// The sizes of the node's own files, by their paths from the root of its disk.
   std::map<std::string, int64_t> StoredFiles() const;
   /// Says of a path below the node's disk whether Cleave has put it there, and the node has left it
-  /// alone. These are copies of the user's files, which belong in no result. Any thread may call it.
+  /// alone. Such copies of the user's files belong in no result. Any thread may call it.
   using PlantedFiles = std::function<bool(const std::filesystem::path&)>;
   PlantedFiles Planted() const;
   /// Does a task of the fault `damage`, whose files have the names of reports. It blocks.

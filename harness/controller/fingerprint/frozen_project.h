@@ -1,7 +1,7 @@
 // A copy of the user's project as it was when the command began. Nodes with private files see it
 // in front of the real folder, so the user may edit and build while a search goes on.
 //
-// The copy lies in an unnamed file in memory, so it never reaches a disk, and ends with the command.
+// The copy lies in an unnamed file in memory, so it reaches no disk, and ends with the command.
 // The command's children find it through an environment variable.
 #pragma once
 

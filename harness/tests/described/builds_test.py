@@ -313,7 +313,8 @@ class SuiteBuilds(BuildCase):
             subprocess.check_call([*git, "add", "bin"])
             subprocess.check_call([*git, "commit", "-qm", f"Make it {kind}"])
             for shard in 1, 2:
-                self.suite(code, "--shard", f"{shard}/2", "--seed", 1, "--output", f"{night}-{shard}")
+                self.suite(code, "--shard", f"{shard}/2", "--seed", 1,
+                           "--output", f"{night}-{shard}")
             against = ["--against", night - 1] if night else []
             self.cleave(code, "suite", "merge", f"{night}-1", f"{night}-2", "--output", night,
                         *against)
