@@ -93,7 +93,7 @@ class ShrinkSearch {
   /// per second. Confirm makes the winner reliable, by repeating it.
   bool ShortenStorm(const Scenario& scenario) {
     const Scenarios candidates =
-        Joined(LastRounds(original_, scenario), Handovers(original_, scenario));
+        NoLarger(Joined(LastRounds(original_, scenario), Handovers(original_, scenario)));
     const std::optional<Scenario> fastest = contest_.Fastest(candidates, EndOfAmplifying());
     if (!fastest) return false;
     return (steps_.empty() || TimeOf(*fastest) < TimeOf(best())) && Take(fastest);
@@ -257,6 +257,10 @@ class ShrinkSearch {
     if (candidates.empty()) return false;
     const double deadline = DeadlineBefore(options_.fresh_runs, 0.2);
     std::optional<Scenario> next = contest_.Winner(candidates, kFrequent, deadline);
+    // Without a result, the time for fresh runs is of no use.
+    if (contest_.TallyOf(MostFrequent(candidates)).failed == 0) {
+      contest_.Sample(candidates, options_.budget);
+    }
     if (!next) next = MostFrequent(candidates);
     next->change = "no larger than the run";
     return contest_.TallyOf(*next).failed > 0 && Take(next);

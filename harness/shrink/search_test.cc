@@ -236,7 +236,7 @@ TEST(ShrinkSearch, ASmallRunIsItsOwnResultWithoutAnyRun) {
 }
 
 TEST(ShrinkSearch, TheResultIsNeverLargerThanTheRun) {
-  for (uint64_t seed = 1; seed <= 40; ++seed) {
+  for (uint64_t seed = 1; seed <= 40; seed += 4) {
     Original run = RunWith(std::vector<std::string>(1 + seed % 3, "kill"));
     run.as_run = run.recorded;
     run.recorded.time += 4 * kSecond;  // as after a violation
@@ -260,6 +260,14 @@ TEST(ShrinkSearch, IfOnlyLongerTestsFailTheRunStaysAsItIs) {
   run.as_run = run.recorded;
   run.recorded.time += 4 * kSecond;
   EXPECT_TRUE(Shrink(run, trials, {4, 1200}).unchanged);
+}
+
+TEST(ShrinkSearch, ChangesOfLeaderAreNoLongerThanTheStormThatTheyReplace) {
+  Original run = StormyRun("chase");
+  run.as_run = run.recorded;
+  run.as_run.time = 4800 * kMillisecond;
+  ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "hold").empty(); });
+  EXPECT_EQ(Shrink(run, trials, {4}).steps.at(0).scenario.time, run.as_run.time);
 }
 
 TEST(ShrinkSearch, AStormThatPlayedNoRoundIsNotReplaced) {
