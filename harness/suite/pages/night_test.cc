@@ -58,7 +58,7 @@ TEST(Night, TheSameBuildIsNeverFixed) {
   EXPECT_THAT(LastChange(nights).history,
               HasSubstr("The build is the same, so it is not fixed: 2 of 4 runs have failed"));
   nights.push_back(BuiltNight({"pf"}, 3, 'a'));
-  EXPECT_THAT(LastChange(nights).history, HasSubstr("to blame: 3 of 6 runs have failed"));
+  EXPECT_THAT(LastChange(nights).history, HasSubstr("no build: 3 of 6 runs have failed"));
   // Half of the old build's runs have passed too.
   nights.push_back(BuiltNight({"pp"}, 4, 'b'));
   EXPECT_EQ(LastChange(nights).change, "not seen");
@@ -70,8 +70,8 @@ TEST(Night, AFailureThatWasNeverFixedIsNotBlamedOnTheNextCommit) {
   std::vector nights = {BuiltNight({"pfp"}, 1, 'a'), BuiltNight({"ppp"}, 2, 'b'),
                         BuiltNight({"ppf"}, 3, 'c')};
   EXPECT_EQ(LastChange(nights).history,
-            "It is flaky, so no recent change need be to blame: 2 of 9 runs have failed, the first "
-            "of them with build aaaaaaaa (Change a) of 2026-11-01 01:17 UTC.");
+            "It is flaky, so the results point to no build: 2 of 9 runs have failed, the first on "
+            "2026-11-01 01:17 UTC.");
   nights[0] = BuiltNight({"fff"}, 1, 'a');
   EXPECT_THAT(LastChange(nights).history, HasSubstr("It has failed since build cccccccc"));
 }
@@ -257,9 +257,7 @@ TEST(Trend, TheGridTellsARegressionAndItsFixFromAFlakyTest) {
   EXPECT_THAT(page, HasSubstr("|11-02 01:17|bbbbbbbb|Change b|"));
   EXPECT_THAT(page, HasSubstr("|t0|Broke with bbbbbbbb (Change b).|Fixed with cccccccc (Change c)."
                               "|6 of 15 runs failed.|✓ 3|✕ 3/3|✕ 3/3|✓ 3|✓ 3|"));
-  EXPECT_THAT(
-      page,
-      HasSubstr("|t1|Flaky: it fails on and off, without a fix in between.|2 of 15 runs failed."));
+  EXPECT_THAT(page, HasSubstr("|t1|Flaky: it both passes and fails.|2 of 15 runs failed."));
 }
 
 }  // namespace

@@ -166,8 +166,9 @@ std::string TrendPage(std::vector<TrendNight> nights) {
       "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) + ".</h1></div>" +
       kFilterOfTests + "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
-      "rate show its 95 % confidence interval. Known failures count, and runs without a verdict do "
-      "not. Times are medians over the runs of a suite run, with bars between the quartiles.</p>" +
+      "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
+      "verdict. Times are medians over the runs of a suite run, with bars between the "
+      "quartiles.</p>" +
       TrendsByTest(nights) + "</section><section id=\"nights\"><h2>Nights</h2>" +
       NightTable(nights) + "</section>";
   frame.footer = "Written by <code>cleave trend</code>.";

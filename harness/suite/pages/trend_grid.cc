@@ -33,7 +33,7 @@ void NoteEvent(const TestNight& night, GridRow& row) {
   if (before.unfixed.failures == 0) row.settled = row.events.size();
   if (row.past.flaky) {
     row.events.resize(row.settled);  // A build may have been blamed for its first failure.
-    row.events.emplace_back("Flaky: it fails on and off, without a fix in between.");
+    row.events.emplace_back("Flaky: it both passes and fails.");
   } else if (fails) {
     const bool rebuilt = !ChangedParts(before.same_build.build, night.build).empty();
     row.events.push_back((rebuilt ? "Broke " : "Failed ") + when + ".");
@@ -130,10 +130,10 @@ std::string TrendGrid(std::span<const TrendNight> nights) {
     for (const GridRow& row : rows) html += RowHtml(row);
     return html + "</tbody></table></div>";
   };
-  return "<p class=\"quiet\">✕ 1/3: one of three runs failed, and grey means that the failure has "
-         "a "
-         "ticket. ✓ 3: all three passed. ?: no verdict. A line before a cell marks a changed "
-         "build. Times are in UTC.</p>" +
+  return "<p class=\"quiet\">✓ 3: all three runs passed. ✕ 1/3: one of three failed. Grey: a known "
+         "failure. ?: no verdict. A vertical line means that the tested code has changed. Times "
+         "are "
+         "in UTC.</p>" +
          InParts(RowsOfGrid(nights, first), 50, table);
 }
 

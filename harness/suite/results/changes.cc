@@ -104,19 +104,18 @@ std::string HistoryOf(std::string_view change, const TestPast& past, const TestN
   whole.Add(tonight);
   const TestNight& sum = whole.unfixed.failures > 0 ? whole.unfixed : past.unfixed;
   const std::string rate = Grouped(sum.failures) + " of " + CountOf(sum.decided, "run") +
-                           " have failed, the first of them " +
-                           (sum.build.Name().empty() ? "on " : "with ") + sum.Words() + ".";
+                           " have failed, the first on " + sum.start + ".";
   if (change == "not seen") {
     if (past.HasSameBuild(tonight)) return "The build is the same, so it is not fixed: " + rate;
     const bool known = !ChangedParts(past.same_build.build, tonight.build).empty();
     return (known ? "This may be luck: " : "The builds are not known, so this may be luck: ") +
            rate;
   }
-  if (whole.flaky && change == "new")
-    return "It is flaky, so no recent change need be to blame: " + rate;
-  return "It has failed since " + whole.broke.Words() + "." +
-         (whole.passed.start.empty() ? "" : " It last passed with " + whole.passed.Words() + ".") +
-         (whole.flaky ? " It is flaky: " + rate : "");
+  const bool always = tonight.failures == tonight.decided && tonight.decided > 1;
+  if (whole.flaky && !always) return "It is flaky, so the results point to no build: " + rate;
+  return (whole.flaky ? "It was flaky before. " : "") +
+         ("It has failed since " + whole.broke.Words()) + "." +
+         (whole.passed.start.empty() ? "" : " It last passed with " + whole.passed.Words() + ".");
 }
 
 }  // namespace
