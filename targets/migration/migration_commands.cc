@@ -1,6 +1,7 @@
 // See migration_commands.h.
 #include "targets/migration/migration_commands.h"
 
+#include "targets/common/cache.h"
 #include "targets/common/programs.h"
 #include "targets/common/user/described_environment.h"
 #include "targets/migration/migration.h"
@@ -22,11 +23,27 @@ Placeholders ValuesOf(const MigrationDescription& description, const TargetOptio
   return values;
 }
 
+namespace {
+
+/// A step may use the libraries that `cleave install` has fetched for either store.
+std::map<std::string, std::string> EnvironmentOfSteps(const MigrationDescription& description,
+                                                      const std::string& bin) {
+  auto environment = DescribedEnvironment(description.environment, description.name, bin);
+  for (const std::string& store : {description.source, description.destination}) {
+    const std::filesystem::path modules = ProgramsFolder(store) / "node_modules";
+    if (std::error_code none; modules.is_absolute() && exists(modules, none)) {
+      environment["NODE_PATH"] += ":" + WithoutPlaceholders(modules);
+    }
+  }
+  return environment;
+}
+
+}  // namespace
+
 asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> description,
                                     Placeholders values, std::string folder) {
-  const DescribedCommands commands(
-      description->file, DescribedEnvironment(description->environment, description->name, folder),
-      description->hint);
+  const DescribedCommands commands(description->file, EnvironmentOfSteps(*description, folder),
+                                   description->hint);
   values.emplace("ip", "");
   for (const MigrationStep& step : description->Commands()) {
     commands.Argv(step.name, step.command, values);
@@ -39,9 +56,7 @@ MigrationCommands::MigrationCommands(std::shared_ptr<const MigrationDescription>
                                      const StoreSide& destination)
     : description_(std::move(description)),
       folder_(BinFolder(options, description_->settings)),
-      commands_(description_->file,
-                DescribedEnvironment(description_->environment, description_->name, folder_),
-                description_->hint),
+      commands_(description_->file, EnvironmentOfSteps(*description_, folder_), description_->hint),
       source_(source),
       destination_(destination),
       values_(ValuesOf(*description_, options)) {}

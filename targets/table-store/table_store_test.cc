@@ -8,6 +8,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/run/nodes/command.h"
+#include "targets/common/cache.h"
 #include "targets/common/install.h"
 #include "targets/common/user/user_target.h"
 #include "targets/testing/target_test_fixture.h"
@@ -53,7 +54,8 @@ class TableStoreTest : public TargetTestFixture {
 
 TEST_F(TableStoreTest, TheServerAnswersTheOfficialSdkAsTheServiceDoes) {
   const std::vector<std::string> argv = {"/usr/bin/env", "node", "--test", "server_test.js"};
-  const ChildOptions options = {argv, MinimalEnvironment("/"), kFolder, -1, -1, -1};
+  ChildOptions options = {argv, MinimalEnvironment("/"), kFolder, -1, -1, -1};
+  options.environment["NODE_PATH"] = ProgramsFolder("table-store") / "node_modules";
   const CommandResult result = Run(RunCommand(options, 120s));
   EXPECT_TRUE(result.succeeded) << result.ending << "\n" << result.output;
 }
