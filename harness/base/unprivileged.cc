@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <fstream>
 #include <string>
 
 namespace cleave {
@@ -22,11 +23,19 @@ int WriteProcFile(const char* path, const std::string& text) {
 
 }  // namespace
 
-int BecomeUnprivileged() {
+OutsideIds IdsOutside() {
+  const auto of_root = [](const char* map) {
+    uid_t inside = 1, outside = 0;
+    std::ifstream(map) >> inside >> outside;
+    return inside == 0 ? outside : 0;
+  };
+  return {of_root("/proc/self/uid_map"), of_root("/proc/self/gid_map")};
+}
+
+int BecomeUnprivileged(uid_t user, gid_t group) {
   // Read the ids before unshare: in the new namespace they are not mapped yet.
-  const std::string inside = std::to_string(kUnprivilegedUid) + " ";
-  const std::string uid_map = inside + std::to_string(geteuid()) + " 1";
-  const std::string gid_map = inside + std::to_string(getegid()) + " 1";
+  const std::string uid_map = std::to_string(user) + " " + std::to_string(geteuid()) + " 1";
+  const std::string gid_map = std::to_string(group) + " " + std::to_string(getegid()) + " 1";
   if (unshare(CLONE_NEWUSER) < 0) return errno;
   if (const int error = WriteProcFile("/proc/self/uid_map", uid_map)) return error;
   // A process may map its own group only after it has given up setgroups.

@@ -4,9 +4,11 @@
 #include <re2/re2.h>
 
 #include <iostream>
+#include <sstream>
 
 #include "harness/base/bad_usage.h"
 #include "harness/base/environment.h"
+#include "harness/base/folders.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/doctor/rehearsal.h"
 #include "harness/controller/run_plan.h"
@@ -44,6 +46,19 @@ void RequireCommands(const ReadmeCommands& commands) {
   }
 }
 
+/// Some managers of toolchains put a link below /run into PATH. It ends with the user's shell, and
+/// a node has a /run of its own.
+void ResolvePathThroughRun() {
+  std::vector<std::string> folders;
+  std::istringstream path(EnvironmentVariable("PATH"));
+  for (std::string folder; std::getline(path, folder, ':');) {
+    std::error_code none;
+    const std::string real = std::filesystem::canonical(folder, none);
+    folders.push_back(none || WhyHiddenFromNodes(folder).empty() ? folder : real);
+  }
+  if (!folders.empty()) setenv("PATH", Join(folders, ":").c_str(), 1);
+}
+
 Draft FirstDraft(const std::string& name, const ReadmeCommands& commands,
                  const StoreLayout& layout) {
   Draft draft = {std::filesystem::current_path(), commands.ports};
@@ -51,7 +66,10 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands,
   draft.json["ports"]["port"] = commands.ports;
   draft.comments["localhost"] = "Each node has its own network, and finds the others on localhost.";
   draft.json["private_files"] = true;
-  draft.comments["private_files"] = "Each node has its own view of your files, and changes none.";
+  draft.comments["private_files"] =
+      "Each node has its own overlay of your files, and changes none.";
+  draft.json["as_user"] = true;
+  if (layout.needs_dot_env) draft.json["env_file"] = ".env";
   draft.json["data_paths"] = Json::array();
   draft.comments["data_paths"] = "The servers write here. A run hides what you have there.";
   DraftStart(layout, &draft);
@@ -317,6 +335,7 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
   RequireCommands(commands);
   const std::string file = name + ".json";
   RequireFreeName(file);
+  ResolvePathThroughRun();
   const WatchedLines watched = LinesToWatch(commands);
   DraftRehearsals rehearsals(name, commands, plan_of);
   // A draft without real servers shows the mistakes in the other options before anything starts.

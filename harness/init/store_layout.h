@@ -41,6 +41,7 @@ struct StoreLayout {
   std::set<std::filesystem::path> inputs = {};  // files that the command reads, and no server
   std::vector<std::string> notes = {};
   bool in_order = false;
+  bool needs_dot_env = false;  // a variable is left out, because .env has it
   FirstOptions once = {};
 };
 

@@ -8,11 +8,13 @@
 #include <fstream>
 #include <iostream>
 
+#include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/init/watch/build_advice.h"
 #include "harness/init/watch/transcript.h"
 #include "harness/run/logins/secrets.h"
+#include "targets/common/user/dot_env.h"
 
 namespace cleave {
 namespace {
@@ -36,6 +38,26 @@ std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
   }
   if (commands.empty()) throw UsageError(file.string() + " has no command");
   return commands;
+}
+
+std::string ExportsOfDotEnv() {
+  std::string lines;
+  for (auto [name, value] : ParseDotEnv(ContentOfFile(".env"))) {
+    RE2::GlobalReplace(&value, "'", R"('\\'')");
+    lines.append("export ").append(name).append("='").append(value).append("'\n");
+  }
+  return lines;
+}
+
+/// A run keeps a server's output in a log of its own, so a single command needs no such folder.
+void DropOutputToMissingFolder(std::string* line) {
+  static const RE2 kOutput(R"(\s[12&]?>>?\s*([\w./-]+)/[^\s&/]+)");
+  std::string folder;
+  std::error_code none;
+  if (RE2::PartialMatch(*line, R"([;\n|]|&\s*[^>\d\s])")) return;
+  while (RE2::PartialMatch(*line, kOutput, &folder) && !std::filesystem::exists(folder, none)) {
+    RE2::Replace(line, kOutput, "");
+  }
 }
 
 std::vector<int> PortsInAddresses(const std::string& line) {
@@ -185,12 +207,12 @@ WatchedLines LinesToWatch(const ReadmeCommands& commands) {
     }
     if (has_ports && RE2::PartialMatch(line, R"((^|[^${])\{[a-z][\w.]*\})"))
       watched.can_serve = false;
+    DropOutputToMissingFolder(&line);
     RE2::GlobalReplace(&line, R"(^\{dir\}/)", "./");
     RE2::GlobalReplace(&line, R"(^\{home\}/)", "~/");
     if (!listed || (has_ports && RE2::PartialMatch(line, R"(\$\{?PORT\b)")))
       line.insert(0, "export PORT=" + port + "\n");
-    if (!listed && std::filesystem::is_regular_file(".env"))
-      line.insert(0, std::string(kLoadDotEnv) + "\n");
+    if (!listed) line.insert(0, ExportsOfDotEnv());
   }
   return watched;
 }

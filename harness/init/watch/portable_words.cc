@@ -11,6 +11,7 @@
 #include "harness/init/shell_line.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/programs.h"
+#include "targets/common/user/dot_env.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/common/user/private_fields.h"
 
@@ -30,7 +31,7 @@ bool IsFoundByNodes(const std::string& name, const fs::path& file) {
 }  // namespace
 
 PortableWords::PortableWords(const SeenStart& seen, std::string typed, StoreLayout* layout)
-    : typed_(std::move(typed)), dot_env_(ContentOfFile(".env")), layout_(*layout) {
+    : typed_(std::move(typed)), dot_env_(ParseDotEnv(ContentOfFile(".env"))), layout_(*layout) {
   if (seen.programs.empty()) return;
   inherited_ = seen.programs.front().variables;
   std::string scripts = typed_;
@@ -68,6 +69,24 @@ std::string PortableWords::SourcesOf(const SeenProgram& program) const {
     if (std::error_code none; file_size(path, none) <= kLargestSource) text += ContentOfFile(path);
   }
   return text;
+}
+
+/// A program finds its own installation without a variable. Many variables name the project's
+/// folder or one above it, so that counts only in a list to be searched, such as PYTHONPATH.
+bool PortableWords::LeadsToFilesOf(const SeenProgram& program, const std::string& name,
+                                   const std::string& value) const {
+  std::istringstream places(value);
+  for (std::string place; std::getline(places, place, ':');) {
+    if (place.ends_with("/*")) place.pop_back();  // as in CLASSPATH
+    if (!place.starts_with('/') || LiesIn(program.executable, place)) continue;
+    if (LiesIn(folder_, place) && !name.ends_with("PATH")) continue;
+    const auto is_file_there = [&place](const fs::path& path) {
+      std::error_code none;
+      return LiesIn(path, place) && is_regular_file(path, none);
+    };
+    if (std::ranges::any_of(program.opened, is_file_there)) return true;
+  }
+  return false;
 }
 
 bool PortableWords::HasSecret(const std::string& text) const {
@@ -132,18 +151,17 @@ std::vector<std::string> PortableWords::VariablesOf(const SeenProgram& program) 
     if (name == "NODE" && program.variables.contains("npm_execpath") && value.starts_with('/'))
       continue;
     const std::string quoted = RE2::QuoteMeta(name);
-    std::string assignment = R"((?m)^\s*(export\s+)?)" + quoted;
-    assignment += R"( *= *["']?)" + RE2::QuoteMeta(value) + R"(["']?\s*(#.*)?$)";
-    if (RE2::PartialMatch(dot_env_, assignment)) {
-      needs_dot_env_ = true;
+    if (dot_env_.contains(name) && dot_env_.at(name) == value) {
+      layout_.needs_dot_env = true;
       continue;
     }
     if (inherited || RE2::FullMatch(name, kOfLauncher)) {
       const bool typed = RE2::PartialMatch(typed_, "\\b" + quoted + "=");
       const bool read = program.read_by_shim.contains(name) ||
                         RE2::PartialMatch(sources, R"((["']|env\.))" + quoted + "\\b");
-      if (!typed && !read) continue;
-      if (!typed && inherited && MayBeSecret(value)) secrets_.emplace(value, name);
+      const bool of_paths = inherited && LeadsToFilesOf(program, name, value);
+      if (!typed && !read && !of_paths) continue;
+      if (!typed && !of_paths && inherited && MayBeSecret(value)) secrets_.emplace(value, name);
     }
     variables.push_back(name);
     variables.back() += "=" + value;

@@ -22,20 +22,20 @@ class PortableWords {
   /// Its words, with a program that a node's PATH finds.
   std::vector<std::string> CommandOf(const SeenProgram& program) const;
   /// NAME=VALUE for what the command has set, and for those variables of the user's that the
-  /// program's sources or its shim name.
+  /// program's sources or its shim name, or that lead to files which it has opened.
   std::vector<std::string> VariablesOf(const SeenProgram& program);
-  /// Whether VariablesOf has left out a variable because .env has it.
-  bool needs_dot_env() const { return needs_dot_env_; }
 
  private:
   std::string SourcesOf(const SeenProgram& program) const;
+  bool LeadsToFilesOf(const SeenProgram& program, const std::string& name,
+                      const std::string& value) const;
 
   const std::filesystem::path folder_ = std::filesystem::current_path();
-  const std::string typed_, dot_env_;
+  const std::string typed_;
+  const VariableValues dot_env_;
   VariableValues inherited_;
   std::map<std::string, std::string, std::greater<>> secrets_;  // names; a prefix comes later
   StoreLayout& layout_;
-  bool needs_dot_env_ = false;
 };
 
 }  // namespace cleave

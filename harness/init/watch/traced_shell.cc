@@ -18,6 +18,7 @@
 #include <cstring>
 
 #include "harness/base/read_file.h"
+#include "harness/base/unprivileged.h"
 
 namespace cleave {
 namespace {
@@ -83,6 +84,9 @@ void StopAtWatchedCalls() {
     if (Checked(fork(), "fork") != 0) continue;
     setsid();
     signal(SIGCHLD, SIG_DFL);
+    if (const OutsideIds ids = IdsOutside(); ids.user != 0) {
+      if (const int error = BecomeUnprivileged(ids.user, ids.group)) ThrowErrno("unshare", error);
+    }
     StopAtWatchedCalls();
     // As an argument, the line would match its own `pkill -f`.
     setenv("CLEAVE_LINE", line.c_str(), 1);

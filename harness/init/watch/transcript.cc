@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/environment.h"
 #include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
@@ -28,13 +29,10 @@ class StartTranscript {
 
   StoreLayout Write(const std::vector<std::string>& setup) {
     for (const ChosenProgram& node : nodes_) AddNode(node);
-    if (words_.needs_dot_env()) layout_.preparation.emplace_back(kLoadDotEnv);
     AddFolders();
     AddInputs();
     if (setup.empty()) AddCalls();
     for (const std::string& line : setup) AddTypedCall(line);
-    if (!layout_.setup.empty() && words_.needs_dot_env())
-      layout_.setup.insert(layout_.setup.begin(), kLoadDotEnv);
     for (const int program : seen_.unfinished) {
       if (InNode(program) || StartsNode(program)) continue;
       layout_.notes.push_back(Name(program) +
@@ -74,10 +72,31 @@ class StartTranscript {
     }
   }
 
+  /// The folders of the user's PATH in which the server has found programs, and then a node's own.
+  /// "" if it has needed only those.
+  std::string PathOfNode(int server) const {
+    const std::string usual = MinimalEnvironment({}).at("PATH");
+    std::set<fs::path> used;
+    for (int i = server + 1; i < std::ssize(seen_.programs); ++i) {
+      const SeenProgram& part = seen_.programs[i];
+      if (seen_.Descends(i, server) && part.words.front().find('/') == std::string::npos)
+        used.insert(part.file.parent_path());
+    }
+    std::string path;
+    std::istringstream folders(EnvironmentVariable("PATH"));
+    for (std::string folder; std::getline(folders, folder, ':');) {
+      const bool is_usual = (":" + usual + ":").find(":" + folder + ":") != std::string::npos;
+      if (used.erase(folder) > 0 && !is_usual) path += folder + ":";
+    }
+    return path.empty() ? "" : path + usual;
+  }
+
   void AddNode(const ChosenProgram& chosen) {
     const SeenProgram& program = seen_.programs[chosen.program];
     NodeLayout node = {chosen.port};
     for (const auto& one : words_.VariablesOf(program)) node.variables.push_back(words_.Word(one));
+    if (const std::string path = PathOfNode(chosen.program); !path.empty())
+      node.variables.push_back(words_.Word("PATH=" + path));
     for (const auto& one : words_.CommandOf(program)) node.words.push_back(words_.Word(one));
     if (program.folder != fs::current_path())
       node.folder = words_.Word(words_.Path(program.folder));

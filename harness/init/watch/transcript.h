@@ -7,10 +7,6 @@
 
 namespace cleave {
 
-/// Exports the variables of .env, which may have unquoted blanks and the line ends of Windows.
-inline constexpr const char* kLoadDotEnv =
-    R"sh(set -a; eval "$(sed -E 's/\r$//; s/^(\w+) *= *([^"\x27#]*)$/\1="\2"/' .env)"; set +a)sh";
-
 struct ChosenProgram {
   int program, port;
 };

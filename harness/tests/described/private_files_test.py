@@ -386,13 +386,30 @@ class Machines(Project):
         self.initializes("rm -r $TMPDIR/kv; mkdir $TMPDIR/kv; exec >$TMPDIR/file", "$TMPDIR/kv/j")
 
     def test_the_project_belongs_to_a_second_group(self):
+        self.become_user()
+        subprocess.run(["chgrp", "-R", "4712", self.folder], check=True)
+        self.initializes("touch old/new; echo >>old/file", "data/journal")
+
+    def become_user(self):
         if os.getuid() != 0:
             self.skipTest("it needs root")
         self.program = shutil.copy(CLEAVE, self.top / "cleave")
         subprocess.run(["chown", "-R", "4711:4711", self.top], check=True)
-        subprocess.run(["chgrp", "-R", "4712", self.folder], check=True)
         self.prefix = ["setpriv", "--reuid=4711", "--regid=4711", "--groups=4712"]
-        self.initializes("touch old/new; echo >>old/file", "data/journal")
+
+    def test_a_server_sees_the_users_id_libraries_and_toolchain(self):
+        server = (self.folder / "journal_store.py").read_text()
+        self.write("journal_store.py", "import codec, os; assert os.getuid() == 4711\n"
+                                       "assert os.system('tool') == 0\n" + server)
+        (self.top / "home/.kv/codec.py").touch()
+        (self.top / "home/.kv/tool").symlink_to("/bin/true")
+        self.become_user()
+        self.variables |= {"PYTHONPATH": f"{self.top}/home/.kv", "PATH": "/run/shell:/usr/bin"}
+        self.prefix[:0] = ["unshare", "-m", "sh", "-ec",
+                           'mount -t tmpfs none /run; ln -s ~/.kv /run/shell; exec "$@"', "-"]
+        self.initializes("", "data/journal")
+        self.variables["PYTHONPATH"] = ""
+        self.cleave(0, "test", "kv.json", *FEW)
 
 
 @unittest.skipUnless(HAS_FUSE, "this user cannot open /dev/fuse")

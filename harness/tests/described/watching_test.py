@@ -65,13 +65,17 @@ class Scripts(Watched):
             assert sys.argv[2:] == ["a", "b", "kv.py", "c", "d"] and os.environ["MINE"] == "1"
             assert os.environ["PORT"] == "9001" and os.environ["FLAGS"] == "a b"
             if os.fork() == 0: serve()""")
-        self.write(".env", "FLAGS=a b\r\n")
+        self.write(".env", "NOTE=it's\nFLAGS=a b # for production\r\n")
         self.write("Procfile", f"kv: exec {KV} ${{PORT:-1}} $FLAGS *.py {{c,d}}")
         with mock.patch.dict(os.environ, MINE="1"):
             self.init(0, "--ports", 9001, "--procfile", "Procfile",
                       "--setup", "curl -f localhost:9001/greeted -d 1")
         self.verdict()
         self.assertTrue(list(self.folder.glob("store/latest/nodes/n1/data/root/**/greeted")))
+
+    def test_the_output_of_a_single_command_needs_no_folder(self):
+        self.store()
+        self.init(0, "--ports", 9001, "--start", f"{KV} {{port}} >logs/n1.log 2>&1 &")
 
     def test_a_script_stays_if_its_server_cannot_start_without_it(self):
         self.store("os.remove('link'); DATA = Path(sys.argv[2]); serve()")

@@ -8,6 +8,7 @@
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/environment.h"
+#include "harness/base/unprivileged.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/store_missing.h"
 #include "targets/common/user/requests/send_probe.h"
@@ -105,7 +106,13 @@ ChildOptions DescribedCommands::OnController(const std::string& field,
     const bool apart = field.starts_with("client") && !clients_see_node_files_;
     environment[kViewVariable] = apart ? kClientsView : values.at("node");
   }
-  return {Argv(field, command, values), std::move(environment), file_.parent_path(), -1, -1, -1};
+  std::vector<std::string> argv = Argv(field, command, values);
+  if (environment.erase(kAsUserVariable) > 0 && IdsOutside().user != 0) {
+    const OutsideIds ids = IdsOutside();
+    argv.insert(argv.begin(), {"/usr/bin/unshare", "--map-user=" + std::to_string(ids.user),
+                               "--map-group=" + std::to_string(ids.group), "--"});
+  }
+  return {std::move(argv), std::move(environment), file_.parent_path(), -1, -1, -1};
 }
 
 asio::awaitable<void> DescribedCommands::RequireCheck(const std::vector<std::string>& check,

@@ -6,6 +6,10 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/read_file.h"
+#include "harness/base/unprivileged.h"
+#include "harness/run/logins/secrets.h"
+#include "targets/common/user/dot_env.h"
 
 namespace cleave {
 namespace {
@@ -23,6 +27,19 @@ std::vector<std::filesystem::path> ReadViewPaths(const DescriptionReader& in, co
   return paths;
 }
 
+/// The target file is committed and stored with each run, so it has only the file's name.
+void ReadEnvFile(const DescriptionReader& in, UserDescription* out) {
+  const std::filesystem::path file = out->file.parent_path() / in.Text("env_file", "");
+  if (std::error_code none; !is_regular_file(file, none)) {
+    in.Fail("\"env_file\": there is no file " + file.string());
+  }
+  for (const auto& [name, value] : ParseDotEnv(ContentOfFile(file))) {
+    if (IsSecretName(name)) AddSecret(value);
+    for (const std::string& part : SecretsIn(value)) AddSecret(part);
+    out->environment.emplace(name, WithoutPlaceholders(value));
+  }
+}
+
 }  // namespace
 
 std::filesystem::path HomeOfUser() {
@@ -35,6 +52,8 @@ std::filesystem::path HomeOfUser() {
 }
 
 void ReadPrivateFields(const DescriptionReader& in, UserDescription* out) {
+  if (in.Flag("as_user") && !in.Flag("not_root")) out->environment[kAsUserVariable] = "1";
+  if (in.Find("env_file") != nullptr) ReadEnvFile(in, out);
   if (!in.Flag("private_files")) {
     for (const std::string field : {"data_paths", "shared_paths", "clients_see_node_files"}) {
       if (in.Find(field) != nullptr) in.Fail('"' + field + R"(" needs "private_files": true)");
