@@ -10,10 +10,13 @@
 #include "harness/base/environment.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/test_arguments.h"
+#include "harness/controller/screen/wrapped.h"
 #include "harness/init/init_store.h"
 #include "targets/registry.h"
+#include "workloads/registry.h"
 
 namespace cleave {
 namespace {
@@ -166,11 +169,33 @@ int InitWorkload(const InitArguments& arguments) {
   return 0;
 }
 
+Plan PlanWithoutFaults(const std::string& file, std::vector<std::string> words = {}) {
+  words.insert(words.end(), {file, "--nemesis", "none"});
+  return MakePlan(ToTestOptions(ParseTestWords(words)));
+}
+
+std::vector<std::string> WorkloadsOfFile(const std::string& file) {
+  std::vector<std::string> names;
+  for (const WorkloadInfo& workload : Workloads()) {
+    try {
+      PlanWithoutFaults(file, {"--workload", workload.name});
+      names.emplace_back(workload.name);
+    } catch (const UsageError&) {
+      continue;  // The client lacks its data type.
+    }
+  }
+  return names;
+}
+
 int InitFromReadme(const InitArguments& arguments) {
   RequireStoreName(arguments.folder);
-  return InitFromCommands(arguments.folder, arguments.readme, [](const std::string& file) {
-    return MakePlan(ToTestOptions(ParseTestWords({file, "--nemesis", "none"})));
-  });
+  const int code = InitFromCommands(arguments.folder, arguments.readme,
+                                    [](const auto& file) { return PlanWithoutFaults(file); });
+  if (code != 0 || arguments.readme.client.empty()) return code;
+  std::cout << Wrapped("Its client has these workloads for --workload: " +
+                       Join(WorkloadsOfFile(arguments.folder + ".json")) +
+                       ". A run says if the store refuses one.\n");
+  return 0;
 }
 
 std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* readme) {
@@ -192,6 +217,11 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
                        "writes {value} to {key}: curl, or your own client")
           ->type_name("COMMAND"),
       command->add_option("--read", readme->read, "reads {key}")->type_name("COMMAND"),
+      command
+          ->add_option("--client", readme->client,
+                       "instead of --write and --read: a URL of postgres, mysql, redis or etcd, "
+                       "or your own client program")
+          ->type_name("URL|COMMAND"),
       command->add_option("--delete", readme->remove, "deletes {key}")->type_name("COMMAND"),
       command->add_option("--status", readme->status, "shows a node's role and term")
           ->type_name("COMMAND"),
@@ -203,6 +233,7 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->type_name("MODEL")};
   for (CLI::Option* option : options)
     option->allow_extra_args(false)->excludes("--workload", "--language");
+  command->get_option("--client")->excludes("--write", "--read", "--delete", "--status");
   return options;
 }
 

@@ -67,7 +67,9 @@ class CurlTranslator {
         continue;
       }
       const bool is_long = word.starts_with("--");
-      const CurlOption& option = Find(is_long ? word : word.substr(0, 2));
+      const CurlOption* const found = Find(is_long ? word : word.substr(0, 2));
+      if (found == nullptr) return nullptr;
+      const CurlOption& option = *found;
       std::string rest = is_long ? "" : word.substr(2);
       if (option.has_value && rest.empty()) {
         words.pop_front();
@@ -81,13 +83,12 @@ class CurlTranslator {
   }
 
  private:
-  static const CurlOption& Find(const std::string& word) {
+  static const CurlOption* Find(const std::string& word) {
     for (const CurlOption& option : kCurlOptions) {
       if (word == std::string("--") + option.name || word == std::string{'-', option.letter})
-        return option;
+        return &option;
     }
-    throw UsageError("Cleave cannot translate curl's option " + word +
-                     ": leave it out, or write the request as docs/reference/requests.md says");
+    return nullptr;
   }
 
   void Take(const std::string& name, const std::string& value) {
@@ -192,6 +193,10 @@ class CurlTranslator {
 }  // namespace
 
 Json RequestOfCurl(const std::vector<std::string>& words, Draft* draft) {
+  for (const std::string& word : words) {
+    if (!word.starts_with("--retry")) continue;
+    throw UsageError("with curl's " + word + ", a write may take effect twice: leave it out");
+  }
   return CurlTranslator(draft).Translate({words.begin(), words.end()});
 }
 

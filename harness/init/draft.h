@@ -19,7 +19,7 @@ struct Draft {
   std::vector<std::string> notes = {};               // for the user, before anything starts
   std::vector<std::string> offers = {};  // lines of comment, with keys that the user may want
   std::set<std::filesystem::path> inputs = {};  // of the start command; these are no data
-  bool has_rules = false;  // an experiment has shown what the responses to reads and writes mean
+  bool has_rules = false;  // the file says what the responses to reads and writes mean
 
   /// Ignores a note that it has already.
   void Note(const std::string& note);
@@ -31,7 +31,10 @@ struct Draft {
 /// The request that does what this command line does, on any node.
 Json DraftRequest(const std::string& line, Draft* draft);
 
-/// The same for the words of these two commands.
+/// Sets "client" to one of Cleave's own clients by its URL, or to a program of the user's.
+void DraftClient(const std::string& url_or_command, Draft* draft);
+
+/// DraftRequest for the words of these two commands. Null if only curl itself can do it.
 Json RequestOfGrpcurl(const std::vector<std::string>& words, Draft* draft);
 Json RequestOfCurl(const std::vector<std::string>& words, Draft* draft);
 

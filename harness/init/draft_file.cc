@@ -27,7 +27,8 @@ void ReplaceUsersPaths(const std::string& folder, bool in_command, Json* json) {
   if (json->is_structured()) {
     for (const auto& part : json->items()) {
       if (part.key() == "files") continue;  // These are lines of text, and no paths.
-      const bool command = in_command || part.key() == "start" || part.key() == "command";
+      const bool command = in_command || part.key() == "start" || part.key() == "command" ||
+                           (part.key() == "client" && part.value().is_array());
       ReplaceUsersPaths(folder, command, &part.value());
     }
   }

@@ -1,9 +1,12 @@
 // Turns the command line of a client into a request that can go to any node.
+#include <pwd.h>
 #include <re2/re2.h>
+#include <unistd.h>
 
 #include <algorithm>
 
 #include "harness/base/suggest.h"
+#include "harness/base/unprivileged.h"
 #include "harness/base/words.h"
 #include "harness/init/draft.h"
 #include "harness/init/shell_line.h"
@@ -13,6 +16,12 @@ namespace {
 
 std::string NameOfProgram(const ShellCommand& command) {
   return std::filesystem::path(command.words.front()).filename();
+}
+
+std::string NameOfUser() {
+  const uid_t outside = IdsOutside().user;
+  const passwd* const account = getpwuid(outside != 0 ? outside : getuid());
+  return account != nullptr ? account->pw_name : "postgres";
 }
 
 /// The lines that `echo` or `printf` prints.
@@ -58,6 +67,36 @@ Json CommandForAnyNode(const ShellCommand& command, Draft* draft, std::string* i
 
 }  // namespace
 
+void DraftClient(const std::string& url_or_command, Draft* draft) {
+  static const RE2 kUrl(R"((\w+://(?:[^@/]*@)?)([^/?]*)(.*))");
+  static const RE2 kLocal(R"((?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\]|\{ip\}):(\d+|\{port\}))");
+  std::set<std::string> secrets;
+  const bool is_url = RE2::PartialMatch(url_or_command, R"(^\w+://)");
+  const std::vector<ShellCommand> commands =
+      SplitShellLine(is_url ? '"' + url_or_command + '"' : url_or_command, &secrets);
+  if (commands.size() > 1) throw UsageError("--client must be a URL or one program, and no pipe");
+  for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
+  if (!is_url) {
+    draft->json["offers"]["register"] = {"read", "write"};
+    draft->comments["offers"] = "Add what else your client does: see docs/reference/clients.md.";
+    draft->json["client"] = CommandForAnyNode(commands[0], draft);
+    return;
+  }
+  std::string start, address, rest, port;
+  RE2::FullMatch(commands[0].words[0], kUrl, &start, &address, &rest);
+  if (!RE2::FullMatch(address, kLocal, &port)) {
+    throw UsageError("the URL of --client must name a port on localhost, and has '" + address +
+                     "'. For a store that runs already, use `cleave test --connect`");
+  }
+  const auto is_named = [&port](int one) { return std::to_string(one) == port; };
+  if (port != "{port}" && std::ranges::none_of(draft->ports, is_named)) {
+    throw UsageError("--client names port " + port + ", which is not among --ports");
+  }
+  // A PostgreSQL client logs in as the user, unless the URL names another one.
+  if (start.starts_with("postgres") && !start.ends_with('@')) start += NameOfUser() + "@";
+  draft->json["client"] = start + "{ip}:{port}" + rest;
+}
+
 Json DraftRequest(const std::string& line, Draft* draft) {
   std::set<std::string> secrets;
   std::vector<ShellCommand> commands = SplitShellLine(line, &secrets);
@@ -66,7 +105,10 @@ Json DraftRequest(const std::string& line, Draft* draft) {
   if (commands.size() > 1 && NameOfProgram(commands.back()) == "jq") commands.pop_back();
 
   const std::string first = NameOfProgram(commands.front()), last = NameOfProgram(commands.back());
-  if (commands.size() == 1 && first == "curl") return RequestOfCurl(commands[0].words, draft);
+  if (commands.size() == 1 && first == "curl") {
+    if (Json request = RequestOfCurl(commands[0].words, draft); !request.is_null()) return request;
+    draft->Note("Cleave does not know all of these options of curl, so it runs curl itself.");
+  }
   if (commands.size() == 1 && first == "grpcurl") return RequestOfGrpcurl(commands[0].words, draft);
   if (commands.size() == 1) return {{"command", CommandForAnyNode(commands[0], draft)}};
   if (commands.size() > 2 || (first != "echo" && first != "printf")) {

@@ -185,8 +185,9 @@ TEST_F(DraftsTest, AClientsCommandBecomesARequest) {
             R"({"url": "tcp://{ip}:{port}", "send": "GET {key}", "expect": "^"})"}}) {
     EXPECT_EQ(DraftRequest(line, &draft_), ParseJson(request));
   }
+  EXPECT_EQ(DraftRequest("curl -sF a=b localhost:9001", &draft_),
+            ParseJson(R"({"command": ["curl", "-sF", "a=b", "{ip}:{port}"]})"));
   for (const auto& row : TextPairs{{"curl --retry 3 localhost:9001", "--retry"},
-                                   {"curl -sF a=b localhost:9001", "option -F"},
                                    {"curl -d @body localhost:9001", "@body"},
                                    {"curl localhost:80", "--ports"},
                                    {"curl example.invalid:9001", "on localhost"}}) {

@@ -31,6 +31,11 @@ void RequireCommands(const ReadmeCommands& commands) {
   if (commands.starts.empty() == commands.procfile.empty()) {
     throw UsageError("give either --start or --procfile");
   }
+  if (!commands.client.empty()) return;
+  if (commands.write.empty() && commands.read.empty()) {
+    throw UsageError(
+        "give --write and --read, or --client with a URL such as redis://localhost:6379");
+  }
   const auto lacks = [](const std::string& line, const char* name) {
     return line.find(name) == line.npos;
   };
@@ -82,6 +87,12 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands,
   if (!commands.promises.empty()) draft.json["promises"] = commands.promises;
   draft.json["ready"] = "tcp://{ip}:{port}";
   draft.json["start_timeout"] = "40s";
+  if (!commands.client.empty()) {
+    DraftClient(commands.client, &draft);
+    draft.has_rules = true;
+    MakePortable(&draft);
+    return draft;
+  }
   // A read has no value to send, so this one is the store's own word, as in GraphQL.
   std::string read = commands.read;
   if (read.find("{{value}}") == read.npos) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
@@ -175,24 +186,14 @@ class DraftRehearsals {
     const Rehearsal surveyed = ChooseOrder(draft);
     PrintNotes(draft);
     if (!surveyed.started) return surveyed;
-    std::cout << "Starting the store, to see how it responds." << std::endl;
-    std::vector<ObservedCall> calls;
-    Rehearsal last = Try(*draft, [&calls](const RehearsedStore& stage) {
-      return ExperimentWithClients(stage, &calls);
-    });
-    LearnRoles(&calls, &layout_);
-    if (const std::string note = NoteOnRoles(layout_); !note.empty()) draft->Note(note);
-    DraftStart(layout_, draft);
-    const std::string doubt = FillInObserved(calls, draft);
-    if (!doubt.empty()) {
-      if (last.Fits()) last.Add(Rehearsal::kProblem, "client", doubt);
-      return last;
+    if (!draft->has_rules) {
+      if (std::optional<Rehearsal> failed = LearnResponses(draft)) return *failed;
     }
     ChooseFirstOptions(draft);
     if (!stores_data_) OfferTestWithoutKills(draft);
     PrintNotes(draft);
     std::cout << "Starting it again, to rehearse the file." << std::endl;
-    last = Try(*draft);
+    Rehearsal last = Try(*draft);
     if (last.Fits() && !(commands_.remove + commands_.status).empty()) {
       LearnFurtherRequests(draft);
       std::cout << "Starting it again, to rehearse the whole file." << std::endl;
@@ -200,6 +201,27 @@ class DraftRehearsals {
     }
     if (last.Fits()) NoteWhoServes(&last, draft);
     return last;
+  }
+
+  /// Returns the trial if it has not shown what the responses mean.
+  std::optional<Rehearsal> LearnResponses(Draft* draft) {
+    std::cout << "Starting the store, to see how it responds." << std::endl;
+    std::vector<ObservedCall> calls;
+    Rehearsal seen = Try(*draft, [&calls](const RehearsedStore& stage) {
+      return ExperimentWithClients(stage, &calls);
+    });
+    LearnRoles(&calls, &layout_);
+    if (const std::string note = NoteOnRoles(layout_); !note.empty()) draft->Note(note);
+    DraftStart(layout_, draft);
+    const std::string doubt = FillInObserved(calls, draft);
+    if (doubt.empty()) return std::nullopt;
+    if (seen.Fits()) seen.Add(Rehearsal::kProblem, "client", doubt);
+    // A draft without rules takes any response for a success.
+    for (ResponseKind& kind : seen.kinds) {
+      if (kind.of_client && kind.understood.grade == Understanding::kOk)
+        kind.understood = {Understanding::kUnexplained, "not interpreted"};
+    }
+    return seen;
   }
 
   /// Surveys the store. Its nodes start in order if it then works better.
@@ -300,12 +322,12 @@ class DraftRehearsals {
   std::string NextStep(const Draft& draft, const Rehearsal& last) const {
     const std::string cleave = "\n  " + CleaveAsCalled();
     if (!draft.has_rules) {
-      return "Mend the problem, and run `init` again. Or write the rules in place of each \"?\", "
-             "and rehearse them:" +
+      return "Fix the problem, and run `init` again. Or write the rules in place of each \"?\", "
+             "and try them in a dry run:" +
              cleave + " doctor " + file_ + "\n";
     }
     if (!last.Fits())
-      return "Mend the problem there, and rehearse it:" + cleave + " doctor " + file_ + "\n";
+      return "Fix the problem there, and make a dry run:" + cleave + " doctor " + file_ + "\n";
     // The store's sources may have a folder of that name.
     const Json& data = draft.json.at("data_paths");
     const bool taken =

@@ -12,6 +12,7 @@ struct ReadmeCommands {
   std::string procfile;  // instead of `starts`
   std::vector<std::string> setup;
   std::string write, read;
+  std::string client;                    // a URL or a program, instead of those two
   std::string remove, status, promises;  // each may be empty
 };
 

@@ -251,8 +251,14 @@ class ClientRehearsal {
   /// The request of some stores only creates a key.
   asio::awaitable<void> Overwrite() {
     for (auto& [node, write] : acknowledged_) write.value = NextWrite().value;
-    const Results results = co_await CallEach(acknowledged_);
-    for (const auto& result : results) {
+    Results results = co_await CallEach(acknowledged_);
+    for (auto& result : results) {
+      // A store may refuse concurrent updates, so each gets further tries alone.
+      constexpr int kFurtherTries = 3;
+      for (int i = 0; i < kFurtherTries && fits_ && result.second.outcome != Outcome::kOk; ++i) {
+        co_await Sleep(kBetweenTries);
+        result.second = co_await clients_.Ask(*result.first, acknowledged_.at(result.first));
+      }
       if (result.second.outcome == Outcome::kOk) {
         co_await RequireEffect(*result.first, acknowledged_.at(result.first));
       } else if (fits_) {

@@ -149,12 +149,16 @@ class ClientExperiment {
     stage_.NoteService();
     calm_ = true;
     const auto end = Clock::now() + kPatience;
-    for (size_t round = 0; round < kFewestRounds || (round < kMostRounds && Clock::now() < end);
+    const auto has_written = [this](Node* node) { return std::ranges::count(writers_, node) > 0; };
+    size_t whole = 0;
+    for (size_t round = 0; round < kMostRounds && (whole < kFewestRounds || Clock::now() < end);
          ++round) {
       const auto keys = NewKeys();
       co_await ReadEverywhere(keys.at(writers_[round % writers_.size()]));
       co_await WriteRound(keys);
       co_await WriteRound(keys);  // A store may answer otherwise if the key exists.
+      // A young store may be slow once, as when it allocates space.
+      if (std::erase_if(silent_, has_written) == 0) ++whole;
     }
     calm_ = false;
     co_await ReadEverywhere(known_key_);  // A replica that lags may show its first value now.

@@ -8,9 +8,11 @@
 #include <fstream>
 #include <iostream>
 
+#include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/controller/fingerprint/code_files.h"
 #include "harness/init/watch/build_advice.h"
 #include "harness/init/watch/transcript.h"
 #include "harness/run/logins/secrets.h"
@@ -78,8 +80,8 @@ std::vector<int> NamedPorts(const SeenServer& server, const ReadmeCommands& comm
   std::vector<int> named;
   for (const int port : server.ports) {
     const bool given = std::ranges::count(commands.ports, port) > 0;
-    if (commands.ports.empty() ? NamesPort(commands.write + " " + commands.read, port) : given)
-      named.push_back(port);
+    const std::string clients = Join({commands.write, commands.read, commands.client});
+    if (commands.ports.empty() ? NamesPort(clients, port) : given) named.push_back(port);
   }
   return named;
 }
@@ -96,13 +98,31 @@ int PortOfClients(const SeenServer& server, const SeenStart& seen, const ReadmeC
   return *server.ports.begin();
 }
 
+/// Its arguments, and the small files of the user's that it has read, such as a list of peers.
+std::string WhatServerWasTold(const SeenProgram& program) {
+  constexpr uintmax_t kLargestConfiguration = 64 << 10;
+  std::string text = Join(program.words);
+  for (const std::filesystem::path& path : program.opened) {
+    if (program.handed.contains(path)) {
+      text += "\n" + program.handed.at(path).text.value_or("");
+    } else if (std::error_code none; !program.written.contains(path) && !HasEndingOfCode(path) &&
+                                     is_regular_file(path, none) &&
+                                     file_size(path, none) <= kLargestConfiguration &&
+                                     LiesIn(path, std::filesystem::current_path().native())) {
+      text += "\n" + ContentOfFile(path);
+    }
+  }
+  return text;
+}
+
 /// Whether a later server turns to the first one, which has not been told of it. A trial without
 /// an order could then succeed by luck.
 bool JoinsFirstServer(const SeenStart& seen) {
   const SeenProgram& first = seen.programs[seen.servers.front().program];
+  const std::string told = WhatServerWasTold(first);
   return std::any_of(seen.servers.begin() + 1, seen.servers.end(), [&](const SeenServer& server) {
     const SeenProgram& later = seen.programs[server.program];
-    const auto is_known = [&](int port) { return NamesPort(Join(first.words), port); };
+    const auto is_known = [&](int port) { return NamesPort(told, port); };
     const auto is_asked = [&](int port) {
       return later.called.contains(port) ||
              (later.words.size() != first.words.size() && NamesPort(Join(later.words), port));
@@ -183,8 +203,8 @@ WatchedLines LinesToWatch(const ReadmeCommands& commands) {
                           commands.ports};
   std::vector<std::string>& lines = watched.lines;
   if (watched.ports.empty())
-    watched.ports =
-        PortsInAddresses(Join({commands.write, commands.read, commands.remove, commands.status}));
+    watched.ports = PortsInAddresses(
+        Join({commands.write, commands.read, commands.remove, commands.status, commands.client}));
   if (lines.size() == 1 && !commands.ports.empty() &&
       RE2::PartialMatch(lines[0], R"((^|[^$])\{(port|id|node)\}|\$\{?PORT\b)")) {
     lines.resize(commands.ports.size(), std::string(lines[0]));
@@ -261,7 +281,7 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
   for (const SeenServer& server : seen.servers)
     listening.insert(server.ports.begin(), server.ports.end());
   const std::string advice = listening.empty()
-                                 ? "It runs without the internet, so build the store first"
+                                 ? "It has run without the internet"
                                  : "Its servers listen on the ports " + DumpJson(listening);
   throw UsageError("after the start command, " + missing + ". " + advice + ". " +
                    (output.empty() ? "It has printed nothing." : "Its output ends with:\n") +

@@ -30,6 +30,7 @@ struct SeenProgram {
   std::filesystem::path file = {};  // that execve(2) got, which may be a script or a link
   WatchClock::time_point began = {}, listened = {};
   std::optional<int> status = {};  // of wait(2), once its first process has ended
+  std::filesystem::path errors = {};  // to which its standard error leads
   std::string input = {};          // the beginning of what it has read from its standard input
   std::set<int> called = {};       // the ports to which it has tried to connect
   std::set<std::filesystem::path> opened = {}, written = {}, made_folders = {};

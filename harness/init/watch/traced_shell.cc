@@ -228,6 +228,7 @@ void TracedShell::NoteProgram(pid_t pid) {
   program.folder = LinkOfTracee(pid, "cwd");
   program.executable = LinkOfTracee(pid, "exe");
   program.file = (program.folder / ExecutedByTracee(pid)).lexically_normal();
+  program.errors = LinkOfTracee(pid, "fd/2");
   program.began = WatchClock::now();
   threads_[pid] = executed_[pid] = static_cast<int>(programs_.size());
   programs_.push_back(program);

@@ -42,6 +42,7 @@ class StartWatcher {
         return !fs::is_directory(shell_.Proc() + "/root" + folder.native(), none);
       });
     }
+    QuoteLogsOfFailed();
     return seen_;
   }
 
@@ -68,6 +69,22 @@ class StartWatcher {
     if (lacks) return kLongestPause;
     // A server with fewer ports than another may be about to open the rest.
     return counts.size() > 1 ? kForPeers : kMoment;
+  }
+
+  /// Most scripts send a server's output to a file, which ends with the watch.
+  void QuoteLogsOfFailed() {
+    constexpr size_t kMostQuoted = 400;
+    std::set<fs::path> quoted;
+    for (const SeenProgram& program : seen_.programs) {
+      if (program.status.value_or(0) == 0 || program.errors == seen_.programs[0].errors) continue;
+      const fs::path log = shell_.Proc() + "/root" + program.errors.native();
+      std::error_code none;
+      if (!is_regular_file(log, none) || !quoted.insert(log).second) continue;
+      const std::string text = ContentOfFile(log);
+      if (text.empty()) continue;
+      seen_.output += program.errors.filename().string() + ": " +
+                      text.substr(text.size() - std::min(text.size(), kMostQuoted));
+    }
   }
 
   void Look() {
@@ -159,7 +176,7 @@ SeenStart WatchStart(const WatchedLines& watched, const fs::path& scratch) {
                                     files.folder};
   SeenStart seen = StartWatcher(watched, place).Watch();
   FoldShims(&seen);
-  seen.output = ContentOfFile(log);
+  seen.output.insert(0, ContentOfFile(log));
   fs::remove(log);  // It may hold secrets that nobody knows yet.
   return seen;
 }

@@ -130,6 +130,7 @@ class Ordinary(InitCase):
                    'return (503 if r.body else 404), "no"')
         said = self.init(255, START, WRITE, READ, "9001,9002")
         self.assertIn("written key on n2 got status 404: no a read of an absent key on n1", said)
+        self.assertNotIn("→ acknowledged", said)
         self.assertIn('in place of the "?"', self.cleave(254, "test", "kv.json"))
 
     def test_a_wrong_port_gets_the_ports_that_listen(self):
@@ -174,6 +175,20 @@ class RealStores(InitCase):
         self.init(0, "redis-server --port 9001 --appendonly yes", nc % r"SET {key} {value}\r\n",
                   nc % r"GET {key}\r\n")
         self.cleave(0, "test", "kv.json", *CALM, "--ops", 200, "--value-size", 30000)
+
+    def test_a_url_gives_a_store_the_workloads_of_its_protocol(self):
+        said = self.cleave(0, "init", "kv", "--start", "redis-server --port 9001 --appendonly yes",
+                           "--client", "redis://localhost:9001")
+        self.assertRegex(said, "(?s)these workloads.*append")
+        self.cleave(0, "test", "kv.json", *CALM, "--ops", 100, "--workload", "append")
+
+    def test_a_store_with_shards_gets_no_transactions(self):
+        store = {"name": "kv", "nodes": 1, "ports": {"port": 7001}, "client": "redis://{ip}:{port}",
+                 "start": ["redis-server", "--port", "{port}", "--cluster-enabled", "yes",
+                           "--protected-mode", "no"], "ready": "tcp://{ip}:{port}",
+                 "setup": ["redis-cli", "-h", "{ip}", "-p", "{port}", "cluster", "addslotsrange",
+                           "0", "16383"]}
+        self.assertIn("across shards", self.run_store(255, store, *CALM, "--workload", "append"))
 
     def test_etcd_gets_a_file_that_fits_its_schema(self):
         shutil.copy(HERE / "testdata/etcd_kv.proto", self.folder)

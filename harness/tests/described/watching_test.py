@@ -77,6 +77,56 @@ class Scripts(Watched):
         self.store()
         self.init(0, "--ports", 9001, "--start", f"{KV} {{port}} >logs/n1.log 2>&1 &")
 
+    def test_servers_that_read_their_peers_from_a_file_start_at_once(self):
+        self.write("peers", "9001 9002")
+        self.store("""
+            for peer in Path("peers").read_text().split():
+                socket.socket().connect_ex(("127.0.0.1", int(peer)))
+            serve()""")
+        file = self.init(0, "--start", f"{KV} 9001", "--start", f"{KV} 9002")
+        self.assertNotIn("start_in_order", file)
+
+    def test_a_store_may_refuse_an_update_once(self):
+        self.store("""
+            writes = []
+            def answer(method, path, body):
+                if method == "POST": writes.append(path)
+                busy = method == "POST" and writes.count(path) == 2 and int(body) // 100 == 73
+                return (503, "busy") if busy else usual(method, path, body)
+            serve(answer)""")
+        self.init(0, "--start", f"{KV} 9001")
+
+    def test_one_slow_write_does_not_end_the_experiment(self):
+        self.store("""
+            writes = []
+            def answer(method, path, body):
+                if method == "POST" and body.startswith("8620"):
+                    writes.append(path)
+                    if len(writes) == 1: threading.Event().wait()
+                return usual(method, path, body)
+            serve(answer)""")
+        self.init(0, "--start", f"{KV} 9001")
+
+    def test_a_client_program_takes_the_place_of_both_commands(self):
+        self.store()
+        self.write("client.py", """
+            import sys, urllib.request as web, urllib.error
+            from cleave_client import serve
+            def ask(key, body=None):
+                return web.urlopen(f"http://{sys.argv[1]}/kv/{key}", body).read()
+            class Client:
+                def write(self, key, value): ask(key, str(value).encode())
+                def read(self, key, _):
+                    try: return int(ask(key))
+                    except urllib.error.HTTPError as error: assert error.code == 404
+            serve(Client)""")
+        file = self.init(0, "--start", f"{KV} 9001",
+                         client=["--client", "/usr/bin/python3 client.py localhost:9001"])
+        self.assertEqual(file["client"], ["/usr/bin/python3", "client.py", "{ip}:{port}"])
+        self.verdict()
+        for url, words in ("redis://db.example:1", "on localhost"), ("ftp://localhost:1", "URLs"):
+            self.assertIn(words, self.cleave(254, "init", "x", "--start", "true", "--client", url))
+
     def test_a_script_stays_if_its_server_cannot_start_without_it(self):
         self.store("os.remove('link'); DATA = Path(sys.argv[2]); serve()")
         self.write("node.sh", f"ln -s kv.py link; mkdir -p $1; exec {KV} 9001 $1")
@@ -111,6 +161,7 @@ class Scripts(Watched):
         self.write("up.sh", "./docker-compose up")
         for start, advice in [
                 ("docker compose up", "--cluster"), ("sh up.sh", "--cluster"),
+                ("sh -c 'echo no licence; false' >n1.log 2>&1 & wait", "n1.log: no licence"),
                 ("echo out of luck; false", "out of luck"), (KV + " {port}", "needs --ports"),
                 ("cp /usr/bin/python3 built && ./built kv.py 9001", "built yourself first")]:
             self.init(254, "--start", start)
