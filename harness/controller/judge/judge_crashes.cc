@@ -22,7 +22,8 @@ std::string HowItEnded(const Json& exit) {
   if (exit.contains("worker")) {
     return "lost a process (" + TextAt(exit, "worker") + ") to " + TextAt(exit, "failure");
   }
-  if (exit.contains("failure")) return "logged \"" + TextAt(exit, "failure") + "\"";
+  if (exit.contains("failure"))
+    return "logged \"" + WithFirstPanic({TextAt(exit, "failure")}, exit).message + "\"";
   if (exit.contains("code")) return "exited with " + DumpJson(exit["code"]);
   const Json& signal = At(exit, "signal");
   return signal.is_number_integer() ? "died of " + NameOfSignal(signal.get<int>()) : "ended";

@@ -47,6 +47,21 @@ size_t PlaceOfSign(const std::vector<std::string>& lines) {
   return lines.size();
 }
 
+/// Go prints the panics of its clean-up directly below the first one, and indents them. If the line
+/// at `from` is such a panic, this returns where the first one begins.
+uint64_t BeginningOfFirstPanic(const std::filesystem::path& log, uint64_t from) {
+  constexpr uint64_t kLongestPanics = 8192;
+  const std::vector<std::string> line = LogLinesFrom(log, from, 1);
+  if (line.empty() || !line[0].starts_with("\tpanic: ")) return from;
+  uint64_t at = from - std::min(from, kLongestPanics), first = from;
+  std::ifstream in(log, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(at));
+  for (std::string above; at < from && std::getline(in, above); at += above.size() + 1) {
+    if (!above.starts_with("\tpanic: ")) first = above.starts_with("panic: ") ? at : from;
+  }
+  return first;
+}
+
 /// That line, or else the last one that is no part of a stack. Glog gives its stacks headlines.
 size_t PlaceOfCause(const std::vector<std::string>& lines) {
   if (const size_t sign = PlaceOfSign(lines); sign < lines.size()) return sign;
@@ -73,7 +88,7 @@ std::vector<std::string> LastWords(const std::filesystem::path& log, uint64_t be
 }
 
 std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from) {
-  return QuoteLogLines(LogLinesFrom(log, from, kQuotedLines));
+  return QuoteLogLines(LogLinesFrom(log, BeginningOfFirstPanic(log, from), kQuotedLines));
 }
 
 std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin) {
