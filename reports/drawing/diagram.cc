@@ -174,27 +174,30 @@ class Diagram {
   int LeftOf(const FaultSpan& fault) const {
     return fault.asked.position < positions_.front() ? 0 : At(fault.asked.position);
   }
-  /// Widens the diagram for the text of a fault that lasted beyond the last operation.
+  /// Widens the diagram for the text of a fault that lasted beyond the last operation, and for the
+  /// name beside a short one.
   void MakeRoomFor(const FaultSpan& fault) {
-    if (!Visible(fault) || fault.last() <= positions_.back()) return;
-    const std::string text = FaultLabel(fault);
-    width_ = std::max(width_, LeftOf(fault) + WidthOf(text) + 16);
+    if (!Visible(fault)) return;
+    const int name = WidthOf(Printable(fault.fault));
+    const int needed =
+        fault.last() > positions_.back() ? WidthOf(FaultLabel(fault)) : 2 * name + 12;
+    width_ = std::max(width_, LeftOf(fault) + needed + 16);
   }
 
   std::string DrawFault(const FaultSpan& fault) {
-    // The list below the diagram names all faults.
+    // The section "Faults" names all of them.
     if (!Visible(fault) || fault_rows_ == kMaxFaultRows) return "";
     const int left = LeftOf(fault);
     const int right = fault.last() > positions_.back() ? width_ : At(fault.last());
     const int y = static_cast<int>(fault_rows_++) * kFaultHeight + 2;
     std::string text = FaultLabel(fault);
     if (WidthOf(text) + 12 > right - left) text = Printable(fault.fault);
-    if (WidthOf(text) + 12 > right - left) text = "";
+    const int text_left = WidthOf(text) + 12 > right - left ? std::max(right, left + 6) : left;
     return "<g class=\"fault " + Kind(fault.fault) + "\"><title>" + Escape(Describe(fault)) +
            "</title><rect x=\"" + std::to_string(left) + "\" y=\"" + std::to_string(y) +
            "\" width=\"" + std::to_string(std::max(right - left, 6)) +
-           "\" height=\"18\" rx=\"3\" opacity=\"0.18\"/>" + Text("what", left + 6, y + 13, text) +
-           "</g>";
+           "\" height=\"18\" rx=\"3\" opacity=\"0.18\"/>" +
+           Text("what", text_left + 6, y + 13, text) + "</g>";
   }
 
   std::string DrawBar(const Bar& bar, int y) const {

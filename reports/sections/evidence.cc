@@ -165,23 +165,33 @@ std::string ProofOf(const Json& anomaly) {
 }
 
 /// A table with nodes and times, which stands in for the proof; "" if the anomaly has none.
-std::string StoryOfAnomaly(const History& history, const Json& anomaly) {
+std::string StoryOfAnomaly(const History& history, const Json& anomaly,
+                           const std::vector<StoryContext>& context = {}) {
   constexpr size_t kMostRowsOfStory = 8;
   const Json& detail = At(anomaly, "detail");
-  if (detail.contains("story")) return StoryOfWrite(history, detail);
+  if (detail.contains("story")) return StoryOfWrite(history, detail, context);
   const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
   const auto has_node_and_time = [&](uint32_t i) {
     return history.nodes()[i] != 0 && history.times()[i].call >= 0 && history.times()[i].ret >= 0;
   };
   const bool fits =
       operations.size() <= kMostRowsOfStory && std::ranges::all_of(operations, has_node_and_time);
-  return detail.contains("accused") && fits ? StoryOfOperations(history, operations, detail) : "";
+  return detail.contains("accused") && fits
+             ? StoryOfOperations(history, operations, detail, context)
+             : "";
 }
 
 }  // namespace
 
+bool IsToldAsStory(const History& history, const std::string& checker, const Json& anomaly) {
+  const Json& detail = At(anomaly, "detail");
+  return checker != "audit" && ListAt(detail, "answers").empty() &&
+         ListAt(detail, "edges").empty() && !StoryOfAnomaly(history, anomaly).empty();
+}
+
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
-                             const Json& anomaly, const std::string& report) {
+                             const Json& anomaly, const std::string& report,
+                             const std::vector<StoryContext>& context) {
   const Json& detail = At(anomaly, "detail");
   const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
   if (checker == "audit") {
@@ -204,7 +214,7 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
   // The sentences below a graph are the proof.
   if (!graph.empty()) return graph + ResponsesOfAnomaly(detail);
   // The proof speaks of events and processes, so it follows among the particulars.
-  if (const std::string story = StoryOfAnomaly(history, anomaly); !story.empty())
+  if (const std::string story = StoryOfAnomaly(history, anomaly, context); !story.empty())
     return DiagramOf(history, operations, detail) + story + ResponsesOfAnomaly(detail);
   return (operations.empty() ? "" : DiagramOf(history, operations, detail)) + ProofOf(anomaly) +
          ResponsesOfAnomaly(detail);

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/run/section.h"
+#include "reports/sections/story.h"
 
 namespace cleave {
 
@@ -12,9 +13,11 @@ namespace cleave {
 std::string RenderAnomaly(const ReportInput& input, size_t number, const std::string& report);
 
 /// The shortest proof of an anomaly: its cycle, the audit's table, or else its diagram and its
-/// explanation.
+/// explanation. If that is a story, it also tells `context`.
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
-                             const Json& anomaly, const std::string& report = "");
+                             const Json& anomaly, const std::string& report = "",
+                             const std::vector<StoryContext>& context = {});
+bool IsToldAsStory(const History& history, const std::string& checker, const Json& anomaly);
 /// What the picture leaves out: the whole operations, the statements, and the longest orders.
 std::string ParticularsOfAnomaly(const History& history, const std::string& checker,
                                  const Json& anomaly, const std::string& report);

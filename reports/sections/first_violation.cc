@@ -1,5 +1,5 @@
 // The section "The violation", which fills the first screen of a failed run: the picture of one
-// anomaly, the faults before it, and the commands that come next.
+// anomaly, the faults before it unless its story has them, and the commands that come next.
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -17,20 +17,50 @@ std::string WhoLedThen(const std::vector<LeaderNamed>& leaders, int64_t time) {
   return "; the last known leader before it was " + (next - 1)->node;
 }
 
-std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t moment,
-                           const std::vector<LeaderNamed>& leaders, size_t most_losses) {
+std::string StateOfFault(const FaultSpan& fault, const Clock& clock, int64_t moment) {
   const bool over = fault.healed && clock.At(fault.healed) <= moment;
   const bool ending = fault.stopped && clock.At(fault.stopped) <= moment;
-  const std::string end = over     ? "until " + clock.Text(clock.At(fault.healed))
-                          : ending ? "being healed at the violation"
-                                   : "still active at the violation";
+  return over     ? "until " + clock.Text(clock.At(fault.healed))
+         : ending ? "being healed at the violation"
+                  : "still active at the violation";
+}
+
+/// The sides of a partition say more than its counts of packets.
+std::vector<std::string> DamageOfFault(const FaultSpan& fault) {
+  if (At(fault.removed, "evidence").contains("traffic")) return {};
+  return WhatFaultDestroyed(fault);
+}
+
+/// Stalls say more than a storm's rounds, and the screen has no room for both.
+std::vector<TimedLine> StallsOrRounds(const ReportInput& input, const FirstViolation& first) {
+  constexpr size_t kRoundsOnScreen = 5, kStallsOnScreen = 6;
+  std::vector<TimedLine> steps = StallsBefore(input.history, first.focus, kStallsOnScreen);
+  return steps.empty() ? RoundsBefore(input, first.moment, kRoundsOnScreen) : steps;
+}
+
+std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstViolation& first) {
+  const Clock clock(input.history);
+  std::vector<StoryContext> context;
+  for (const FaultSpan& fault : first.faults) {
+    const std::vector<std::string> damage = DamageOfFault(fault);
+    context.push_back({clock.At(fault.asked), fault.nodes, Shorten(Describe(fault), 200),
+                       StateOfFault(fault, clock, first.moment),
+                       damage.empty() ? "" : Shorten(damage[0], 300)});
+  }
+  for (const TimedLine& step : StallsOrRounds(input, first)) {
+    context.push_back({step.time, {}, step.text});
+  }
+  return context;
+}
+
+std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t moment,
+                           const std::vector<LeaderNamed>& leaders, size_t most_losses) {
+  const std::string end = StateOfFault(fault, clock, moment);
   std::string html = "<li>" + LinkToMoment(clock, clock.At(fault.asked)) +
                      "<div><span class=\"chip " + Kind(fault.fault) + "\">" +
                      WithCode(Shorten(Describe(fault), 200)) + "</span> " +
                      Span("quiet", end + WhoLedThen(leaders, clock.At(fault.asked)));
-  const std::vector<std::string> losses = WhatFaultDestroyed(fault);
-  // The sides of a partition say more than its counts of packets.
-  if (At(fault.removed, "evidence").contains("traffic")) return html + "</div></li>";
+  const std::vector<std::string> losses = DamageOfFault(fault);
   for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
     html += "<p>" + WithCode(Shorten(losses[i], 300));
     if (i + 1 == most_losses && losses.size() > most_losses) {
@@ -51,11 +81,7 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
     html += FaultBeforeRow(first.faults[i], clock, first.moment, leaders,
                            later == 0 ? 3 : static_cast<size_t>(later < 3));
   }
-  constexpr size_t kRoundsOnScreen = 5, kStallsOnScreen = 6;
-  // Stalls say more than a storm's rounds, and the screen has no room for both.
-  std::vector<TimedLine> steps = StallsBefore(input.history, first.focus, kStallsOnScreen);
-  if (steps.empty()) steps = RoundsBefore(input, first.moment, kRoundsOnScreen);
-  for (const TimedLine& step : steps) {
+  for (const TimedLine& step : StallsOrRounds(input, first)) {
     html += "<li>" + LinkToMoment(clock, step.time) + "<span class=\"quiet\">" +
             WithCode(step.text) + "</span></li>";
   }
@@ -84,8 +110,10 @@ std::string NextCommandRows(const ReportInput& input) {
 std::string RenderFirstViolation(const ReportInput& input) {
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   if (!first) return "";
-  std::string html = PictureOfAnomaly(input.history, first->checker, first->anomaly);
-  if (input.test || !first->faults.empty()) html += FaultsBefore(input, *first);
+  std::string html = PictureOfAnomaly(input.history, first->checker, first->anomaly, "",
+                                      ContextOfStory(input, *first));
+  const bool told = IsToldAsStory(input.history, first->checker, first->anomaly);
+  if (!told && (input.test || !first->faults.empty())) html += FaultsBefore(input, *first);
   if (input.test && !input.run_directory.empty()) html += NextCommandRows(input);
   const std::string particulars =
       ParticularsOfAnomaly(input.history, first->checker, first->anomaly, "");

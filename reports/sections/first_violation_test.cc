@@ -59,6 +59,24 @@ TEST(FirstScreen, TellsTwoSuspectsInNodesAndTimesAndFoldsTheNumbersOfEvents) {
   EXPECT_THAT(html.substr(fold), HasSubstr("at event 4"));
 }
 
+TEST(FirstScreen, AStoryTellsEachFaultOnceAndHasALegend) {
+  const Json results = ParseJson(R"({"checkers": [{"anomalies": [{"name": "stale-read",
+      "operations": [{"index": 2}, {"index": 6}], "detail": {"story": {"steps": [
+        {"time": 2000000, "kind": "client", "text": "A write."},
+        {"time": 4000000, "kind": "fault", "text": "kill: n1"}]}}}]}]})");
+  const History history =
+      ParseNotation(R"(nemesis: info start-pause {} | nemesis: info stop-pause {}
+      p0@n1: w1 ok | nemesis: info start-kill {"nodes":["n1"]} | nemesis: info stop-kill {}
+      p1@n2: r=nil)");
+  const std::string html = RenderFirstViolation({"", history, TestRecord(), nullptr, results});
+  const std::string story = html.substr(html.find("<table class=\"story\">"));
+  EXPECT_THAT(story, testing::ContainsRegex("<caption>.* client<.* fault<.*</caption>.*"
+                                            "pause .until 0.001 s.*A write.*kill: n1"));
+  EXPECT_EQ(story.find("kill: n1"), story.rfind("kill: n1"));
+  EXPECT_THAT(html, Not(HasSubstr("faults before it")));
+  EXPECT_THAT(html, testing::ContainsRegex("<text[^>]*>kill")) << "the diagram names it";
+}
+
 TEST(FirstScreen, TheLogsOfALossOpenAtTheWriteAndNotAtTheFinalRead) {
   const Json results = ParseJson(R"({"checkers": [{"anomalies": [
       {"name": "lost-write", "operations": [{"index": 0}, {"index": 3}]}]}]})");
@@ -88,7 +106,7 @@ TEST(FirstScreen, ACrashPointStandsWhereItStruckAndAnUnsprungTrapNowhere) {
              p1: r=[])",
       6);
   EXPECT_THAT(html, HasSubstr(">1.769 s</a><div><span class=\"chip kind-other\">at<code>sync<"));
-  EXPECT_THAT(html, Not(HasSubstr("crash-point")));
+  EXPECT_THAT(html, Not(HasSubstr("never struck")));
 }
 
 TEST(FirstScreen, FaultsStandInTheOrderInWhichTheyStruck) {

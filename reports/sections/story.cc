@@ -12,37 +12,85 @@
 namespace cleave {
 namespace {
 
+int64_t TimeOfStep(const Json& step) { return static_cast<int64_t>(CountAt(step, "time")); }
+
+void InsertContext(const StoryContext& one, Json* steps) {
+  const auto later = [&one](const Json& step) { return TimeOfStep(step) > one.time; };
+  const std::string text = one.text + (one.state.empty() ? "" : " (" + one.state + ")");
+  steps->insert(std::find_if(steps->begin(), steps->end(), later), Json{{"time", one.time},
+                                                                        {"nodes", one.nodes},
+                                                                        {"kind", "fault"},
+                                                                        {"text", text},
+                                                                        {"damage", one.damage}});
+}
+
+/// Explains the symbols that the steps use.
+std::string LegendOfSteps(const Json& steps) {
+  constexpr std::pair<const char*, const char*> kMeanings[] = {{"client", "client"},
+                                                               {"disk", "disk"},
+                                                               {"fault", "fault"},
+                                                               {"leader", "leader"},
+                                                               {"loss", "lost or wrong"}};
+  std::string html;
+  for (const auto& meaning : kMeanings) {
+    const std::string kind = meaning.first;
+    const auto uses = [&kind](const Json& step) { return TextAt(step, "kind") == kind; };
+    if (std::none_of(steps.begin(), steps.end(), uses)) continue;
+    html += "<span class=\"of-" + kind + R"("><span class="here"></span> )" + meaning.second +
+            "</span>";
+  }
+  return "<caption>" + html + "</caption>";
+}
+
 std::string TableOfSteps(const History& history, const Json& steps, const std::string& title) {
   constexpr size_t kMostLanes = 9;
   if (steps.empty()) return "";
   std::set<std::string> lanes(history.node_names().begin() + 1, history.node_names().end());
   if (lanes.size() > kMostLanes) lanes.clear();
   const Clock clock(history);
-  std::string html = R"(<table class="story"><tr><th>Time</th>)";
+  std::string html = R"(<table class="story">)" + (lanes.empty() ? "" : LegendOfSteps(steps)) +
+                     "<tr><th>Time</th>";
   for (const std::string& node : lanes) html += "<th>" + Escape(node) + "</th>";
   html += "<th>" + title + "</th></tr>";
   for (const Json& step : steps) {
     const Json& nodes = ListAt(step, "nodes");
-    const int64_t time = clock.At({0, static_cast<int64_t>(CountAt(step, "time"))});
+    const int64_t time = clock.At({0, TimeOfStep(step)});
     html += "<tr class=\"of-" + Escape(TextAt(step, "kind")) + "\"><td>" +
             LinkToMoment(clock, time) + "</td>";
     for (const std::string& node : lanes) {
       const bool here = std::find(nodes.begin(), nodes.end(), Json(node)) != nodes.end();
       html += here ? R"(<td class="track here"></td>)" : R"(<td class="track"></td>)";
     }
-    html += "<td>" + WithCode(TextAt(step, "text")) + "</td></tr>";
+    const std::string damage = TextAt(step, "damage");
+    html += "<td>" + WithCode(TextAt(step, "text")) +
+            (damage.empty() ? "" : "<br>" + WithCode(damage)) + "</td></tr>";
   }
   return html + "</table>";
 }
 
 }  // namespace
 
-std::string StoryOfWrite(const History& history, const Json& detail) {
-  return TableOfSteps(history, ListAt(At(detail, "story"), "steps"), "What happened to the write");
+std::string StoryOfWrite(const History& history, const Json& detail,
+                         const std::vector<StoryContext>& context) {
+  Json steps = ListAt(At(detail, "story"), "steps");
+  if (steps.empty()) return "";
+  const int64_t begin = TimeOfStep(steps[0]);
+  for (const StoryContext& one : context) {
+    const auto own = std::find_if(steps.begin(), steps.end(), [&one](const Json& step) {
+      return TextAt(step, "kind") == "fault" && TimeOfStep(step) == one.time;
+    });
+    if (own != steps.end() && !one.state.empty()) {
+      (*own)["damage"] = one.damage;
+    } else if (one.state.empty() || one.time < begin) {
+      InsertContext(one, &steps);
+    }
+  }
+  const std::string fate = TextAt(At(detail, "story"), "headline", "What happened to the write");
+  return TableOfSteps(history, steps, Escape(fate));
 }
 
 std::string StoryOfOperations(const History& history, const std::vector<uint32_t>& operations,
-                              const Json& detail) {
+                              const Json& detail, const std::vector<StoryContext>& context) {
   const std::vector<uint32_t> blamed = BlamedOperations(history, detail);
   Json steps = Json::array();
   for (const uint32_t i : operations) {
@@ -57,6 +105,7 @@ std::string StoryOfOperations(const History& history, const std::vector<uint32_t
                      {"kind", std::ranges::count(blamed, i) > 0 ? "loss" : "client"},
                      {"text", text}});
   }
+  for (const StoryContext& one : context) InsertContext(one, &steps);
   return TableOfSteps(history, steps,
                       blamed.size() > 1
                           ? "Either marked result may be right, but not both"

@@ -15,12 +15,23 @@ inline std::string HeadlineOfStory(const Json& detail) {
   return headline.empty() ? "" : " " + headline;
 }
 
-/// A row for each step, with a lane for each node.
-std::string StoryOfWrite(const History& history, const Json& detail);
+/// Something that happened around a story, such as a fault.
+struct StoryContext {
+  int64_t time = 0;
+  std::vector<std::string> nodes;
+  std::string text;
+  std::string state = {};   // how long a fault lasted; "" if this is no fault
+  std::string damage = {};  // what it destroyed
+};
+
+/// A row for each step, with a lane for each node. The story has its own faults from the write on,
+/// so `context` adds only their damage, and what came before.
+std::string StoryOfWrite(const History& history, const Json& detail,
+                         const std::vector<StoryContext>& context = {});
 
 /// The same table for a proof that blames operations but has no story: when each of `operations`
 /// was sent, and when which node answered it.
 std::string StoryOfOperations(const History& history, const std::vector<uint32_t>& operations,
-                              const Json& detail);
+                              const Json& detail, const std::vector<StoryContext>& context = {});
 
 }  // namespace cleave
