@@ -2,93 +2,60 @@
 #include "reports/banner.h"
 
 #include "harness/base/words.h"
-#include "harness/history/convergence.h"
 #include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/run_summary.h"
 #include "reports/sections/evidence.h"
-#include "reports/sections/story.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
 
-/// The options that change the store or its promise. Without them, the page would accuse a store
-/// of what it was told to do.
-std::string ChangedOptions(const TestOptions& options) {
-  std::vector<std::string> words;
-  for (const auto& [name, value] : options.target_flags) {
-    if (std::ranges::count(options.command, "--" + name) == 0) {
-      words.insert(words.end(), {"--set", name + "=" + value});
-      continue;
-    }
-    words.push_back("--" + name);
-    if (value != "true") words.push_back(value);
-  }
-  if (!options.bug.empty()) words.insert(words.end(), {"--bug", options.bug});
-  if (std::ranges::count(options.command, "--consistency") > 0)
-    words.insert(words.end(), {"--consistency", options.consistency});
+std::string OptionsInBanner(const TestOptions& options) {
+  const std::vector<std::string> words = ChangedOptions(options);
   return words.empty() ? "" : " · <code>" + Escape(Shorten(CommandLine(words), 300)) + "</code>";
 }
 
-std::string VerdictInWords(const std::string& verdict) {
-  if (verdict == "valid") return "No check found an anomaly.";
-  if (verdict == "invalid") return "A check has failed.";
-  if (verdict == "unknown") return "The checkers could not decide.";
-  if (verdict == "vacuous") return "This run proves nothing and must not count as a pass.";
-  return "This run has not been judged.";
+std::string BannerLine(const std::string& html) {
+  return html.empty() ? "" : "<p class=\"why\">" + html + "</p>";
 }
 
-/// What follows from the anomaly. Only one check judges the consistency model.
-std::string Consequence(const ReportInput& input, const FirstViolation& first) {
-  const std::string store = input.test ? input.test->target : "The store";
-  if (first.checker == "recovery") return store + " did not recover.";
-  if (first.checker == "majorities") return store + " stopped serving.";
-  if (first.checker == "crashes") return store + " crashed.";
-  if (first.checker == "audit") return store + " failed the audit of its data.";
-  const std::string broken = TextAt(DataOf(input.results, first.checker), "broken");
-  if (!broken.empty()) return store + " broke its promise of " + broken + ".";
-  const StoredResults results(input.results);
-  std::string promise = results.promise;
-  if (promise.empty() && first.checker == "linearizable") promise = first.checker;
-  const bool of_model = results.Find(first.checker) == results.JudgeOfData();
-  if (!of_model || promise.empty()) return "The check " + first.checker + " failed.";
-  if (promise == kEventual) return "The history is not eventually consistent.";
-  if (promise == kConvergent || promise.ends_with("able")) {
-    return "The history is not " + promise + ".";
-  }
-  const bool adjective = promise == "sequential" || promise == "causal" || promise == "prefix";
-  return "The history violates " + promise + (adjective ? " consistency." : ".");
-}
-
-std::string BelowViolation(const ReportInput& input, const FirstViolation& first) {
+std::string BelowViolation(const ReportInput& input, const RunSummary& summary,
+                           const FirstViolation& first) {
   const size_t others = AnomaliesOf(input.results).size() - 1;
-  return "<p class=\"why\">" + Escape(Consequence(input, first)) + " The anomaly is called <b>" +
-         Escape(TextAt(first.anomaly, "name", "anomaly")) + "</b>." +
-         (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>") + "</p>";
+  return BannerLine(WithCode(summary.example.empty() ? summary.consequence : summary.example) +
+                    " The anomaly is called <b>" +
+                    Escape(TextAt(first.anomaly, "name", "anomaly")) + "</b>." +
+                    (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
 }
 
-/// The reasons of the checks that decided the verdict. Of a valid one, that is the first check.
-std::string Reasons(const StoredResults& results) {
+/// The reasons of the checks that decided the verdict. Of a valid one, that is the first check,
+/// unless the summary says what the run has done.
+std::string Reasons(const StoredResults& results, const RunSummary& summary) {
   std::string html;
   const std::string &verdict = results.verdict, &promise = results.promise;
-  const std::string& checked = results.checked;
-  if (verdict == "valid" && !promise.empty()) {
-    html = "<p class=\"why\">The promise was " + Escape(promise) + "." +
-           (checked.empty() ? "" : " The run checked only that " + Escape(checked) + ".") + "</p>";
+  const bool valid = verdict == "valid";
+  if (valid && !promise.empty() && (summary.load.empty() || !results.checked.empty())) {
+    const bool adds = summary.load.empty() && !results.checked.empty();
+    html = BannerLine("The promise was " + Escape(promise) + "." +
+                      (adds ? " The run checked only that " + Escape(results.checked) + "." : ""));
   }
   for (const StoredCheck& check : results.checks) {
-    if (check.verdict != verdict) continue;
-    html += "<p class=\"why\"><b>" + Escape(check.name) +
-            "</b>: " + WithCode(Shorten(check.reason, 800)) + "</p>";
-    if (verdict == "valid") break;
+    if (check.verdict != verdict || (valid && !summary.load.empty())) continue;
+    html +=
+        BannerLine("<b>" + Escape(check.name) + "</b>: " + WithCode(Shorten(check.reason, 800)));
+    if (valid) break;
   }
-  std::vector<std::string> parts;
-  for (const Unchecked& one : results.unchecked) parts.push_back(Escape(one.Words()));
   // The reasons of any other verdict say this already.
-  if (parts.empty() || verdict != "valid") return html;
-  return html + "<p class=\"why\"><b>Not checked</b>: " + Join(parts, "; ") + "</p>";
+  if (!valid) return html;
+  html += BannerLine(Escape(summary.load));
+  if (!summary.unchecked.empty())
+    html += BannerLine("<b>Not checked</b>: " + Escape(Join(summary.unchecked, "; ")));
+  if (!summary.untried.empty())
+    html += BannerLine("<b>Not tried</b>: " + Escape(Join(summary.untried, "; ")));
+  return html;
 }
 
 /// All that a reader should know before trusting the verdict.
@@ -113,7 +80,10 @@ std::string Warnings(const ReportInput& input, const StoredResults& results) {
 std::string FiguresOfRun(const ReportInput& input) {
   uint64_t counts[3] = {};
   for (const Operation& op : input.history.operations()) ++counts[static_cast<size_t>(op.outcome)];
-  std::string html = Figure(Grouped(counts[0]), "ok") + Figure(Grouped(counts[1]), "fail") +
+  const uint64_t mismatches = CountMismatches(input.history);
+  std::string html = Figure(Grouped(counts[0]), "ok") +
+                     (mismatches == 0 ? "" : Figure(Grouped(mismatches), "cas met another value")) +
+                     Figure(Grouped(counts[1] - mismatches), "fail") +
                      Figure(Grouped(counts[2]), "info (unknown outcome)");
   const Clock clock(input.history);
   if (input.test && clock.has_times()) html += Figure(Duration(clock.end()), "duration");
@@ -145,15 +115,13 @@ std::string BannerOfReport(const ReportInput& input) {
   const std::string verdict = results.verdict.empty() ? "not judged" : results.verdict;
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   const bool violated = first && verdict == "invalid";
-  const std::string headline =
-      violated ? Shorten(WhatHappened(TextAt(first->anomaly, "explanation")), 400) +
-                     HeadlineOfStory(At(first->anomaly, "detail"))
-               : VerdictInWords(verdict);
+  const RunSummary summary = SummaryOfRun(input);
   const std::string anchor = first ? "<a id=\"" + AnchorOfAnomaly(first->number) + "\"></a>" : "";
   return "<div class=\"banner " + Escape(verdict) + "\">" + anchor + "<p class=\"what\">" +
-         Escape(TitleOfReport(input)) + (input.test ? ChangedOptions(input.test->options) : "") +
-         "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" + WithCode(headline) +
-         "</span></h1>" + (violated ? BelowViolation(input, *first) : Reasons(results)) +
+         Escape(TitleOfReport(input)) + (input.test ? OptionsInBanner(input.test->options) : "") +
+         "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
+         WithCode(summary.headline) + "</span></h1>" + BannerLine(Escape(summary.caveat)) +
+         (violated ? BelowViolation(input, summary, *first) : Reasons(results, summary)) +
          Warnings(input, results) + FiguresOfRun(input) + "</div>";
 }
 

@@ -170,6 +170,19 @@ std::vector<uint32_t> OperationsOf(const Json& anomaly, const History& history) 
   return found;
 }
 
+uint64_t CountMismatches(const History& history) {
+  const ValueTable& values = history.values();
+  const auto ops = history.operations();
+  uint64_t count = 0;
+  for (size_t i = 0; i < ops.size(); ++i) {
+    ValueId error = history.errors()[i];
+    if (ops[i].outcome != Outcome::kFail || error == kNoValue) continue;
+    if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+    count += values.kind(error) == ValueKind::kString && values.AsText(error) == "mismatch";
+  }
+  return count;
+}
+
 std::string CommandLine(const std::vector<std::string>& words) {
   std::string line;
   for (const std::string& word : words) line += (line.empty() ? "" : " ") + Quoted(word);

@@ -41,6 +41,10 @@ std::optional<uint32_t> OperationAt(const History& history, uint64_t position);
 /// contain.
 std::vector<uint32_t> OperationsOf(const Json& anomaly, const History& history);
 
+/// The failed calls of cas that have only met another value. They got a normal response, so the
+/// banner counts them apart from the failures, and the charts draw them as ok.
+uint64_t CountMismatches(const History& history);
+
 /// The words of a command line, quoted for a shell.
 std::string CommandLine(const std::vector<std::string>& words);
 

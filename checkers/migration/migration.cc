@@ -66,9 +66,11 @@ class Migration {
       shown.unknown = "there was no row to judge";
     }
     // The source may have rows that the destination need not have, such as those after a copy.
+    const uint64_t compared = std::min(rows, tables_.rows(kDestination));
+    shown.data["compared-rows"] = compared;
     shown.valid = std::string(copy_ ? "the destination is the source as it was at one moment: "
                                     : "the destination has every row as the clients left it: ") +
-                  Grouped(std::min(rows, tables_.rows(kDestination))) + " rows";
+                  Grouped(compared) + " rows";
     return shown;
   }
 

@@ -255,8 +255,20 @@ class SqlJudge {
     for (const Level level : levels_) {
       if (Holds(*cell, level, &deadline_)) continue;
       if (++cycles_ > kMostNamedCycles) return findings_.CountMore("further cycles", 1);
+      NoteWeakerBrokenLevel(*cell, level);
       const Refutation refutation = Refute(*cell, level, &deadline_);
       return Report(NameOf(*cell, refutation), *cell, refutation);
+    }
+  }
+
+  /// A violation counts for more if it needs neither real time nor the order of a session.
+  void NoteWeakerBrokenLevel(const Cell& cell, Level broken) {
+    const Level timeless = {broken.strength};
+    if (!weaker_broken_.empty() || broken.timing == timeless.timing) return;
+    if (Holds(cell, timeless, &deadline_)) return;
+    for (const auto& [name, level] : kLevels) {
+      if (level.strength == timeless.strength && level.timing == timeless.timing)
+        weaker_broken_ = name;
     }
   }
 
@@ -267,6 +279,7 @@ class SqlJudge {
                   {"row-dependencies", on_rows_},
                   {"predicate-dependencies", on_predicates_},
                   {"features", FeatureNames(used_, ", ")}};
+    if (!weaker_broken_.empty()) shown.data["not"] = Json::array({weaker_broken_});
     if (lacking_ != 0) {
       const std::string note =
           "left out, because the server lacks them: " + FeatureNames(lacking_, ", ");
@@ -284,6 +297,7 @@ class SqlJudge {
   Findings& findings_;
   Deadline deadline_;
   std::vector<Level> levels_;
+  std::string weaker_broken_;  // than the promised level; "": none
   std::map<std::string, int> examples_;
   bool reads_ = false;
   uint64_t committed_ = 0, tables_ = 0, unread_ = 0, cycles_ = 0, on_rows_ = 0, on_predicates_ = 0;

@@ -73,6 +73,8 @@ TEST(SqlChecker, WriteSkewOnAPredicateIsG2AndSnapshotIsolationAllowsIt) {
   EXPECT_THAT(found.detail.value("sql", ""), HasSubstr("FROM t WHERE grp = 2;"));
   EXPECT_EQ(ReadScript(found.detail.at("script")).table.rows.size(), 3U);
   EXPECT_EQ(NameByHand("snapshot-isolation", all, rows), "valid");
+  EXPECT_EQ(JudgeByHand("strict-serializable", all, rows).data["not"],
+            Json::array({"serializable"}));
 }
 
 TEST(SqlChecker, AnEarlierDumpMayLagButHasNoRowThatNobodyWrote) {

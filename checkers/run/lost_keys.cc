@@ -2,6 +2,7 @@
 // key, but no store may forget what it has acknowledged.
 #include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "checkers/final_reads.h"
 #include "checkers/history_end.h"
@@ -99,8 +100,22 @@ bool IsMissing(const History& history, uint32_t i, ValueId value, const FinalVal
   return op.function == kTxn && std::ranges::count(values.Elements(final.value), value) == 0;
 }
 
-CheckResult LostResult(Anomaly first, uint64_t count, const std::string& what) {
+uint64_t CountWrittenKeys(const History& history) {
+  std::unordered_set<ValueId> keys;
+  for (const Operation& op : history.operations()) {
+    EachKeyAccess(history, op, [&](ValueId key, bool writes, ValueId) {
+      if (writes) keys.insert(key);
+    });
+  }
+  return keys.size();
+}
+
+/// `count` is of keys, among `written_keys`. If that is 0, it is of writes.
+CheckResult LostResult(Anomaly first, uint64_t count, uint64_t written_keys = 0) {
+  const char* const what =
+      written_keys > 0 ? " of the keys with acknowledged writes" : " of the acknowledged writes";
   first.name = "lost";
+  first.detail["written-keys"] = written_keys;
   return {
       "read-back", Verdict::kInvalid, "lost: " + Grouped(count) + what, {std::move(first)}, count,
       nullptr};
@@ -143,7 +158,7 @@ std::optional<CheckResult> FindUndoneWrites(const History& history) {
     }
   }
   if (count == 0) return std::nullopt;
-  return LostResult(std::move(first), count, " of the acknowledged writes");
+  return LostResult(std::move(first), count);
 }
 
 }  // namespace
@@ -167,7 +182,7 @@ std::optional<CheckResult> FindLostKeys(const History& history) {
     });
   }
   if (count == 0) return FindUndoneWrites(history);
-  return LostResult(std::move(first), count, " of the keys with acknowledged writes");
+  return LostResult(std::move(first), count, CountWrittenKeys(history));
 }
 
 std::optional<CheckResult> FindLostLastWrites(const History& history) {
@@ -198,7 +213,7 @@ std::optional<CheckResult> FindLostLastWrites(const History& history) {
       access(history.keys()[op.key], at > 0, change[at]);
   }
   if (count == 0) return std::nullopt;
-  return LostResult(std::move(first), count, " of the acknowledged writes");
+  return LostResult(std::move(first), count);
 }
 
 }  // namespace cleave

@@ -8,6 +8,7 @@
 #include "harness/cli/check/check_paths.h"
 #include "harness/cli/commands.h"
 #include "harness/controller/judge/judge.h"
+#include "harness/controller/screen/fit_verdict.h"
 #include "harness/run/record/run_directory.h"
 #include "reports/comparison/comparison.h"
 
@@ -65,7 +66,8 @@ std::vector<ComparedRun> ReadRuns(const CompareArguments& arguments) {
 int CompareRuns(const CompareArguments& arguments) {
   const std::vector<ComparedRun> runs = ReadRuns(arguments);
   const Comparison comparison = Compare(runs);
-  std::cout << (arguments.markdown ? ComparisonMarkdown(comparison) : ComparisonText(comparison))
+  std::cout << (arguments.markdown ? ComparisonMarkdown(comparison)
+                                   : ComparisonText(Compare(runs, /*brief=*/PrintsToScreen())))
             << std::flush;
   ReplaceFile(arguments.output, ComparisonPage(comparison, runs));
   std::cerr << "  page: " << arguments.output << "\n";

@@ -84,14 +84,16 @@ int Main(std::vector<std::string> words) {
   app.set_version_flag("--version", std::string("cleave ") + CleaveVersion());
   app.require_subcommand(1);
   app.formatter(std::make_shared<HelpFormat>(brief));
-  app.footer(
+  const std::string first_steps =
       "First steps:\n"
       "  cleave demo                    a healthy store and one with a bug, in a minute\n"
-      "  cleave doctor                  what works on this machine\n"
+      "  cleave test etcd               a real store, after `cleave install etcd`\n"
       "  cleave help test               the options of a command\n"
-      "  cleave --help-all              also the commands for Cleave's developers\n\n"
-      "Exit: 0 valid, 1 invalid, 2 unknown or vacuous, 130 interrupted by Ctrl-C, 254 bad usage,\n"
-      "255 the environment failed.");
+      "  cleave --help-all              also the commands for Cleave's developers";
+  const std::string exit_codes =
+      "\n\nExit: 0 valid, 1 invalid, 2 unknown or vacuous, 130 interrupted by Ctrl-C, 254 bad "
+      "usage,\n255 the environment failed.";
+  app.footer(brief ? first_steps : first_steps + exit_codes);
   Action action;
   for (const auto add : kCommands) add(app, &action);
   AddHelpMarkdown(app);

@@ -5,6 +5,7 @@
 #include <iostream>
 #include <set>
 
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/cli/commands.h"
@@ -13,6 +14,7 @@
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/run_plan.h"
+#include "harness/controller/screen/fit_verdict.h"
 #include "harness/run/audit/audit_haste.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
@@ -32,6 +34,15 @@ void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
   run.first = end.seen;
   RecogniseBugs(ReadKnownBugs(TargetsFolder(), plan.target->name), Join(plan.options.command, " "),
                 &run);
+  if (PrintsToScreen()) {
+    // A screen has shown only the worst anomaly.
+    const size_t shown = SummaryFromJson(At(end.results, "summary")).anomaly;
+    const auto& all = run.first.anomalies;
+    const auto worst = std::ranges::find(all, shown, &SeenAnomaly::number);
+    if (worst == all.end() || worst->bug.id.empty()) return;
+    PrintWrapped("  Looks like a known bug: " + worst->bug.title + ". " + worst->bug.link);
+    return;
+  }
   std::set<std::string> named;
   for (const SeenAnomaly& seen : run.first.anomalies) {
     if (seen.bug.id.empty() || !named.insert(seen.bug.id).second) continue;

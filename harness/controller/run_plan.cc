@@ -46,6 +46,7 @@
 #include "harness/run/request/run_place.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/registry.h"
+#include "reports/facts.h"
 #include "reports/timeline/violation.h"
 #include "targets/common/audit/audit_scratch.h"
 #include "targets/common/tuning/tuning.h"
@@ -188,6 +189,18 @@ void RecordLastPhases(const std::filesystem::path& directory, std::chrono::nanos
   }
 }
 
+/// The one command that a terminal suggests; "" if there is none.
+std::string NextCommand(const Plan& plan, const Judgement& judgement,
+                        const std::filesystem::path& directory) {
+  if (judgement.verdict == Verdict::kInvalid)
+    return CommandLine({CleaveAsCalled(), "shrink", ShortPath(directory)});
+  const TestOptions& options = plan.options;
+  if (judgement.verdict != Verdict::kValid || !IsLocal(options) || plan.workload.file) return "";
+  std::vector<std::string> words = {CleaveAsCalled(), "explore", ShortPath(options.target)};
+  std::ranges::move(ChangedOptions(options), std::back_inserter(words));
+  return Redact(CommandLine(words));
+}
+
 /// Judges the recorded run. Prints the verdict before it writes files, so that a full disk does not
 /// lose it. A run that failed or was interrupted before its end is never valid. What the store did
 /// wrong until then is a violation all the same.
@@ -197,6 +210,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const auto began = std::chrono::steady_clock::now();
   RecordedRun run = ReadRun(directory);
   run.workload = plan.workload.file;
+  run.target = plan.target;
   if (!run.test) return kEnvironment;
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = Judge(run, JudgesOf(run));
@@ -213,6 +227,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
         std::cout << "  " << purpose << ": " << command << std::endl;
       }
     }
+    const std::string next = PrintsToScreen() ? NextCommand(plan, judgement, directory) : "";
+    if (!next.empty()) std::cout << "  Next: " << next << std::endl;
   }
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)

@@ -104,6 +104,7 @@ void RunningTest::ExplainWait() {
   if (notice.empty()) return;
   Log(notice);
   if (starts) RecordPhase(start_notice_.WaitingNames());
+  if (starts && progress_.shown() && !start_notice_.IsAlarming(runner_.Now())) return;
   progress_.Clear();
   std::fprintf(stderr, "cleave: %s\n", notice.c_str());
 }
@@ -168,6 +169,8 @@ void RunningTest::Draw() {
     state.failovers = setup_.options.failovers;
   }
   if (setup_.online.words) state.verdict = setup_.online.words();
+  const bool starts = Phase() == kSetup || Phase() == kRecovery;
+  if (starts && !start_notice_.InBrief().empty()) state.verdict = start_notice_.InBrief();
   if (setup_.nemesis != nullptr) state.faults = setup_.nemesis->Active();
   progress_.DrawWithRate(std::move(state));
 }

@@ -15,6 +15,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/run_summary.h"
 #include "reports/sections/failovers.h"
 #include "reports/sections/story.h"
 
@@ -76,6 +77,17 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
   if (seen.empty()) attempt->anomalies.push_back({name, name, check.reason});
 }
 
+/// A night tells an anomaly in one sentence. For the worst one, that is the run's headline.
+void UseHeadline(const Json& results, RunAttempt* attempt) {
+  const RunSummary summary = SummaryFromJson(At(results, "summary"));
+  if (summary.anomaly == 0) return;
+  for (SeenAnomaly& seen : attempt->anomalies) {
+    if (seen.number == 0) continue;
+    seen.sentence =
+        seen.number == summary.anomaly ? summary.headline : WhatHappened(seen.explanation);
+  }
+}
+
 /// The longest time from the end of a fault until every node served again; -1 without faults.
 double LongestRecovery(const Json& results, const Json& test) {
   const RunFigures figures = FiguresOf(results);
@@ -132,6 +144,7 @@ RunAttempt ReadAttempt(const fs::path& run) {
   const Json results = TryReadResults(run);
   const Json test = TryParseJson(ReadFileEnd(run / "test.json"));
   RunAttempt attempt = AttemptOfResults(results);
+  UseHeadline(results, &attempt);
   attempt.has_report = fs::exists(run / "report.html");
   attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.build = BuildOfTest(test);

@@ -17,8 +17,8 @@ constexpr size_t kMostSeeds = 6;
 using Parts = std::vector<std::pair<std::string, std::string>>;
 
 std::string OptionWords(const std::string& name, const Json& value) {
-  static const std::set<std::string> kTimes = {"time limit",      "nemesis interval", "calm",
-                                               "op timeout",      "recovery time",    "max rto",
+  static const std::set<std::string> kTimes = {"time limit",       "nemesis interval", "calm",
+                                               "op timeout",       "recovery time",    "max rto",
                                                "failover timeout", "max lag"};
   const bool no_time = kTimes.contains(name) && value == 0;
   if (no_time || value == "" || value == false || (value.is_array() && value.empty())) {
@@ -188,6 +188,14 @@ void AddFaultRows(const std::string& name, Rows* rows) {
       ShortTime);
 }
 
+void AddDowntimeRow(const std::string& name, Rows* rows) {
+  rows->Add(name, [&name](const RunFigures& figures) {
+    const FaultFigures* fault = figures.Find(name);
+    if (fault == nullptr || fault->Unserved().empty()) return std::string("–");
+    return ShortTime(Longest(fault->Unserved())) + (fault->never_alone() ? " *" : "");
+  });
+}
+
 void AddFailoverRows(Rows* rows) {
   const auto times = [](const RunFigures& f) { return f.failover_times; };
   const auto losses = [](const RunFigures& f) { return f.failover_losses; };
@@ -199,7 +207,7 @@ void AddFailoverRows(Rows* rows) {
   rows->Add("writes lost (RPO), median", losses, MedianOf, Rounded);
 }
 
-void AddRows(Comparison* comparison) {
+void AddRows(Comparison* comparison, bool brief) {
   Rows rows(comparison);
   std::vector<std::string> faults;
   bool several = false, shared = false, failovers = false;
@@ -227,7 +235,8 @@ void AddRows(Comparison* comparison) {
       "median latency", [](const RunFigures& f) { return f.latency.median; }, MedianOf, ShortTime);
   rows.Add(
       "p99 latency", [](const RunFigures& f) { return f.latency.slowest; }, MedianOf, ShortTime);
-  for (const std::string& fault : faults) AddFaultRows(fault, &rows);
+  if (brief && !faults.empty()) rows.Title("Longest downtime during");
+  for (const std::string& fault : faults) (brief ? AddDowntimeRow : AddFaultRows)(fault, &rows);
   if (shared) {
     comparison->notes.emplace_back(
         "*: other faults were in force at the same time, and may have caused this as well.");
@@ -236,7 +245,7 @@ void AddRows(Comparison* comparison) {
 
 }  // namespace
 
-Comparison Compare(const std::vector<ComparedRun>& runs) {
+Comparison Compare(const std::vector<ComparedRun>& runs, bool brief) {
   Comparison comparison;
   std::vector<Parts> parts;  // of each column
   for (size_t i = 0; i < runs.size(); ++i) {
@@ -253,7 +262,7 @@ Comparison Compare(const std::vector<ComparedRun>& runs) {
   for (ComparedColumn& column : comparison.columns) {
     for (const size_t run : column.runs) column.figures.Add(FiguresOf(runs[run].results));
   }
-  AddRows(&comparison);
+  AddRows(&comparison, brief);
   return comparison;
 }
 

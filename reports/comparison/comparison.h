@@ -42,7 +42,8 @@ struct Comparison {
 };
 
 /// If all runs have one configuration, and few enough to see them all, each has a column.
-Comparison Compare(const std::vector<ComparedRun>& runs);
+/// `brief`: each fault gets one row, as on a screen.
+Comparison Compare(const std::vector<ComparedRun>& runs, bool brief = false);
 
 /// A table for a terminal. Columns that do not fit beside each other follow below.
 std::string ComparisonText(const Comparison& comparison);

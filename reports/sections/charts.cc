@@ -28,10 +28,13 @@ std::string RenderCharts(const ReportInput& input) {
   constexpr size_t kFewestOperations = 50;  // The timeline shows fewer ones better.
   if (input.history.operations().size() < kFewestOperations) return "";
   if (!Clock(input.history).has_times()) return "";
+  const std::string latency = CountMismatches(input.history) == 0
+                                  ? "Latency"
+                                  : "Latency; a cas that met another value counts as ok";
   return "<p class=\"legend\">" + Span("outcome ok", "ok") + Span("outcome fail", "fail") +
          Span("outcome info", "info") +
          Span("quiet", "Shaded areas are faults. Hatched areas end when every node has answered.") +
-         "</p>" + ChartFrame("latency", "Latency; a cas that met another value counts as ok") +
+         "</p>" + ChartFrame("latency", latency) +
          ChartFrame("throughput", "Operations completed per second") + LagChartFrame(input);
 }
 

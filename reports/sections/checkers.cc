@@ -6,6 +6,15 @@
 #include "reports/sections.h"
 
 namespace cleave {
+namespace {
+
+/// These checks pass whatever they measure, so "valid" would read as praise of the figure.
+bool IsOnlyAFigure(const StoredCheck& check) {
+  return check.verdict == "valid" && (check.name == "stats" || check.name == "availability" ||
+                                      check.name == "durability" || check.name == "lag");
+}
+
+}  // namespace
 
 std::string RenderCheckers(const ReportInput& input) {
   const StoredResults results(input.results);
@@ -15,7 +24,8 @@ std::string RenderCheckers(const ReportInput& input) {
   std::vector<Row> rows;
   for (const StoredCheck& check : results.checks) {
     rows.push_back({"<b>" + Escape(check.name) + "</b>",
-                    VerdictBadge(check.skipped ? "skipped" : check.verdict),
+                    IsOnlyAFigure(check) ? Span("quiet", "measured")
+                                         : VerdictBadge(check.skipped ? "skipped" : check.verdict),
                     WithCode(check.reason + TextAt(check.data, "reason-continued")),
                     check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count)});
   }

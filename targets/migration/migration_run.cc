@@ -30,7 +30,14 @@ class MigrationRun : public Target {
            migration_->destination.name + " " + destination_.target().Version();
   }
   TargetTraits Traits() const override { return {.users_client = !description_->client.empty()}; }
-  Json Description() const override { return description_->json; }
+  Json Description() const override {
+    Json json = description_->json;
+    for (const StoreSide* side : {&source_, &destination_}) {
+      const Json store = side->target().Description();
+      if (store.contains("test_double_of")) json["test_double_of"] = store["test_double_of"];
+    }
+    return json;
+  }
 
   std::vector<std::string> Warnings() const override {
     std::vector<std::string> warnings = commands_.Warnings();

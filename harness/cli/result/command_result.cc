@@ -93,6 +93,8 @@ CommandEnd EndOfRun(const PlanOutcome& outcome) {
   if (!outcome.directory.empty()) {
     end.seen = ReadAttempt(outcome.directory);
     end.results = TryReadResults(outcome.directory);
+    // Programs get each anomaly's own sentence, and not the headline.
+    end.seen.anomalies = AttemptOfResults(end.results).anomalies;
     end.test = TryParseJson(ReadFileEnd(outcome.directory / "test.json"));
     end.directory = outcome.directory;
     end.report = outcome.directory / "report.html";

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/environment.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/result/command_result.h"
@@ -14,6 +15,7 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/screen/fit_verdict.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
@@ -24,6 +26,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
+#include "reports/timeline/violation.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -196,6 +199,8 @@ std::string SuiteResultLine(const NightRun& run) {
          "\n";
 }
 
+bool SearchesOnScreen(const Night& night) { return IsSearch(night) && PrintsToScreen(); }
+
 /// A search may go on for hours, so it tells each new finding at once.
 std::string NewFindingLines(const Night& night, const NightRun& run, const fs::path& directory) {
   if (run.status != RunStatus::kFailed || NeedsRepeatAlone(run) || !run.explored.shrunk.is_null())
@@ -208,6 +213,12 @@ std::string NewFindingLines(const Night& night, const NightRun& run, const fs::p
   for (const SearchFinding& finding : FindingsOfSearch(runs)) {
     const Sighting& first = finding.sightings[0];
     if (first.run->seed != run.seed) continue;
+    // The end of the search tells the finding, and a screen still has this line then.
+    if (SearchesOnScreen(night)) {
+      lines += "found " + first.anomaly->kind + ": " +
+               ShortPath(directory / first.Link()).string() + "\n";
+      continue;
+    }
     const std::string calm = IsSearch(night) ? CalmFailureWords(finding) : "";
     if (!calm.empty()) lines += "  " + calm + "\n";
     lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
@@ -225,6 +236,22 @@ std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
     if (isatty(STDOUT_FILENO) != 0) text += "  to confirm a fix of the worst: " + compare + "\n";
   }
   return text + "  page: " + (directory / "index.html").string() + "\n";
+}
+
+void PrintEndOfSearch(const NightDigest& digest, const fs::path& directory) {
+  PrintWrapped(SearchScreen(digest));
+  const fs::path folder = ShortPath(directory);
+  const auto is_finding = [](const RunGroup& group) { return !group.finding.runs.empty(); };
+  const auto worst = std::ranges::find_if(digest.groups, is_finding);
+  if (worst != digest.groups.end()) {
+    const bool shrunk = NotShrunkWords(*worst).empty();
+    std::vector<std::string> next = {CleaveAsCalled(), shrunk ? "replay" : "shrink", folder};
+    if (shrunk) next.emplace_back("--compare");
+    std::cout << "  To accept all findings: --known " << CommandLine({folder / kIdsFile})
+              << (shrunk ? "\n  Next, after your fix: " : "\n  Next: ") << CommandLine(next)
+              << "\n";
+  }
+  std::cout << "  page: " << (folder / "index.html").string() << std::endl;
 }
 
 /// Only `explore` has --json. Known failures are no anomalies of the result.
@@ -292,12 +319,16 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   if (earlier) night.past = PastAfter(*earlier);
   SuiteConsole console(arguments.quiet, &options);
   options.on_result = [&](size_t test, const NightRun& run) {
-    console.Print(SuiteResultLine(run));
+    // The progress line counts the runs, and each finding gets a line of its own.
+    const bool told = run.status == RunStatus::kPassed || run.status == RunStatus::kFailed ||
+                      run.status == RunStatus::kKnown || !run.explored.shrunk.is_null();
+    if (!SearchesOnScreen(night) || !told) console.Print(SuiteResultLine(run));
     if (suite.tests[test].explore > 0) console.Print(NewFindingLines(night, run, directory.path()));
   };
   RunNight(agreed, directory, options, &night);
   const NightDigest digest = DigestNight(night, options.earlier);
-  console.Print(NightEnding(digest, directory.path()));
+  console.Print(SearchesOnScreen(night) ? "" : NightEnding(digest, directory.path()));
+  if (SearchesOnScreen(night)) PrintEndOfSearch(digest, directory.path());
   if (digest.not_run > 0 && !night.out_of_budget) {
     console.Print("  to resume: the same command, with --output " + directory.path().string() +
                   "\n");

@@ -21,6 +21,7 @@
 #include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/needs.h"
 #include "harness/controller/judge/run_checks.h"
+#include "harness/controller/judge/untried.h"
 #include "harness/controller/judge/write_story.h"
 #include "harness/controller/plan/repeat_command.h"
 #include "harness/history/columns/spill.h"
@@ -33,6 +34,8 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "reports/report.h"
+#include "targets/common/described_targets.h"
+#include "targets/registry.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -105,6 +108,17 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
   result.judged_data = first && !only_counts && !(own && judges.own->HasRequests());
   if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
   return result;
+}
+
+RunSummary SummaryOfJudgement(const RecordedRun& run, const Judgement& judgement) {
+  RunSummary summary = Summarize(
+      {run.directory, run.history, run.test, nullptr, ResultsJson(judgement, run.history)});
+  if (judgement.verdict != Verdict::kValid) return summary;
+  const TestOptions& options = run.test->options;
+  const TargetInfo* target = run.target.get();
+  if (target == nullptr && !IsTargetFile(options.target)) target = FindTarget(options.target);
+  summary.untried = UntriedByRun(target, options, run.history);
+  return summary;
 }
 
 }  // namespace
@@ -181,6 +195,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
   json["unchecked"] = std::move(unchecked);
   if (!judgement.health.is_null()) json["health"] = judgement.health;
   if (judgement.effort) json["effort"] = ToJson(*judgement.effort);
+  if (judgement.summary) json["summary"] = ToJson(*judgement.summary);
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
   return json;
@@ -287,6 +302,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);
+    judgement.summary = SummaryOfJudgement(run, judgement);
   }
   return judgement;
 }

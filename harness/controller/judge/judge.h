@@ -17,9 +17,11 @@
 #include "harness/history/verdict.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/record/test_record.h"
+#include "reports/run_summary.h"
 
 namespace cleave {
 
+struct TargetInfo;
 struct WorkloadFile;
 
 /// Who judges a history: checkers by name, of which the first judges the data, and their options.
@@ -37,10 +39,11 @@ struct Judges {
 struct Judgement {
   Verdict verdict = Verdict::kValid;
   std::vector<CheckResult> results;
-  std::string promise;  // as in Judges
+  std::string promise;      // as in Judges
   std::string proven = {};  // what a valid verdict shows, if that is less than the promise
   Json health = nullptr;    // of a run: see checkers/health/health.h
   std::optional<RunEffort> effort = {};
+  std::optional<RunSummary> summary = {};  // of a run
 };
 
 /// The format that --format names. Throws UsageError for an unknown name.
@@ -72,6 +75,8 @@ struct RecordedRun {
   Json schedule;
   /// A user's workload. ReadRun gives one that cannot be executed: anybody may have sent it.
   std::shared_ptr<const WorkloadFile> workload = nullptr;
+  /// Only the run itself sets it. Later judgements look a shipped target up, and read no file.
+  std::shared_ptr<const TargetInfo> target = nullptr;
 };
 
 /// Whether the path is a run directory of Cleave's. If it cannot be read, reading it says why.

@@ -2,6 +2,9 @@
 #include "harness/controller/judge/write_story.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
@@ -12,6 +15,7 @@
 #include "harness/run/generator.h"
 #include "harness/run/record/run_effort.h"
 #include "reports/facts.h"
+#include "reports/run_summary.h"
 #include "reports/timeline/events.h"
 
 namespace cleave {
@@ -56,10 +60,13 @@ class WriteStory {
     AddDisks();
     std::ranges::stable_sort(steps_, {}, &Step::time);
     Json story = {{"headline", Headline(lost)}};
+    if (const std::string when = Circumstances(); !when.empty()) story["when"] = when;
+    if (const std::string brief = lost ? "" : MissInBrief(); !brief.empty()) story["brief"] = brief;
     if (run_.disks.StepsOf(fate_.write) != nullptr) story["followed"] = true;
     for (const Step& step : steps_) {
       story["steps"].push_back(
           {{"time", step.time}, {"nodes", step.nodes}, {"kind", step.kind}, {"text", step.text}});
+      if (step.decides) story["steps"].back()["decides"] = true;
     }
     return story;
   }
@@ -69,6 +76,7 @@ class WriteStory {
     int64_t time;
     std::vector<std::string> nodes;
     std::string kind, text;
+    bool decides = false;  // the story makes no sense without it
   };
 
   std::string NodeOf(uint32_t op) const { return history_.node_names()[history_.nodes()[op]]; }
@@ -143,11 +151,103 @@ class WriteStory {
            ".";
   }
 
+  /// The node that the store has last named before this time; "" if it has named none.
+  std::string NamedLeaderAt(int64_t time) const {
+    std::string node;
+    for (const LeaderInStory& leader : run_.leaders) {
+      if (leader.time <= time && !leader.guessed && !leader.node.empty()) node = leader.node;
+    }
+    return node;
+  }
+
+  /// Cleave asks for the leader only once after the main phase, and that is after the final reads.
+  int64_t EndOfLeaders() const {
+    const bool final_read = history_.operations()[fate_.miss].call > FinalPhase(history_);
+    return final_read ? INT64_MAX : history_.times()[fate_.miss].ret;
+  }
+
+  /// From this time on, the write may have been gone.
+  int64_t LastSignOfWrite() const {
+    return fate_.seen_before ? std::max(write_.call, history_.times()[*fate_.seen_before].call)
+                             : write_.call;
+  }
+
+  static bool Overlaps(const FaultSpan& fault, int64_t from, int64_t to) {
+    return !NeverStruck(fault) && fault.asked.time <= to &&
+           !(fault.healed && fault.healed.time < from);
+  }
+
+  /// What happened until a read missed the write: "after a partition, when n5 had replaced the
+  /// leader n1". It claims no cause.
+  std::string Circumstances() const {
+    constexpr size_t kMostKindsNamed = 3;
+    const int64_t miss = history_.times()[fate_.miss].ret;
+    std::map<std::string, size_t> counts;
+    size_t all = 0;
+    for (const FaultSpan& fault : run_.faults) {
+      if (!Overlaps(fault, LastSignOfWrite(), miss)) continue;
+      ++counts[fault.fault];
+      ++all;
+    }
+    std::vector<std::string> faults, parts;
+    faults.reserve(counts.size());
+    for (const auto& [fault, count] : counts) faults.push_back(CountOfFault(count, fault));
+    if (faults.size() > kMostKindsNamed) faults = {CountOf(all, "fault")};
+    if (!faults.empty()) parts.push_back("after " + JoinWithAnd(faults));
+    const std::string before = NamedLeaderAt(write_.call), after = NamedLeaderAt(miss);
+    const std::string last = NamedLeaderAt(EndOfLeaders());
+    if (!before.empty() && before != after) {
+      parts.push_back("when " + after + " had replaced the leader " + before);
+    } else if (!before.empty() && before != last && !parts.empty()) {
+      parts.push_back("and " + last + " replaced the leader " + before);
+    }
+    return Join(parts);
+  }
+
+  /// Whether a partition had the two nodes in different groups during all of the missing read.
+  bool WereApart(const std::string& one, const std::string& other) const {
+    const Times read = history_.times()[fate_.miss];
+    return std::ranges::any_of(run_.faults, [&](const FaultSpan& fault) {
+      if (fault.fault != "partition" || !fault.begun || fault.begun.time > read.call) return false;
+      if (fault.stopped && fault.stopped.time < read.ret) return false;
+      const Json& groups = ListAt(fault.injected, "groups");
+      return !groups.empty() && std::ranges::none_of(groups, [&](const Json& group) {
+        return std::count(group.begin(), group.end(), Json(one)) > 0 &&
+               std::count(group.begin(), group.end(), Json(other)) > 0;
+      });
+    });
+  }
+
+  /// "n2, the old leader, returned null 28 ms after n5 had acknowledged 10005, across a partition."
+  std::string MissInBrief() const {
+    const int64_t read = history_.times()[fate_.miss].call;
+    const std::string reader = NodeOf(fate_.miss), writer = NodeOf(fate_.write);
+    if (fate_.repeat || !Acknowledged() || write_.ret > read || reader.empty() || writer.empty())
+      return "";
+    const bool replaced = reader != writer && NamedLeaderAt(read) == writer;
+    std::string former;
+    for (const LeaderInStory& leader : run_.leaders) {
+      if (leader.time > read || leader.guessed || leader.node.empty()) continue;
+      if (leader.node != writer) former = leader.node;
+    }
+    const std::string who =
+        replaced && former == reader ? reader + ", the old leader," : "A read on " + reader;
+    return who + " returned " + ValueOf(fate_.miss) + ", " + Duration(read - write_.ret) +
+           " after " + writer + " had acknowledged a write of " + WrittenValue() +
+           (reader != writer && WereApart(reader, writer) ? ", across a partition." : ".");
+  }
+
+  std::string WrittenValue() const {
+    return history_.values().ToShortText(
+        ValueStoredBy(history_, history_.operations()[fate_.write]));
+  }
+
   void AddRead(uint32_t read, const char* kind, const std::string& verb) {
     steps_.push_back({history_.times()[read].ret,
                       {NodeOf(read)},
                       kind,
-                      "A read on " + NodeOf(read) + verb + ValueOf(read) + "."});
+                      "A read on " + NodeOf(read) + verb + ValueOf(read) + ".",
+                      read == fate_.miss});
   }
 
   /// What follows the name of the node that got the write.
@@ -159,21 +259,21 @@ class WriteStory {
 
   void AddOperations() {
     const std::string node = NodeOf(fate_.write);
-    const std::string value =
-        history_.values().ToShortText(ValueStoredBy(history_, history_.operations()[fate_.write]));
-    steps_.push_back({write_.call,
-                      {node},
-                      "client",
-                      "A client sent the write of " + value + " to " + node + RoleAtCall() + "."});
+    steps_.push_back(
+        {write_.call,
+         {node},
+         "client",
+         "A client sent the write of " + WrittenValue() + " to " + node + RoleAtCall() + ".",
+         !Acknowledged()});
     if (Acknowledged()) {
-      std::string text =
-          node + " acknowledged it after " + Duration(write_.ret - write_.call) + ".";
+      std::string text = node + " acknowledged the write of " + WrittenValue() + " after " +
+                         Duration(write_.ret - write_.call) + ".";
       if (run_.disks.StepsOf(fate_.write) != nullptr) {
         text += " " + run_.disks.SyncedAtAnswer(fate_.write) + " had synced it.";
       } else if (const auto others = run_.disks.Durability()) {
         text += " In this run, " + others->reason + ".";
       }
-      steps_.push_back({write_.ret, {node}, "client", text});
+      steps_.push_back({write_.ret, {node}, "client", text, true});
     }
     if (fate_.seen_before) AddRead(*fate_.seen_before, "client", " saw ");
     AddRead(fate_.miss, "loss", " missed it, and returned ");
@@ -224,39 +324,59 @@ class WriteStory {
         return other.node == one->node && other.file != one->file;
       });
       const std::string place = elsewhere ? "`" + one->file + "` on " + one->node : one->node;
-      steps_.push_back(
-          {next->time, {one->node}, "loss", "A power loss took it from " + place + "."});
+      steps_.push_back({next->time,
+                        {one->node},
+                        "loss",
+                        "A power loss took it from " + place + ".",
+                        one->node == NodeOf(fate_.write)});
     }
   }
 
-  /// Of many steps, those after the write and those before the read matter most.
+  /// Of the faults of each kind, the first one that may have taken the write decides. So do those
+  /// in force at the missing read, and the first change of leader.
   void AddFaultsAndLeaders() {
-    constexpr ptrdiff_t kStepsAtEachEnd = 3;
-    const int64_t end = history_.times()[fate_.miss].ret;
+    const auto [read, end] = history_.times()[fate_.miss];
     const uint32_t last_read = std::max(fate_.last_miss, fate_.seen_after.value_or(0));
+    std::set<std::string> kinds;
     for (const FaultSpan& fault : run_.faults) {
-      if (NeverStruck(fault) || fault.asked.time > end ||
-          (fault.healed && fault.healed.time < write_.call))
-        continue;
-      steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120)});
+      if (!Overlaps(fault, write_.call, end)) continue;
+      const bool first =
+          Overlaps(fault, LastSignOfWrite(), end) && kinds.insert(fault.fault).second;
+      steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
+                        first || Overlaps(fault, read, end)});
       if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
       const std::string restart =
           EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
       steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + " ended" + restart});
     }
+    const std::string old_leader = NamedLeaderAt(write_.call);
+    const int64_t horizon = EndOfLeaders();
+    bool changed = false;
     for (const LeaderInStory& leader : run_.leaders) {
-      if (leader.node.empty() || leader.time <= write_.call || leader.time > end) continue;
+      if (leader.node.empty() || leader.time <= write_.call || leader.time > horizon) continue;
       const char* const words =
           leader.guessed ? " seemed to lead (a guess)." : " was seen to lead.";
-      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words});
+      const bool decides = leader.node != old_leader && !std::exchange(changed, true);
+      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
     }
     std::ranges::stable_sort(steps_, {}, &Step::time);
-    const ptrdiff_t between = std::ssize(steps_) - 2 * kStepsAtEachEnd;
-    if (between < 2) return;
-    Step& gap = steps_[kStepsAtEachEnd];
-    gap = {
-        gap.time, {}, "gap", "… " + std::to_string(between) + " more steps of faults and leaders"};
-    steps_.erase(steps_.begin() + kStepsAtEachEnd + 1, steps_.end() - kStepsAtEachEnd);
+    FoldSteps();
+  }
+
+  /// Of many steps, those after the write and those before the read matter most.
+  void FoldSteps() {
+    constexpr size_t kStepsAtEachEnd = 3;
+    const std::vector<Step> all = std::exchange(steps_, {});
+    const auto stays = [&](size_t i) {
+      return all[i].decides || i < kStepsAtEachEnd || i + kStepsAtEachEnd >= all.size();
+    };
+    for (size_t i = 0; i < all.size();) {
+      size_t next = i + 1;
+      while (!stays(i) && !stays(next)) ++next;
+      const std::string gap = "… " + Grouped(next - i) + " more steps of faults and leaders";
+      steps_.push_back(next == i + 1 ? all[i] : Step{all[i].time, {}, "gap", gap});
+      i = next;
+    }
   }
 
   const StorySources& run_;

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "harness/base/json_at.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "reports/drawing/graph.h"
@@ -80,7 +81,68 @@ std::string WhatElse(const Judgement& judgement, const CheckResult& failed) {
   return parts.empty() ? "" : "also: " + Join(parts, "; ");
 }
 
+/// A crash may hide its cause in the middle of a long log.
+Texts QuoteOfLog(const Anomaly& anomaly) {
+  Texts lines = ProofInLines(anomaly);
+  if (anomaly.name != "crashed" || anomaly.log_line.empty()) return lines;
+  lines.resize(std::min<size_t>(lines.size(), 1));
+  lines.push_back(Shorten(WithoutBlanksAround(anomaly.log_line), 300));
+  return lines;
+}
+
+Texts DecidingSteps(const Anomaly& anomaly, const History& history) {
+  const Clock clock(history);
+  Texts lines;
+  for (const Json& step : ListAt(At(anomaly.detail, "story"), "steps")) {
+    if (!step.contains("decides")) continue;
+    lines.push_back(clock.Text(static_cast<int64_t>(CountAt(step, "time"))) + "  " +
+                    WithoutBackticks(TextAt(step, "text")));
+  }
+  return lines;
+}
+
+/// The other checks of a run that have failed. The judge of the data adds nothing to a loss.
+std::string OtherFailures(const Judgement& judgement, const CheckResult& failed) {
+  Texts parts;
+  for (const CheckResult& other : judgement.results) {
+    if (&other == &failed || (other.judged_data && failed.checker == "read-back")) continue;
+    if (other.verdict == Verdict::kUnknown) parts.push_back(other.checker + " is unknown");
+    if (other.verdict != Verdict::kInvalid) continue;
+    const Anomaly first = other.anomalies.empty() ? Anomaly() : other.anomalies[0];
+    parts.push_back(first.name.empty() ? other.checker + " is invalid" : first.name);
+    // It often is the cause of the rest.
+    if (first.name == "crashed" && !first.log_line.empty())
+      parts.back() += " (" + Shorten(WithoutBlanksAround(first.log_line), 200) + ")";
+  }
+  return parts.empty() ? "" : "Also: " + Join(parts, "; ");
+}
+
 }  // namespace
+
+SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summary,
+                              const CheckResult& failed, const History& history) {
+  const Anomaly& anomaly = failed.anomalies[0];
+  SummaryLines lines;
+  const auto add = [&lines](const std::string& text) {
+    if (!text.empty()) lines.push_back({SummaryLine::kPlain, "  " + text});
+  };
+  Texts evidence = DecidingSteps(anomaly, history);
+  const bool has_story = !evidence.empty();
+  const bool by_operations = !anomaly.operations.empty() && failed.checker != "audit";
+  // The example of a migration says all that its operations would.
+  const bool told = has_story || !summary.example.empty();
+  if (!told) {
+    evidence = BothEnds(by_operations ? OperationsInLines(anomaly, history) : QuoteOfLog(anomaly));
+  }
+  add(anomaly.name + ": " + (summary.example.empty() ? summary.consequence : summary.example) +
+      HeadlineOfStory(anomaly.detail));
+  for (const std::string& text : evidence) {
+    lines.push_back({SummaryLine::kEvidence, "      " + text});
+  }
+  if (by_operations && !told) add(FaultsInALine(anomaly, history));
+  add(OtherFailures(judgement, failed));
+  return lines;
+}
 
 SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& failed,
                             const History& history) {

@@ -21,7 +21,7 @@ namespace {
 
 using ScreenLines = std::vector<std::string>;
 
-constexpr size_t kRowsBelowVerdict = 4;  // the note, the report's path on two rows, and the prompt
+constexpr size_t kRowsBelowVerdict = 4;  // the note, the next command, the report and the prompt
 
 constexpr int kNarrowestScreen = 40;
 
@@ -116,6 +116,15 @@ SummaryLines FoldPassedChecks(SummaryLines lines) {
 }
 
 bool PrintsToScreen() { return SizeOfScreen().ws_col >= kNarrowestScreen; }
+
+void PrintWrapped(const std::string& text) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    const bool whole = line.empty() || line.find("cleave ") != std::string::npos;
+    std::cout << (whole ? line + "\n" : Wrapped(line, 2, SizeOfScreen().ws_col));
+  }
+  std::cout << std::flush;
+}
 
 void PrintVerdict(const Judgement& judgement, const History& history, const std::string& rest,
                   const std::string& prefix) {

@@ -17,6 +17,10 @@ SummaryLines FoldPassedChecks(SummaryLines lines);
 /// Whether standard output is a terminal that knows its size.
 bool PrintsToScreen();
 
+/// Prints lines to a screen, and breaks them between words. A line that has a command of Cleave's
+/// stays whole, so that it can be copied.
+void PrintWrapped(const std::string& text);
+
 /// Prints a verdict behind `prefix`. A screen gets LinesForScreen, folded and fitted, and the
 /// verdict in colour unless NO_COLOR is set. A file or a pipe gets the whole Summary, plain.
 void PrintVerdict(const Judgement& judgement, const History& history, const std::string& rest,

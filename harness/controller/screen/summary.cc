@@ -238,16 +238,69 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
   return lines;
 }
 
+/// A check that has passed appears only with its figures, its warnings and its notes.
+void AddLinesOfChecks(const Judgement& judgement, const History& history, SummaryLines* lines) {
+  for (const CheckResult& result : judgement.results) {
+    if (result.verdict != Verdict::kValid) {
+      std::ranges::move(LinesOfCheck(result, history, 1, /*on_screen=*/true),
+                        std::back_inserter(*lines));
+      continue;
+    }
+    const bool figure = result.checker == "lag" || result.checker == "durability";
+    if (figure || AskedForFailovers(result))
+      AddLines(SummaryLine::kPlain, 2, result.checker + ": " + result.reason, lines);
+    if (AskedForFailovers(result)) AddFailoverLines(result, lines);
+    if (result.unchecked.empty()) AddLines(SummaryLine::kPlain, 2, HeadlineOf(result), lines);
+    AddDoubts(result, 2, lines);
+    AddWarning(result, 2, lines);
+  }
+}
+
+void AddWhatWasLeftOut(const Judgement& judgement, const RunSummary& summary, SummaryLines* lines) {
+  constexpr size_t kMostGaps = 4;
+  std::vector<std::string> gaps = summary.unchecked;
+  if (gaps.size() > kMostGaps + 1) {
+    const size_t more = gaps.size() - kMostGaps;
+    gaps.resize(kMostGaps);
+    gaps.push_back(Grouped(more) + " more in the report");
+  }
+  if (judgement.verdict == Verdict::kValid && !gaps.empty())
+    AddLines(SummaryLine::kPlain, 2, "Not checked: " + Join(gaps, "; ") + ".", lines);
+  if (!summary.untried.empty())
+    AddLines(SummaryLine::kPlain, 2, "Not tried: " + Join(summary.untried, "; ") + ".", lines);
+}
+
+/// The headline, what was tested, and the warnings.
+SummaryLines HeadOfRun(const Judgement& judgement, const RunSummary& summary,
+                       const History& history) {
+  SummaryLines lines = HeadOfSummary(judgement, history);
+  lines[0].text = WordOfVerdict(judgement.verdict) + ": " + summary.headline;
+  SummaryLines tested;
+  AddLines(SummaryLine::kPlain, 2, summary.caveat, &tested);
+  if (judgement.verdict != Verdict::kInvalid) {
+    AddLines(SummaryLine::kPlain, 2, "Tested: " + summary.tested + ".\n" + summary.load, &tested);
+  }
+  lines.insert(lines.begin() + 1, tested.begin(), tested.end());
+  return lines;
+}
+
 }  // namespace
 
 SummaryLines LinesForScreen(const Judgement& judgement, const History& history) {
   constexpr size_t kMostAnomalies = 1;
   const CheckResult* failed = WorstCheck(judgement.results);
+  const std::optional<RunSummary>& run = judgement.summary;
+  SummaryLines lines =
+      run ? HeadOfRun(judgement, *run, history) : HeadOfSummary(judgement, history);
   if (failed == nullptr || failed->anomalies.empty()) {
-    return LinesOfSummary(judgement, history, kMostAnomalies, /*on_screen=*/true);
+    if (!run) return LinesOfSummary(judgement, history, kMostAnomalies, /*on_screen=*/true);
+    AddLinesOfChecks(judgement, history, &lines);
+    AddWhatWasLeftOut(judgement, *run, &lines);
+    return lines;
   }
-  SummaryLines lines = HeadOfSummary(judgement, history);
-  std::ranges::move(LinesOfFailure(judgement, *failed, history), std::back_inserter(lines));
+  std::ranges::move(run ? LinesOfFailedRun(judgement, *run, *failed, history)
+                        : LinesOfFailure(judgement, *failed, history),
+                    std::back_inserter(lines));
   for (const std::string& sentence : ResponsesIn(failed->anomalies[0].detail)) {
     AddLines(SummaryLine::kPlain, 2, sentence, &lines);
   }
@@ -259,6 +312,7 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   AddAdviceOnStaleReads(judgement, history, &lines);
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
   if (failovers != judgement.results.end()) AddFailoverLines(*failovers, &lines);
+  if (run) AddLines(SummaryLine::kPlain, 2, "Tested: " + run->tested + ".", &lines);
   return lines;
 }
 

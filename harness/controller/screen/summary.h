@@ -25,9 +25,10 @@ struct SummaryLine {
 };
 using SummaryLines = std::vector<SummaryLine>;
 
-/// The lines for a terminal. A failure has only its first anomaly, without the proof. Any other
-/// verdict has the lines of Summary, where a valid verdict's first check says what was shown, and
-/// so is kPlain. The table of failovers is there only if the run had --failovers.
+/// The lines for a terminal. A failure has only its first anomaly, without the proof. A run begins
+/// with its RunSummary. Another history that has not failed has the lines of Summary, where a valid
+/// verdict's first check says what was shown, and so is kPlain. The table of failovers is there
+/// only if the run had --failovers.
 SummaryLines LinesForScreen(const Judgement& judgement, const History& history);
 
 /// "event 3–7: process 1 on n2: "

@@ -83,6 +83,15 @@ std::string StartNotice::Take(const Target& target, int64_t now, const CrashWatc
                 (full ? why : InOneLine(why)) + scene);
 }
 
+bool StartNotice::IsAlarming(int64_t now) const {
+  return now - began_ >= kFullNotice ||
+         std::ranges::any_of(waiting_, [](const Node* node) { return !node->Running(); });
+}
+
+std::string StartNotice::InBrief() const {
+  return waiting_.empty() ? "" : "waiting for " + Join(WaitingNames());
+}
+
 asio::awaitable<void> StartNotice::AwaitStart(Cluster& cluster, Target& target, int64_t limit,
                                               const bool* give_up) {
   const auto now = [] { return std::chrono::steady_clock::now().time_since_epoch().count(); };

@@ -22,6 +22,11 @@ class StartNotice {
   /// Returns "" unless it is time to tell. The pauses between two notices double. A notice
   /// leaves out the log of a start that `crashes` saw fail, because the verdict quotes it.
   std::string Take(const Target& target, int64_t now, const CrashWatch* crashes = nullptr);
+  /// Whether a terminal needs the notice too. Until a server has ended or the wait is long, the
+  /// start may just be slow, and its progress line says enough.
+  bool IsAlarming(int64_t now) const;
+  /// "waiting for n1, n2"; "" if the wait is over.
+  std::string InBrief() const;
 
   /// Waits for the first start, for `limit` at most. Throws with a node that is not ready by then.
   asio::awaitable<void> AwaitStart(Cluster& cluster, Target& target, int64_t limit,

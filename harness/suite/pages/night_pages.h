@@ -20,5 +20,7 @@ std::string IdsText(const NightDigest& digest);
 inline constexpr char kIdsFile[] = "finding-ids.txt";
 /// For standard output.
 std::string NightText(const NightDigest& digest, bool terminal = false);
+/// The end of a search on a screen: the verdict, and each finding once.
+std::string SearchScreen(const NightDigest& digest);
 
 }  // namespace cleave

@@ -53,6 +53,13 @@ std::string OtherKindsLine(const RunGroup& group) {
   return kinds.size() < 2 ? "" : "  " + OneLine("Seen as: " + Join(kinds)) + "\n";
 }
 
+std::string ShrunkLines(const RunGroup& group, const NightRun& run) {
+  const Json& shrunk = run.explored.shrunk;
+  if (!group.ShrunkIn(run) || !shrunk.contains("command")) return "";
+  return "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " + OneLine(TextAt(shrunk, "command")) +
+         "\n";
+}
+
 /// Nobody should accept a failure that was not shown.
 std::string AlsoLines(const RunGroup& group, const NightRun& run, const std::string& before,
                       std::string (*escape)(const std::string&)) {
@@ -169,28 +176,23 @@ std::string IdsText(const NightDigest& digest) {
   return text;
 }
 
-std::string NightText(const NightDigest& digest, bool terminal) {
-  std::string text;
-  if (!digest.calm_failure.empty()) text = "\n" + OneLine(digest.calm_failure) + "\n";
-  for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
-    text += "\n" + OneLine(GroupTitle(group)) + "\n";
-    for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
-      const NightRun& run = *test.runs.front();
-      text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +
-              OneLine(test.Command(run)) + "\n" + AlsoLines(group, run, "  ", OneLine) +
-              OtherKindsLine(group);
-      const Json& shrunk = run.explored.shrunk;
-      if (group.ShrunkIn(run) && shrunk.contains("command")) {
-        text += "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " +
-                OneLine(TextAt(shrunk, "command")) + "\n";
-      }
-      if (const std::string words = NotShrunkWords(group); !words.empty())
-        text += "  " + OneLine(words) + "\n";
-      text += AdviceLines(digest, group, test, "  ", OneLine);
-    }
-    text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
+static std::string GroupText(const NightDigest& digest, const RunGroup& group) {
+  std::string text = "\n" + OneLine(GroupTitle(group)) + "\n";
+  for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
+    const NightRun& run = *test.runs.front();
+    text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +
+            OneLine(test.Command(run)) + "\n" + AlsoLines(group, run, "  ", OneLine) +
+            OtherKindsLine(group) + ShrunkLines(group, run);
+    if (const std::string words = NotShrunkWords(group); !words.empty())
+      text += "  " + OneLine(words) + "\n";
+    text += AdviceLines(digest, group, test, "  ", OneLine);
   }
-  text += LeftOut(digest.groups.size(), kMostGroups, "group");
+  return text + LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
+}
+
+/// The changes, the verdict, and all that qualifies it.
+static std::string VerdictText(const NightDigest& digest) {
+  std::string text;
   if (!digest.against.empty()) {
     text +=
         "\nChanges since " + OneLine(digest.against) + (digest.changes.empty() ? ": none\n" : "\n");
@@ -208,8 +210,31 @@ std::string NightText(const NightDigest& digest, bool terminal) {
     text += "  warning: " + OneLine(warning.test) + "\n";
     for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
   }
-  text += EffortLine(digest);
-  return text + CoverageLines(digest, "  ", OneLine) + FindingTableText(digest, terminal);
+  return text + EffortLine(digest) + CoverageLines(digest, "  ", OneLine);
+}
+
+std::string NightText(const NightDigest& digest, bool terminal) {
+  std::string text;
+  if (!digest.calm_failure.empty()) text = "\n" + OneLine(digest.calm_failure) + "\n";
+  for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
+    text += GroupText(digest, group);
+  }
+  text += LeftOut(digest.groups.size(), kMostGroups, "group");
+  return text + VerdictText(digest) + FindingTableText(digest, terminal);
+}
+
+std::string SearchScreen(const NightDigest& digest) {
+  std::string others, advice;
+  if (!digest.calm_failure.empty()) advice = "  " + OneLine(digest.calm_failure) + "\n";
+  for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
+    // The table has the findings, also the accepted ones.
+    if (!group.finding.runs.empty()) {
+      advice += ShrunkLines(group, *group.tests[0].runs[0]);
+    } else if (group.status != RunStatus::kKnown) {
+      others += GroupText(digest, group);
+    }
+  }
+  return others + VerdictText(digest) + FindingTableText(digest, /*terminal=*/true) + advice;
 }
 
 }  // namespace cleave

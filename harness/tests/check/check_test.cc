@@ -147,12 +147,12 @@ TEST(Check, AnotherPromiseWritesTheResultsOfARunAnew) {
                                               "consistency":"linearizable"}})");
   const std::string run = directory.path().string();
   EXPECT_EQ(Verdicts(run), run + "\tfalse\n");
-  EXPECT_NE(RunFile(directory, "report.html").find("The history is not linearizable."),
+  EXPECT_NE(RunFile(directory, "report.html").find("is not linearizable, but it keeps sequential"),
             std::string::npos);
   EXPECT_EQ(RunCleave("check --consistency sequential " + run).output, run + "\ttrue\n");
   EXPECT_NE(RunFile(directory, "results.json").find("\"promise\": \"sequential\""),
             std::string::npos);
-  EXPECT_NE(RunFile(directory, "report.html").find("The promise was sequential"),
+  EXPECT_NE(RunFile(directory, "report.html").find("raft kept sequential consistency."),
             std::string::npos);
   EXPECT_NE(RunFile(directory, "junit.xml").find("name=\"promise\" value=\"sequential\""),
             std::string::npos);

@@ -1,6 +1,7 @@
 """findings_test.py CLEAVE [CLASS]: how a search names, sorts, shows and shrinks its findings."""
 import json
 import re
+import shlex
 import shutil
 import sys
 import tempfile
@@ -79,6 +80,23 @@ class Findings(Case):
                               ["id:crashed-the-log-begins-at-but-the-snapshot-ends-at",
                                "id:crashed-cannot-reopen-the-log-no-space-left-on-device"])
         self.again(0, "--known", "id:crashed-store-panic")  # as released
+
+    def test_a_crash_is_its_first_panic_and_not_that_of_its_clean_up(self):
+        self.store("cleanup")
+        said = self.search()
+        self.assertEqual(self.ids(), ["id:crashed-panic-no-backend"])
+        self.assertIn('logged "panic: no backend"', said)
+        self.assertNotIn("runtime error", said)
+
+    def test_a_screen_tells_a_finding_once_and_breaks_no_word(self):
+        self.store("lose")
+        line = shlex.join([CLEAVE, "explore", "s.json", *CALM, "--first", "--output", "out"])
+        shown = run("script", "-qc", f"stty cols 50; {line} --quiet", "/dev/null",
+                    cwd=self.folder).stdout
+        self.assertEqual(" ".join(shown.split()).count("the store had acknowledged it"), 1, shown)
+        prose = shown[shown.index("INVALID"):shown.index("To accept")]
+        self.assertLessEqual(max(map(len, prose.splitlines())), 50, shown)
+        self.assertRegex(shown, r"Next: \S*cleave shrink out\s")
 
     def test_a_last_line_is_called_that_and_a_routine_one_names_nothing(self):
         self.store("routine")

@@ -19,6 +19,8 @@ LAST_WORDS = {
     ("routine", "n1"): "[info] 0 already expired",
     ("routine", "n2"): "cannot open the journal",
     ("setting", "n1"): "[warn] unknown variable KV_VERIFY=assert\nfatal: the journal is corrupt",
+    ("cleanup", "n1"): "panic: no backend\n\tpanic: runtime error: nil pointer dereference\n"
+                       "[signal SIGSEGV: segmentation violation]\n\ngoroutine 1 [running]:",
     ("crash", "n2"): "panic: no entry at 17",
 }
 

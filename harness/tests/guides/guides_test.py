@@ -17,6 +17,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import termios
 import time
 from pathlib import Path
 
@@ -28,7 +29,10 @@ NUMBER = r"\d+(?:[.,]\d+)*(?: ?(?:ns|µs|ms|s|min)\b)?"
 # only the group counts.
 BY_CHANCE = [r"(  (?!stats)\S+: (?:valid|invalid|vacuous|unknown) \().*",
              r"(      event \d+–\d+: process \d+ on n\d+: ).*", r"()      .*",
-             r"(    \S+: ).*", r"(  \S+: )[A-Z].*"]
+             r"(    \S+: ).*", r"()  (?:stale-read|lost): The .*", r"(  \S+: )[A-Z].*",
+             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |\d+ of \d+ written).*"]
+# These pages show what a screen shows. A terminal without a size gets the output of a pipe.
+ON_SCREEN = sys.argv[2:3] and Path(sys.argv[2]).name in ("README.md", "tutorial.md")
 
 
 def skip(reason):
@@ -73,6 +77,8 @@ def missing_lines(shown, output, exact):
 def on_terminal(command):
     """Returns the exit code and the output without the progress line. Agrees to every question."""
     screen, terminal = os.openpty()
+    if ON_SCREEN:
+        termios.tcsetwinsize(terminal, (100, 1000))  # so wide that no line is wrapped
     shell = subprocess.Popen(command, shell=True, stdin=terminal, stdout=terminal, stderr=terminal)
     os.close(terminal)
     output = b""

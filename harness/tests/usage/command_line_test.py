@@ -89,11 +89,13 @@ class Terminal(unittest.TestCase):
         self.assertIn("\x1b[1;31mINVALID\x1b[0m", on_terminal(check))
         self.assertNotIn("\x1b", on_terminal(check, "NO_COLOR=1") + on_terminal(f"{check} | cat"))
 
-    def test_a_valid_run_keeps_the_line_of_its_data(self):
+    def test_a_valid_run_says_what_it_has_tested(self):
         needs_namespaces()
         shown = on_terminal("test raft --nodes 1 --nemesis none --ops 100")
-        self.assertRegex(shown, r"\[1;32mVALID.*\n  linearizable: valid ")
-        self.assertRegex(shown, r"\n  passed checks: stats")
+        self.assertRegex(shown, r"\[1;32mVALID.*: raft stayed linearizable.\n  Tested: .* 1 node, ")
+        self.assertRegex(shown, r"operations met no fault")
+        self.assertIn("Not tried: replicas (--nodes 3)", shown)
+        self.assertRegex(shown, r"\n  Next: \S*cleave explore raft\n")
 
     def test_a_run_shows_its_time_left(self):
         needs_namespaces()
@@ -107,9 +109,10 @@ class Terminal(unittest.TestCase):
         shown = on_terminal(test)
         verdict = shown[shown.rindex("\x1b[1;31mINVALID"):].splitlines()
         # Chance and the machine's load decide which notes and warnings come with the failure.
-        failure = re.sub(r"\n  (note|warning): .*(\n {4}\S.*)*", "", "\n".join(verdict))
-        self.assertLessEqual(len(failure.splitlines()), 11, shown)
-        parts = [row for row in verdict[:-1] if re.match(r"  (?!also:|note:|warning:)\S", row)]
+        failure = re.sub(r"\n  (note|warning|Also): .*(\n {4}\S.*)*", "", "\n".join(verdict))
+        self.assertLessEqual(len(failure.splitlines()), 13, shown)
+        others = "Also:|note:|warning:|Tested:|Next:"
+        parts = [row for row in verdict[:-1] if re.match(rf"  (?!{others})\S+: [A-Z]", row)]
         self.assertEqual(len(parts), 1, shown)
         evidence = [row for row in verdict if re.match(r" {6}\S", row)]
         self.assertIn(len(evidence), range(1, 6), shown)

@@ -371,7 +371,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
       "localhost", "start_in_order", "copy", "inseparable_ports", "logs_to_output",
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
-      "client_chooses_node", "as_user", "env_file",
+      "client_chooses_node", "as_user", "env_file", "test_double_of",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands"};
   // clang-format on
   return kFields;
@@ -391,6 +391,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   in.RequireKeys(UserDescriptionFields());
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
+  in.Text("test_double_of", "");  // Summaries read it from the run's copy of this file.
   const auto workloads = ReadOwnWorkloads(in, out.file);
   out.environment = in.Environment();
   const ProbeReader probes(in, out.environment);

@@ -1,0 +1,284 @@
+// See run_summary.h.
+#include "reports/run_summary.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/base/text.h"
+#include "harness/base/words.h"
+#include "harness/history/convergence.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/run_effort.h"
+#include "reports/facts.h"
+#include "reports/timeline/violation.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::pair<const char*, std::string RunSummary::*> kTextsOfSummary[] = {
+    {"headline", &RunSummary::headline},
+    {"tested", &RunSummary::tested},
+    {"load", &RunSummary::load},
+    {"caveat", &RunSummary::caveat},
+    {"consequence", &RunSummary::consequence},
+    {"example", &RunSummary::example}};
+
+std::string AsSentence(const std::string& text) {
+  return Uppercase(text.substr(0, 1)) + text.substr(std::min<size_t>(1, text.size())) + ".";
+}
+
+bool IsMigration(const StoredResults& results) { return results.Find("migration") != nullptr; }
+
+std::string WhatWasTested(const ReportInput& input, const StoredResults& results) {
+  const TestRecord& test = *input.test;
+  const TestOptions& options = test.options;
+  // A migration's version names both stores, and would fill a line.
+  const bool with_version = !test.target_version.empty() && !IsMigration(results);
+  std::vector<std::string> parts = {test.target +
+                                    (with_version ? " " + Shorten(test.target_version, 40) : "")};
+  if (const auto words = ChangedOptions(options); !words.empty())
+    parts[0] += " " + Shorten(CommandLine(words), 100);
+  parts.push_back("workload " + options.workload);
+  if (!IsMigration(results)) parts.push_back(CountOf(options.nodes, "node"));
+  const Clock clock(input.history);
+  if (clock.has_times() && !input.history.operations().empty()) {
+    // The servers' start and the final reads are no part of the load.
+    const auto ops = input.history.operations();
+    const auto end = std::ranges::lower_bound(ops, FinalPhase(input.history), {}, &Operation::call);
+    const int64_t time = end == ops.begin() ? 0 : clock.Call(end - ops.begin() - 1) - clock.Call(0);
+    parts.push_back(Grouped(std::max<int64_t>(1, (time + 500'000'000) / 1'000'000'000)) + " s");
+  }
+  parts.push_back("seed " + std::to_string(options.seed));
+  return Join(parts);
+}
+
+std::string LoadOfRun(const ReportInput& input) {
+  constexpr size_t kMostKindsNamed = 6;
+  std::map<std::string, size_t> counts;
+  for (const FaultSpan& fault : FaultSpans(input.history)) {
+    if (!NeverStruck(fault) && fault.effective != false) ++counts[fault.fault];
+  }
+  std::vector<std::pair<std::string, size_t>> kinds(counts.begin(), counts.end());
+  std::ranges::stable_sort(kinds, std::greater(), [](const auto& kind) { return kind.second; });
+  std::vector<std::string> parts;
+  size_t others = 0;
+  for (const auto& [fault, count] : kinds) {
+    if (parts.size() < kMostKindsNamed) {
+      parts.push_back(CountOfFault(count, fault));
+    } else {
+      others += count;
+    }
+  }
+  if (others > 0) parts.push_back(CountOf(others, "other fault"));
+  const std::string load = CountOf(input.history.operations().size(), "operation") + " met " +
+                           (parts.empty() ? "no fault" : JoinWithAnd(parts)) + ".";
+  const uint64_t changes =
+      EffortFromJson(At(input.results, "effort")).value_or(RunEffort()).leader_changes;
+  if (changes == 0) return load;
+  return load + " Cleave saw " + CountOf(changes, "leader change") + ".";
+}
+
+/// "linearizable", "eventually consistent"; "" for a level whose name is a noun.
+std::string AdjectiveOfLevel(const std::string& level) {
+  if (level == kEventual) return "eventually consistent";
+  return level == kConvergent || level.ends_with("able") ? level : "";
+}
+
+std::string NounOfLevel(const std::string& level) {
+  const bool adjective = level == "sequential" || level == "causal" || level == "prefix";
+  return level + (adjective ? " consistency" : "");
+}
+
+std::string HeadlineOfPass(const ReportInput& input, const StoredResults& results) {
+  const StoredCheck* const judge = results.JudgeOfData();
+  if (!input.test || judge == nullptr) return "No check found an anomaly.";
+  if (judge->data.contains("compared-rows")) {
+    return "All " + CountOf(CountAt(judge->data, "compared-rows"), "compared row") +
+           " arrived at the destination.";
+  }
+  const std::string& store = input.test->target;
+  if (!results.checked.empty()) return "The run checked only that " + results.checked + ".";
+  if (results.promise.empty() || judge->skipped)
+    return "No check found an anomaly in " + store + ".";
+  const std::string adjective = AdjectiveOfLevel(results.promise);
+  return store +
+         (adjective.empty() ? " kept " + NounOfLevel(results.promise) : " stayed " + adjective) +
+         ".";
+}
+
+std::string HeadlineOfVerdict(const ReportInput& input, const StoredResults& results) {
+  if (results.verdict == "valid") return HeadlineOfPass(input, results);
+  if (results.verdict == "invalid") return "A check has failed.";
+  if (results.verdict == "unknown") return "The checkers could not decide.";
+  if (results.verdict == "vacuous") return "This run proves nothing and must not count as a pass.";
+  return "This run has not been judged.";
+}
+
+/// The weakest level that the check has refuted, if that says more than the promise; else "".
+std::string WeakerBrokenLevel(const Json& data, const std::string& promise) {
+  std::vector<std::string> levels;
+  for (const Json& level : ListAt(data, "not")) {
+    if (level.is_string()) levels.push_back(level);
+  }
+  if (std::ranges::count(levels, promise) > 0) return "";
+  // Adya's repeatable read is serializability without predicates. Databases mean less by that name.
+  if (std::ranges::count(levels, "repeatable-read") > 0)
+    return promise == "serializable" ? "" : "serializable";
+  return levels.empty() ? "" : levels.front();
+}
+
+std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
+  const std::string weaker = WeakerBrokenLevel(judge.data, promise);
+  const std::string level = weaker.empty() ? promise : weaker, even = weaker.empty() ? "" : "even ";
+  const std::string adjective = AdjectiveOfLevel(level);
+  const std::string broken =
+      adjective.empty() ? "violates " + even + NounOfLevel(level) : "is not " + even + adjective;
+  std::string text = "The history " + broken;
+  const uint64_t keys = CountAt(judge.data, "keys");
+  // This checker counts one anomaly for each key.
+  if (judge.name == "linearizable" && keys > 1)
+    text += " in " + Grouped(judge.anomaly_count) + " of " + Grouped(keys) + " keys";
+  const Json& holds = ListAt(judge.data, "holds");
+  if (judge.name == "linearizable" && holds.size() == 1 && holds[0].is_string())
+    text += ", but it keeps " + NounOfLevel(holds[0]);
+  return text + ".";
+}
+
+/// Only one check judges the consistency model.
+std::string ConsequenceOf(const ReportInput& input, const StoredResults& results,
+                          const StoredCheck& check) {
+  const std::string store = input.test ? input.test->target : "The store";
+  if (check.name == "recovery") return store + " did not recover.";
+  if (check.name == "majorities") return store + " stopped serving.";
+  if (check.name == "crashes") return store + " crashed.";
+  if (check.name == "audit") return store + " failed the audit of its data.";
+  if (check.name == "read-back") return store + " lost writes that it had acknowledged.";
+  if (check.name == "migration") return "The migration damaged the data.";
+  const std::string broken = TextAt(check.data, "broken");
+  if (!broken.empty()) return store + " broke its promise of " + broken + ".";
+  std::string promise = results.promise;
+  if (promise.empty() && check.name == "linearizable") promise = check.name;
+  if (&check != results.JudgeOfData() || promise.empty())
+    return "The check " + check.name + " failed.";
+  return BrokenLevel(check, promise);
+}
+
+/// "270 of 340 written keys were lost, the first after a partition."
+std::string HeadlineOfLoss(uint64_t count, const Json& detail) {
+  const uint64_t keys = CountAt(detail, "written-keys");
+  const std::string what = keys > 0 ? Grouped(count) + " of " + CountOf(keys, "written key")
+                                    : CountOf(count, "acknowledged write");
+  const std::string when = TextAt(At(detail, "story"), "when");
+  return what + (count == 1 ? " was lost" : " were lost") +
+         (when.empty() ? "" : (count == 1 ? " " : ", one of them ") + when) + ".";
+}
+
+void SummarizeViolation(const ReportInput& input, const StoredResults& results,
+                        const FirstViolation& first, RunSummary* summary) {
+  const StoredCheck& check = *results.Find(first.checker);
+  const Json& detail = At(first.anomaly, "detail");
+  const std::string happened = Shorten(WhatHappened(TextAt(first.anomaly, "explanation")), 400);
+  summary->anomaly = first.number + 1;
+  summary->consequence = ConsequenceOf(input, results, check);
+  summary->headline = TextAt(At(detail, "story"), "brief", happened);
+  // The reason of an older release is all that tells whether it has counted keys or writes.
+  if (check.name == "read-back" && detail.contains("written-keys")) {
+    summary->headline = HeadlineOfLoss(check.anomaly_count, detail);
+    summary->example = happened;
+  } else if (check.name == "migration" && !check.reason.empty()) {
+    summary->headline = AsSentence(Shorten(check.reason, 400));
+    summary->example = happened;
+  }
+}
+
+}  // namespace
+
+RunSummary Summarize(const ReportInput& input) {
+  const StoredResults results(input.results);
+  RunSummary summary;
+  summary.headline = HeadlineOfVerdict(input, results);
+  if (results.verdict == "invalid") {
+    if (const auto first = FirstViolationOf(input))
+      SummarizeViolation(input, results, *first, &summary);
+  }
+  for (const StoredCheck& check : results.checks) {
+    for (const Unchecked& gap : check.unchecked) {
+      // A migration has checked its clients' writes. Only the recovery adds none of its own.
+      if (IsMigration(results) && check.name == "recovery" && gap.subject == "writes") continue;
+      summary.unchecked.push_back(gap.Words());
+    }
+  }
+  if (!input.test) return summary;
+  summary.tested = WhatWasTested(input, results);
+  summary.load = LoadOfRun(input);
+  const std::string real = TextAt(input.test->target_description, "test_double_of");
+  if (!real.empty()) summary.caveat = "A test double stood in for " + Shorten(real, 100) + ".";
+  return summary;
+}
+
+RunSummary SummaryOfRun(const ReportInput& input) {
+  const Json& stored = At(input.results, "summary");
+  return stored.is_object() ? SummaryFromJson(stored) : Summarize(input);
+}
+
+Json ToJson(const RunSummary& summary) {
+  Json json;
+  for (const auto& [key, text] : kTextsOfSummary) json[key] = summary.*text;
+  json["untried"] = summary.untried;
+  json["unchecked"] = summary.unchecked;
+  json["anomaly"] = summary.anomaly;
+  return json;
+}
+
+RunSummary SummaryFromJson(const Json& json) {
+  RunSummary summary;
+  for (const auto& [key, text] : kTextsOfSummary) summary.*text = TextAt(json, key);
+  for (const Json& one : ListAt(json, "untried")) {
+    if (one.is_string()) summary.untried.push_back(one);
+  }
+  for (const Json& one : ListAt(json, "unchecked")) {
+    if (one.is_string()) summary.unchecked.push_back(one);
+  }
+  summary.anomaly = CountAt(json, "anomaly");
+  return summary;
+}
+
+std::vector<std::string> ChangedOptions(const TestOptions& options) {
+  std::vector<std::string> words;
+  for (const auto& [name, value] : options.target_flags) {
+    if (std::ranges::count(options.command, "--" + name) == 0) {
+      words.insert(words.end(), {"--set", name + "=" + value});
+      continue;
+    }
+    words.push_back("--" + name);
+    if (value != "true") words.push_back(value);
+  }
+  if (!options.bug.empty()) words.insert(words.end(), {"--bug", options.bug});
+  if (std::ranges::count(options.command, "--consistency") > 0)
+    words.insert(words.end(), {"--consistency", options.consistency});
+  return words;
+}
+
+std::string CountOfFault(size_t count, const std::string& fault) {
+  static const std::map<std::string, std::pair<const char*, const char*>> kNouns = {
+      {"partition", {"partition", "partitions"}},
+      {"kill", {"kill", "kills"}},
+      {"pause", {"pause", "pauses"}},
+      {"shutdown", {"shutdown", "shutdowns"}},
+      {"storm", {"storm", "storms"}},
+      {"clock", {"clock fault", "clock faults"}},
+      {"power-loss", {"power loss", "power losses"}}};
+  const auto noun = kNouns.find(fault);
+  if (noun == kNouns.end()) return Grouped(count) + " × " + Shorten(fault, 40);
+  return count == 1 ? std::string("a ") + noun->second.first
+                    : Grouped(count) + " " + noun->second.second;
+}
+
+std::string JoinWithAnd(std::vector<std::string> parts) {
+  if (parts.size() < 2) return Join(parts);
+  const std::string last = parts.back();
+  parts.pop_back();
+  return Join(parts) + " and " + last;
+}
+
+}  // namespace cleave
