@@ -215,7 +215,9 @@ void TryWithoutNamedFolders(const std::function<FileSurvey(const Draft&)>& surve
 /// A client's command may need a socket or a token that its server has made.
 void TryClientsOnNodes(const std::function<FileSurvey(const Draft&)>& survey, Draft* draft,
                        FileSurvey* first) {
-  const bool runs_command = draft->json.at("client").front().at("write").contains("command");
+  const Json& client = draft->json.at("client");
+  const bool runs_command =
+      client.is_array() || (client.is_object() && client.front().at("write").contains("command"));
   if (!runs_command || !first->seen.started || !first->seen.writers.empty()) return;
   Draft other = *draft;
   other.json["clients_see_node_files"] = true;

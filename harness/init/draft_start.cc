@@ -137,7 +137,11 @@ void DraftStart(StoreLayout layout, Draft* draft) {
   draft->comments.erase("start");
   if (!layout.once.empty())
     draft->comments["start"] = R"(The words under "first" are left out when a node starts again.)";
-  if (layout.in_order) json["start_in_order"] = "3s";
+  if (layout.in_order) {
+    json["start_in_order"] = "3s";
+  } else {
+    json.erase("start_in_order");
+  }
   draft->comments["start_in_order"] = "The first node needs a moment to found the cluster.";
   for (const std::string& name : layout.secrets) json["environment"][name]["from"] = name;
 

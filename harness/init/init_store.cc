@@ -224,18 +224,20 @@ class DraftRehearsals {
     return seen;
   }
 
-  /// Surveys the store. Its nodes start in order if it then works better.
+  /// Surveys the store. If it does not work, it may do better with an order, or without one.
   Rehearsal ChooseOrder(Draft* draft) {
-    Draft ordered = *draft;
+    Draft changed = *draft;
     Rehearsal seen = SurveyStore(draft, "Starting the store, to see where it writes.");
     const bool works = !seen.writers.empty() && !seen.apart;
-    if (works || layout_.nodes.size() == 1 || draft->json.contains("start_in_order")) return seen;
-    StoreLayout in_order = layout_;
-    in_order.in_order = true;
-    DraftStart(in_order, &ordered);
-    Rehearsal other = SurveyStore(&ordered, "Starting it again, with the nodes in order.");
+    if (works || layout_.nodes.size() == 1) return seen;
+    StoreLayout layout = layout_;
+    layout.in_order = !layout.in_order;
+    DraftStart(layout, &changed);
+    Rehearsal other =
+        SurveyStore(&changed, layout.in_order ? "Starting it again, with the nodes in order."
+                                              : "Starting it again, with all nodes at once.");
     if (ProgressOf(other) <= ProgressOf(seen)) return seen;
-    std::tie(*draft, layout_) = std::tie(ordered, in_order);
+    std::tie(*draft, layout_) = std::tie(changed, layout);
     return other;
   }
 

@@ -86,6 +86,22 @@ class Scripts(Watched):
         file = self.init(0, "--start", f"{KV} 9001", "--start", f"{KV} 9002")
         self.assertNotIn("start_in_order", file)
 
+    def test_an_order_goes_if_the_store_starts_only_without_it(self):
+        # An order puts 300 ticks between the two processes.
+        self.store("""
+            born = int(Path("/proc/self/stat").read_text().split()[21])
+            while PORT == 9002 and not Path("met").exists():
+                try:
+                    first = http.client.HTTPConnection("127.0.0.1:9001")
+                    first.request("GET", "/born")
+                    assert born - int(first.getresponse().read()) < 300
+                    Path("met").touch()
+                except OSError: time.sleep(0.1)
+            serve(lambda *asked: (200, str(born)) if asked[1] == "/born" else usual(*asked))""")
+        file = self.init(0, "--start", f"{KV} 9001 & {KV} 9002")
+        self.assertIn("with all nodes at once", self.said)
+        self.assertNotIn("start_in_order", file)
+
     def test_a_store_may_refuse_an_update_once(self):
         self.store("""
             writes = []
@@ -102,7 +118,7 @@ class Scripts(Watched):
             def answer(method, path, body):
                 if method == "POST" and body.startswith("8620"):
                     writes.append(path)
-                    if len(writes) == 1: threading.Event().wait()
+                    if len(writes) == 1: time.sleep(6)  # The experiment waits for 5.5 s.
                 return usual(method, path, body)
             serve(answer)""")
         self.init(0, "--start", f"{KV} 9001")
@@ -124,7 +140,7 @@ class Scripts(Watched):
                          client=["--client", "/usr/bin/python3 client.py localhost:9001"])
         self.assertEqual(file["client"], ["/usr/bin/python3", "client.py", "{ip}:{port}"])
         self.verdict()
-        for url, words in ("redis://db.example:1", "on localhost"), ("ftp://localhost:1", "URLs"):
+        for url, words in ("redis://db.test:1", "on localhost"), ("ftp://localhost:9001", "URLs"):
             self.assertIn(words, self.cleave(254, "init", "x", "--start", "true", "--client", url))
 
     def test_a_script_stays_if_its_server_cannot_start_without_it(self):
