@@ -163,14 +163,14 @@ std::string ConsequenceOf(const ReportInput& input, const StoredResults& results
   return BrokenLevel(check, promise);
 }
 
-/// "270 of 340 written keys were lost, the first after a partition."
+/// "270 of 340 written keys were lost, for example after a partition."
 std::string HeadlineOfLoss(uint64_t count, const Json& detail) {
   const uint64_t keys = CountAt(detail, "written-keys");
   const std::string what = keys > 0 ? Grouped(count) + " of " + CountOf(keys, "written key")
                                     : CountOf(count, "acknowledged write");
   const std::string when = TextAt(At(detail, "story"), "when");
   return what + (count == 1 ? " was lost" : " were lost") +
-         (when.empty() ? "" : (count == 1 ? " " : ", one of them ") + when) + ".";
+         (when.empty() ? "" : (count == 1 ? " " : ", for example ") + when) + ".";
 }
 
 void SummarizeViolation(const ReportInput& input, const StoredResults& results,

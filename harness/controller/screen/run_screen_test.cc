@@ -65,7 +65,7 @@ TEST_F(RunScreen, ALossHasItsSizeAndItsDecidingSteps) {
       nemesis: info stop-partition {} | +6000ms | nemesis: info phase {"phase":"final"}
       p1@n2: k1.r=nil | p1@n2: k2.r=nil | p1@n2: k3.r=3)");
   const std::string headline =
-      "2 of 3 written keys were lost, one of them after a partition, when n2 had replaced the "
+      "2 of 3 written keys were lost, for example after a partition, when n2 had replaced the "
       "leader n1.";
   EXPECT_THAT(screen, StartsWith("INVALID: " + headline + "\n  lost: The store lost key"));
   EXPECT_THAT(screen, ContainsRegex("partition: n1 .*n1 acknowledged the write of 1 .*"
