@@ -246,7 +246,9 @@ void PlantView(const ViewPlan& plan, const fs::path& disk) {
     } else if (is_directory(real)) {
       MirrorFolder(disk / kRootLayer, path);
     } else if (is_symlink(real)) {
-      fs::copy_symlink(path, stored);
+      // Other programs change a temporary folder all the time.
+      const fs::path target = fs::read_symlink(path, gone);
+      if (!gone) fs::create_symlink(target, stored);
     } else if (way == ViewPlan::kCopied && !gone) {
       const fs::path frozen = FrozenCopyOf(path), source = frozen.empty() ? path : frozen;
       fs::copy_file(source, stored, gone);

@@ -31,7 +31,8 @@ void ServiceSurvey::Take(const Event& event, const Node& asked) {
   const bool writes = writing_.erase(event.process) > 0;
   const bool answered = AnsweredWrite(event);
   // A conflict is no refusal, and nor is an error before the first election has ended.
-  if (!answered && (early_.last == nullptr || SymbolOfFailure(event) == "conflict")) return;
+  const bool starting = !closed_ && early_.last == nullptr;
+  if (!answered && (starting || SymbolOfFailure(event) == "conflict")) return;
 
   const auto note = [&](Kind& kind) {
     if (closed_) {

@@ -47,7 +47,7 @@ class Init(Case):
         self.assertIn('"client_chooses_node": true', (self.folder / "kv.json").read_text())
 
     def test_a_mistake_leaves_no_file(self):
-        self.assertIn("option --retry", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))
+        self.assertIn("twice", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))
         self.assertIn("'key'?", self.init(254, "", *CURL[:3], CURL[3] + "/{kye}"))
         self.assertFalse((self.folder / "kv.json").exists())
 

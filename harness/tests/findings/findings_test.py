@@ -65,9 +65,11 @@ class Findings(Case):
         said = self.search()
         page = (self.folder / "out/index.html").read_text()
         for message in "no entry at 17", "term 4 is below term 9":
-            [part] = [one for one in page.split("<article")[1:] if message in one]
+            row = page.partition(message)[2]
+            commands = re.search('href="#(finding-[0-9]+)"', row)[1]
+            [part] = [one for one in page.split("<article")[1:] if f'id="{commands}"' in one]
             self.assertIn("-".join(re.findall("[a-z]+", message)), part)
-            file, anchor = re.search(r'href="(runs/[^"#]+)#([^"]+)"', part).groups()
+            file, anchor = re.search(r'href="(runs/[^"#]+)#([^"]+)"', row).groups()
             report = (self.folder / "out" / file).read_text()
             self.assertRegex(report, f'(?s)id="{anchor}"((?!panic: ).)*panic: {message}')
             self.assertIn("--anomaly " + anchor.removeprefix("anomaly-"), part)
