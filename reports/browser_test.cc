@@ -136,6 +136,11 @@ const probe = async () => {
   location.hash = 'time=1.5&search=term';
   await frame();
   root.dataset.shared = seconds(one('.cursor')) + ' ' + one('#log-search').value;
+  // Lanes take more room while the reader has zoomed in on operations. Printing paints them.
+  canvas.dispatchEvent(new KeyboardEvent('keydown', {key: 'Home'}));
+  dispatchEvent(new Event('beforeprint'));
+  dispatchEvent(new Event('afterprint'));
+  root.removeAttribute('class');
   const section = one('#timeline').getBoundingClientRect();
   root.dataset.fits = list.clientHeight > 100 && section.height + one('.top').offsetHeight <= 900;
 };
