@@ -212,7 +212,12 @@ build_with_gcc() {
     else
       grep -qFf "$dir/changed" <<<"$source" || continue
     fi
-    objects+=("$object")
+    if [[ $object = */cleave.dir/* ]]; then
+      # Ninja would first link the agent, which needs whole batches.
+      (cd "$dir" && ninja -t commands -s "$object" | sh -e) 9>&- || fail "g++ refuses the sources"
+    else
+      objects+=("$object")
+    fi
   done < <(ninja -C "$dir" -t commands "$@" | sed -nE 's/.* -o (\S+\.o) -c "?([^"]*)"?$/\1 \2/p')
   echo "cleave: ${#objects[@]} parts have changed"
   [ ${#objects[@]} = 0 ] || ninja -C "$dir" --quiet "${objects[@]}" 9>&- || fail "g++ refuses the sources"
