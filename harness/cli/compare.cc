@@ -67,7 +67,8 @@ int CompareRuns(const CompareArguments& arguments) {
   const std::vector<ComparedRun> runs = ReadRuns(arguments);
   const Comparison comparison = Compare(runs);
   std::cout << (arguments.markdown ? ComparisonMarkdown(comparison)
-                                   : ComparisonText(Compare(runs, /*brief=*/PrintsToScreen())))
+                : PrintsToScreen() ? ComparisonText(Compare(runs, /*brief=*/true))
+                                   : ComparisonText(comparison))
             << std::flush;
   ReplaceFile(arguments.output, ComparisonPage(comparison, runs));
   std::cerr << "  page: " << arguments.output << "\n";
