@@ -7,7 +7,9 @@
 
 namespace cleave {
 
-/// What git prints in this folder; "" without git or a repository.
-std::string GitOutput(const std::filesystem::path& folder, std::vector<std::string> arguments);
+/// What git prints in this folder; "" without git or a repository. `error` gets the first line of
+/// its complaint.
+std::string GitOutput(const std::filesystem::path& folder, std::vector<std::string> arguments,
+                      std::string* error = nullptr);
 
 }  // namespace cleave

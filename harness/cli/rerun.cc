@@ -14,9 +14,8 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/plan/plan_project.h"
+#include "harness/controller/build/build.h"
 #include "harness/controller/run_plan.h"
-#include "harness/controller/script/plan_script.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
@@ -197,15 +196,13 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
     rerun.old_build = old.request;
   }
   Plan& plan = rerun.plan = PlanOfOriginal(*original, &rerun.redact);
-  FrozenProjectOf(plan);  // All runs test this build.
   if (old_plan) {
-    RequireScriptRecord(*old_plan);
     rerun.builds = RequireTwoBuilds(original->directory, move, *old_plan, plan);
     old_plan->replaced_files = rerun.builds.old_files;
     plan.replaced_files = rerun.builds.new_files;
-    RequireScriptRecord(*old_plan);
+    RequireBuild(*old_plan);
   }
-  RequireScriptRecord(plan);
+  RequireBuild(plan);  // All runs test this build.
   for (const std::string& note : rerun.builds.notes) {
     std::cerr << "cleave: note: " << Printable(note) << "\n";
   }

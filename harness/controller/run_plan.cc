@@ -17,9 +17,9 @@
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
-#include "harness/cluster/view/replaced_files.h"
+#include "harness/controller/build/build_layers.h"
+#include "harness/controller/build/kept_files.h"
 #include "harness/controller/doctor/mechanisms.h"
-#include "harness/controller/fingerprint/kept_files.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/controller_faults.h"
@@ -27,7 +27,6 @@
 #include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_files.h"
 #include "harness/controller/plan/plan_points.h"
-#include "harness/controller/plan/plan_project.h"
 #include "harness/controller/plan/plan_storm.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/harm_to_store.h"
@@ -36,7 +35,6 @@
 #include "harness/controller/running/way_back.h"
 #include "harness/controller/scene/scene.h"
 #include "harness/controller/screen/fit_verdict.h"
-#include "harness/controller/script/plan_script.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/remote/connected_cluster.h"
 #include "harness/run/asio.h"
@@ -94,21 +92,17 @@ void RequireMechanisms(const Plan& plan) {
   }
 }
 
-std::unique_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
+std::shared_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
                                       const RunDirectory& directory,
-                                      const std::optional<PrivateFiles>& files,
                                       std::unique_ptr<RemoteCluster> remote) {
   if (remote) return remote;
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
-  // The result of a script has the other files already.
-  if (ScriptRecordOf(plan) == nullptr) ReplaceFiles(plan.replaced_files);
   LocalClusterOptions nodes =
       ClusterFor(FaultsWithIngredients(plan), plan.options.nodes, directory.path());
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
   nodes.core_files = plan.options.core_files;
-  nodes.files = files;
-  std::unique_ptr<Cluster> cluster = MakeLocalCluster(io, nodes);
+  std::shared_ptr<Cluster> cluster = MakeClusterOfBuild(io, *plan.build, nodes);
   const std::string note = NoteOnSubstitute(directory.path());
   if (!note.empty() && !plan.brief) std::cerr << "cleave: note: " << note << "\n";
   return cluster;
@@ -124,11 +118,7 @@ struct CallerSide {
 TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& caller,
                     RunDirectory& directory, std::unique_ptr<RemoteCluster> connected) {
   RemoteCluster* const remote = connected.get();
-  const FrozenLayer frozen(plan, directory.path());
-  std::optional<PrivateFiles> files = PrivateFilesOf(plan);
-  const ScriptLayer script(plan, directory.path(), &files);
-  const std::unique_ptr<Cluster> cluster =
-      ClusterOfRun(io, plan, directory, files, std::move(connected));
+  const std::shared_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
   ActionBoard actions{plan.target->actions, RolesOfNodes(plan.target->roles, plan.options.nodes)};
   const std::vector<FaultInfo> faults = FaultsAndActions();
@@ -207,15 +197,6 @@ std::string NextCommand(const Plan& plan, const Judgement& judgement,
   return Redact(CommandLine(words));
 }
 
-void KeepBuildOfRun(const Plan& plan, const std::filesystem::path& directory) {
-  const FrozenProject* const project = FrozenProjectOf(plan);
-  const ScriptRecord* const script = ScriptRecordOf(plan);
-  KeepFilesOfRun(directory, [&](const std::string& path) {
-    const FileArchive::File* const made = script != nullptr ? script->Code(path) : nullptr;
-    return made != nullptr || project == nullptr ? made : project->Copy(path);
-  });
-}
-
 /// Judges the recorded run. Prints the verdict before it writes files, so that a full disk does not
 /// lose it. A run that failed or was interrupted before its end is never valid. What the store did
 /// wrong until then is a violation all the same.
@@ -231,7 +212,9 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const Judgement judgement = Judge(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
   SettleSavedData(directory, judgement.verdict == Verdict::kInvalid);
-  if (judgement.verdict == Verdict::kInvalid) KeepBuildOfRun(plan, directory);
+  if (judgement.verdict == Verdict::kInvalid) {
+    KeepFilesOfRun(directory, [&plan](const std::string& name) { return plan.build->Copy(name); });
+  }
   // If the store never came up, its error has said everything.
   const std::string mistake = MistakeOfWorkload(judgement);
   if (!brief && outcome.error_cause != kSetupFailed && outcome.error_cause != kWorkloadFailed &&
@@ -356,9 +339,8 @@ PlanOutcome RunPlan(const Plan& planned) {
   const bool local = IsLocal(plan.options);
   RemoveDeadAuditScratch();
   RequireMachine(plan);
-  FrozenProjectOf(plan);
-  if (const std::string warning = WarningOnScript(plan); !warning.empty())
-    plan.options.warnings.push_back(warning);
+  plan.build = RequireBuild(plan);
+  std::ranges::move(plan.build->Warnings(), std::back_inserter(plan.options.warnings));
   LookAtMachines(&plan);
   KeepWayBack(&plan);
   if (!plan.brief) {

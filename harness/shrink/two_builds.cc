@@ -6,8 +6,8 @@
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/system_files.h"
-#include "harness/controller/fingerprint/kept_files.h"
-#include "harness/controller/script/plan_script.h"
+#include "harness/controller/build/build.h"
+#include "harness/controller/build/kept_files.h"
 #include "harness/suite/night_builds.h"
 
 namespace cleave {
@@ -49,13 +49,13 @@ Json BuildOfMovedRun(const fs::path& run, const ProjectMove& move) {
 }
 
 /// The system's programs and Cleave's own may have been updated, which is no fix of the store.
-void RestoreOldBuild(const Json& build, TwoBuilds* builds) {
+void RestoreOldBuild(const Json& build, const Build& today, TwoBuilds* builds) {
   const Json& own = At(build, kOwnFilesKey);
   Json files = own.is_object() ? own : Json::object();
   if (At(build, "files").is_object()) files.update(At(build, "files"));
   for (const auto& file : files.items()) {
     const std::string& path = file.key();
-    const std::string now = HashOfBuildFile(path);
+    const std::string now = today.HashOf(path);
     if (now.empty() && own.contains(path)) {
       builds->notes.push_back("the old build lacks " + path + ", which has been removed");
     }
@@ -98,7 +98,7 @@ TwoBuilds RequireTwoBuilds(const fs::path& run, const ProjectMove& move, const P
   const Json build = BuildOfMovedRun(run, move);
   const std::string old_bin = FlagOfPlan(before, "bin"), new_bin = FlagOfPlan(after, "bin");
   TwoBuilds builds;
-  RestoreOldBuild(build, &builds);
+  RestoreOldBuild(build, *RequireBuild(before), &builds);
   if (old_bin.empty() && !new_bin.empty() && !after.target->file.empty()) {
     TakeProgramsFrom(new_bin, build, after.target->file.parent_path(), &builds);
   }

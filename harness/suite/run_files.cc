@@ -148,6 +148,9 @@ RunAttempt ReadAttempt(const fs::path& run) {
   attempt.has_report = fs::exists(run / "report.html");
   attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.build = BuildOfTest(test);
+  for (const Json& warning : ListAt(At(At(test, "target"), "build"), "warnings")) {
+    if (warning.is_string()) attempt.warnings.push_back(warning);
+  }
   attempt.missing = TextAt(test, "missing");
   attempt.recovery = LongestRecovery(results, test);
   return attempt;

@@ -41,7 +41,9 @@ void AddQualifications(const CommandEnd& end, Json* result) {
   (*result)["unchecked"] = end.seen.unchecked;
   const StoredResults results(end.results);
   Json warnings = ListAt(end.test, "warnings");
-  for (const std::string& warning : end.seen.warnings) warnings.push_back(warning);
+  for (const std::string& warning : end.seen.warnings) {
+    if (std::ranges::count(warnings, Json(warning)) == 0) warnings.push_back(warning);
+  }
   for (const Json& warning : ListAt(end.results, "warnings")) warnings.push_back(warning);
   for (const std::string& warning : results.Warnings(/*untested=*/true)) {
     warnings.push_back(warning);

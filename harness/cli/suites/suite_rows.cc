@@ -4,7 +4,6 @@
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/plan/plan_project.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/run/logins/secrets.h"
@@ -123,7 +122,6 @@ void CheckSuiteRows(Suite* suite) {
       }
       test.expectation.bugs = of_target;
       test.expectation.arguments = Join(test.request.Words(), " ");
-      FrozenProjectOf(plan);  // All runs test this build.
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
       // The look at a running store counts the connections and the room of one run only.

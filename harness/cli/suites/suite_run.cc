@@ -12,14 +12,13 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/result/command_result.h"
 #include "harness/cli/suites/explore_rows.h"
+#include "harness/cli/suites/suite_builds.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/controller/screen/fit_verdict.h"
-#include "harness/controller/script/plan_script.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
-#include "harness/suite/night_builds.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/results/changes.h"
@@ -27,7 +26,6 @@
 #include "reports/html.h"
 #include "reports/run_figures.h"
 #include "reports/timeline/violation.h"
-#include "targets/common/described_targets.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -87,37 +85,8 @@ Night PlanShard(const Suite& suite, const SuiteArguments& arguments, const std::
   return night;
 }
 
-/// Why the stored runs say nothing about the builds that `planned` would test; "" if they do.
-std::string ChangeOfBuilds(const fs::path& directory, const Night& stored, const Night& planned) {
-  // A run may have finished without its line in the night, so this looks at the folders.
-  std::set<std::string> compared;
-  std::error_code none;
-  for (fs::recursive_directory_iterator run(directory / "runs", none), end; run != end;
-       run.increment(none)) {
-    if (!fs::exists(run->path() / "test.json", none)) continue;
-    run.disable_recursion_pending();
-    const Json build = At(TargetOfRun(run->path()), "build");
-    if (build.is_null() || !compared.insert(DumpJson(build)).second) continue;
-    for (const char* list : {"files", "inputs"}) {
-      for (const auto& file : At(build, list).items()) {
-        if (file.value() != HashOfBuildFile(file.key())) return file.key() + " has changed";
-      }
-    }
-  }
-
-  // The folder of --bin may be a link that leads elsewhere now.
-  const auto options = [](const NightTest& test) {
-    return test.command.substr(std::min(test.command.find(" test "), test.command.size()));
-  };
-  for (size_t i = 0; i < stored.tests.size() && !compared.empty(); ++i) {
-    if (options(stored.tests[i]) == options(planned.tests.at(i))) continue;
-    return "the test '" + stored.tests[i].name + "' has other paths";
-  }
-  return "";
-}
-
 /// Whether the night was stopped a short while ago. Yesterday's must not replace tonight's.
-bool WaitsToBeResumed(const fs::path& directory, const Suite& suite,
+bool WaitsToBeResumed(const fs::path& directory, const Suite& suite, const SuiteBuilds& builds,
                       const SuiteArguments& arguments) {
   if (IsNightInUse(directory)) return false;
   try {
@@ -127,7 +96,7 @@ bool WaitsToBeResumed(const fs::path& directory, const Suite& suite,
     const bool waits = idle < std::chrono::hours(12) && !stored.out_of_budget &&
                        DigestNight(stored).not_run > 0 && PlanDifference(stored, planned).empty();
     if (!waits) return false;
-    const std::string change = ChangeOfBuilds(directory, stored, planned);
+    const std::string change = builds.ChangeSince(directory, stored, planned);
     if (!change.empty()) std::cerr << "cleave: beginning anew, because " << change << "\n";
     return change.empty();
   } catch (const UsageError&) {
@@ -135,7 +104,8 @@ bool WaitsToBeResumed(const fs::path& directory, const Suite& suite,
   }
 }
 
-fs::path DefaultNightDirectory(const Suite& suite, const SuiteArguments& arguments) {
+fs::path DefaultNightDirectory(const Suite& suite, const SuiteBuilds& builds,
+                               const SuiteArguments& arguments) {
   const fs::path parent =
       fs::path(arguments.store) / "suites" /
       (FolderName(suite.name) +
@@ -143,7 +113,7 @@ fs::path DefaultNightDirectory(const Suite& suite, const SuiteArguments& argumen
   // Another job may point the link to its own night at any moment.
   std::error_code none;
   fs::path latest = fs::canonical(parent / "latest", none);
-  if (!none && WaitsToBeResumed(latest, suite, arguments)) return latest;
+  if (!none && WaitsToBeResumed(latest, suite, builds, arguments)) return latest;
   return MakeDatedDirectory(parent);
 }
 
@@ -300,18 +270,15 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   if (arguments.list) return ListSuiteRuns(suite, night, arguments.jobs);
   Suite agreed = suite;  // The commands on the page ask again.
   RequireSuiteConsent(&agreed, arguments.yes);
-  // A start script runs once, and outside the budget. Its failure is one of each of its tests.
-  for (const SuiteTest& test : suite.tests) {
-    if (IsTargetFile(test.request.options().target)) ScriptRecordOf(PlanOfRequest(test.request));
-  }
-
-  const NightDirectory directory(arguments.output.empty() ? DefaultNightDirectory(suite, arguments)
-                                                          : fs::path(arguments.output));
+  const SuiteBuilds builds(suite);
+  const NightDirectory directory(arguments.output.empty()
+                                     ? DefaultNightDirectory(suite, builds, arguments)
+                                     : fs::path(arguments.output));
   if (IsNight(directory.path())) {
     const Night stored = ReadNight(directory.path());
     Night resumed = PlanShard(suite, arguments, stored.seed);
     ResumeNight(suite, stored, &resumed);
-    const std::string change = ChangeOfBuilds(directory.path(), stored, resumed);
+    const std::string change = builds.ChangeSince(directory.path(), stored, resumed);
     if (change.empty()) {
       night = std::move(resumed);
       RefuseOwnComparison(earlier, night);

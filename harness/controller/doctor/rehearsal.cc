@@ -10,11 +10,10 @@
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
+#include "harness/controller/build/build_layers.h"
 #include "harness/controller/doctor/file_survey.h"
 #include "harness/controller/doctor/rehearsal_steps.h"
-#include "harness/controller/plan/plan_files.h"
 #include "harness/controller/run_plan.h"
-#include "harness/controller/script/plan_script.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/listeners.h"
@@ -185,23 +184,23 @@ int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                    const RehearsalStep& instead, const RehearsalOptions& options) {
   Rehearsal result;
-  const std::optional<PrivateFiles> own = PrivateFilesOf(plan);
-  std::optional<PrivateFiles> files = options.files ? options.files : own;
-  std::optional<ScriptLayer> script;
+  const std::shared_ptr<const Build> build = BuildOfDryRun(plan);
+  const std::optional<PrivateFiles> files = options.files ? options.files : build->private_files;
+  asio::io_context io(1);
+  std::shared_ptr<Cluster> cluster;
   try {
-    script.emplace(plan, folder, &files);
+    cluster = MakeClusterOfBuild(io, *build,
+                                 {.nodes = plan.options.nodes,
+                                  .run_directory = folder,
+                                  .disks = options.disks,
+                                  .files = files,
+                                  .starts_in_data = !build->private_files});
   } catch (const ScriptFailure& error) {
     result.Add(Rehearsal::kProblem, "script", error.what());
     return result;
   }
-  if (const std::string warning = WarningOnScript(plan); !warning.empty())
+  for (const std::string& warning : build->Warnings())
     result.Add(Rehearsal::kNote, "script", warning);
-  asio::io_context io(1);
-  const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes,
-                                             .run_directory = folder,
-                                             .disks = options.disks,
-                                             .files = files,
-                                             .starts_in_data = !own});
   const std::unique_ptr<Target> target = MakeTarget(plan);
   std::map<std::string, ServerLogs> logs;
   RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result, logs};

@@ -3,7 +3,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
-#include "harness/controller/fingerprint/kept_files.h"
+#include "harness/controller/build/kept_files.h"
 #include "harness/controller/judge/run_checks.h"
 
 namespace cleave {

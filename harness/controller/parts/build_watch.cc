@@ -6,9 +6,9 @@
 // --bin. The fingerprint is a hash of their hashes, without those of the system's programs that
 // only start a server. "inputs" are the target file and the other files that its commands name.
 // "own" are those of the files that are the user's own, and the code in the target file's
-// folder: see kept_files.h. "changed" names the code that was not frozen, and has changed.
-// "git" has the "commit" of that folder or of --bin, its
-// "subject", and whether tracked files were "edited".
+// folder: see kept_files.h. "read" are the files of that folder that the run has opened. "changed"
+// names the code that was not frozen, and has changed. "git" has the "commit" of that folder or of
+// --bin, its "subject", and whether tracked files were "edited". A suite shows the "warnings".
 //
 // It also ends a run that uses nothing from --bin.
 #include <fcntl.h>
@@ -17,20 +17,20 @@
 #include <chrono>
 #include <sstream>
 
-#include "harness/base/git.h"
+#include "harness/base/child_mounts.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/system_files.h"
 #include "harness/base/words.h"
 #include "harness/cluster/view/replaced_files.h"
-#include "harness/controller/fingerprint/code_files.h"
-#include "harness/controller/fingerprint/file_hash.h"
-#include "harness/controller/fingerprint/folder_watch.h"
-#include "harness/controller/fingerprint/kept_files.h"
+#include "harness/controller/build/code_changes.h"
+#include "harness/controller/build/code_files.h"
+#include "harness/controller/build/file_hash.h"
+#include "harness/controller/build/folder_watch.h"
+#include "harness/controller/build/kept_files.h"
+#include "harness/controller/build/project_reads.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/plan/plan_project.h"
-#include "harness/controller/script/plan_script.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
@@ -56,12 +56,6 @@ bool BelongsToBin(const fs::path& file, const fs::path& bin) {
   return std::ranges::any_of(std::array{"bin", "sbin", "lib", "libexec", "root"}, beside);
 }
 
-/// Python opens only __pycache__/NAME.VERSION.pyc once it has compiled NAME.py.
-fs::path SourceOfOpened(const fs::path& file) {
-  if (file.parent_path().filename() != "__pycache__") return file;
-  return file.parent_path().parent_path() / file.stem().replace_extension(".py");
-}
-
 /// Whether an interpreter looks for its libraries in the folder, as by PYTHONPATH.
 bool SearchesForCodeIn(int pid, const fs::path& folder) {
   std::istringstream variables(ContentOfFile("/proc/" + std::to_string(pid) + "/environ"));
@@ -73,18 +67,8 @@ bool SearchesForCodeIn(int pid, const fs::path& folder) {
   return false;
 }
 
-fs::path BinOfFlags(const TargetInfo& target, const std::map<std::string, std::string>& flags) {
-  return flags.contains("bin") && !IsSetting(target, "bin") ? flags.at("bin") : "";
-}
-
-/// Null unless the folder is in a repository.
-Json CommitOfFolder(const fs::path& folder) {
-  std::istringstream lines(
-      GitOutput(folder, {"log", "-1", "--no-show-signature", "--format=%H%n%s"}));
-  std::string commit, subject;
-  if (!std::getline(lines, commit) || !std::getline(lines, subject)) return nullptr;
-  const bool edited = !GitOutput(folder, {"status", "--porcelain", "--untracked-files=no"}).empty();
-  return {{"commit", commit}, {"subject", Redact(subject)}, {"edited", edited}};
+int64_t NanosecondsSince1970() {
+  return std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
 }
 
 class BuildWatch : public RecordPart {
@@ -94,8 +78,7 @@ class BuildWatch : public RecordPart {
         description_(setup.target.Description()),
         file_(plan.target->file),
         bin_(BinOfFlags(*plan.target, plan.options.target_flags)),
-        project_(FrozenProjectOf(plan)),
-        script_(ScriptRecordOf(plan)) {
+        build_(*plan.build) {
     for (const fs::path& folder : {bin_, BinOfFlags(*plan.target, plan.options.upgrade_flags)}) {
       if (folder.empty()) continue;
       folders_.emplace_back(folder);
@@ -112,8 +95,6 @@ class BuildWatch : public RecordPart {
     for (const auto& [file, other] : plan.replaced_files) {
       if (!bin_.empty() && LiesBelow(file, bin_)) from_bin_.insert(file);
     }
-    if (!bin_.empty() && !IsFileOfSystem(bin_ / "")) git_ = CommitOfFolder(bin_);
-    if (git_.is_null() && project_ != nullptr) git_ = CommitOfFolder(file_.parent_path());
     if (file_.empty()) return;
     Note(file_, &inputs_);
     for (const fs::path& file : FilesOfField("version")) Note(file, &inputs_);
@@ -127,12 +108,21 @@ class BuildWatch : public RecordPart {
     for (const auto& [path, file] : project_->files()) {
       if (file.kind == FrozenProject::File::kCode) Note(path, &modules_);
     }
+    reads_.emplace(build_, file_.parent_path()).WatchView(kClientsView);
+  }
+
+  void ServerStarts(const Node& node, const Program& program) override {
+    if (program.server && use_.clients_began > 0)
+      use_.first_restart = std::min(use_.first_restart, NanosecondsSince1970());
+    if (!reads_) return;
+    reads_->WatchView(node.name());
+    reads_->Opened();
   }
 
   asio::awaitable<void> BeforeClients() override {
-    clients_began_ =
-        std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
+    use_.clients_began = NanosecondsSince1970();
     Look();
+    NoteWritesOfStart();
     if (!MayUseBinLater()) RequireUseOfBin();
     co_return;
   }
@@ -170,7 +160,10 @@ class BuildWatch : public RecordPart {
     constexpr size_t kDigits = 16;
     Json& build = (*test)["target"]["build"];
     build["fingerprint"] = Sha256OfText(Join({hashes.begin(), hashes.end()})).substr(0, kDigits);
-    if (!git_.is_null()) build["git"] = git_;
+    if (const Checkout& git = build_.checkout; !git.commit.empty()) {
+      build["git"] = {
+          {"commit", git.commit}, {"subject", Redact(git.subject)}, {"edited", git.edited}};
+    }
     build["files"] = build["inputs"] = Json::object();
     for (const auto& [path, hash] : executed_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
@@ -179,6 +172,13 @@ class BuildWatch : public RecordPart {
     if (project_ != nullptr && project_->LacksCode()) {
       build[kOwnFilesGapKey] = "the project has more code than Cleave copies";
     }
+    if (reads_) {
+      build[kReadFilesKey] = Json::object();
+      for (const auto& [path, hash] : reads_->Hashes(began_))
+        build[kReadFilesKey][Redact(path)] = hash;
+      if (!reads_->complete() || project_->LacksCode()) build[kReadFilesGapKey] = true;
+    }
+    for (const std::string& warning : build_.Warnings()) build["warnings"] += Redact(warning);
     changed_ = ChangeWords();
     if (!changed_.empty()) build[kChangedFilesKey] = Redact(changed_);
     for (const std::string& warning : Warnings()) (*test)["warnings"].push_back(Redact(warning));
@@ -213,18 +213,40 @@ class BuildWatch : public RecordPart {
     return !FrozenRoot().empty() && project_->Copy(file) != nullptr;
   }
 
-  /// A start command may compile its program at each start, so a program must have another
-  /// content. A script may have been half written for a moment, so any write to it counts.
-  bool WasWritten(const fs::path& file, const std::string& hash) const {
-    if (ChangeTimeOf(file.c_str()) <= clients_began_) return false;
-    // Each failed run renews the times of the copies that stand for an old build.
-    if (IsFrozen(file) || ReplacedFiles().contains(file) || MadeCode(file) != nullptr) return false;
-    return !IsBinaryProgram(file) || Sha256OfFile(file) != hash;
+  void NoteWritesOfStart() {
+    CodeFiles files = reads_ ? reads_->Opened() : CodeFiles();
+    for (const FileHashes* hashes : {&files_, &executed_, &modules_}) {
+      for (const auto& [path, hash] : *hashes) files.insert(path);
+    }
+    for (const fs::path& file : files) {
+      if (ChangeTimeOf(file.c_str()) > began_) written_by_start_.insert(file);
+    }
   }
 
-  std::string ChangeWords() const {
+  bool WasWritten(const fs::path& file, const std::string& hash) const {
+    const int64_t written = ChangeTimeOf(file.c_str());
+    if (written <= use_.clients_began) return false;
+    // Each failed run renews the times of the copies that stand for an old build.
+    if (IsFrozen(file) || ReplacedFiles().contains(file) || MadeCode(file) != nullptr) return false;
+    // Some file systems call every file executable, also a store's data.
+    const bool binary = IsBinaryProgram(file);
+    const FileArchive::File* const copy = build_.Copy(file);
+    const bool data = copy != nullptr && !binary && !HasEndingOfCode(file) &&
+                      !copy->content.starts_with("#!") && !files_.contains(file);
+    return !data && ChangesCode({written, Sha256OfFile(file) != hash, binary,
+                                 written_by_start_.contains(file)},
+                                use_);
+  }
+
+  std::string ChangeWords() {
     constexpr size_t kMostNamed = 3;
-    if (clients_began_ == 0) return "";
+    if (use_.clients_began == 0) return "";
+    const auto is_edited_source = [this](const fs::path& file) {
+      const FileArchive::File* const copy = project_->Copy(file);
+      return copy != nullptr && !written_by_start_.contains(file) &&
+             ChangeTimeOf(file.c_str()) > use_.clients_began;
+    };
+    use_.source_changed = reads_ && std::ranges::any_of(reads_->Opened(), is_edited_source);
     std::set<std::string> changed;
     for (const FileHashes* hashes : {&files_, &executed_, &modules_}) {
       for (const auto& [path, hash] : *hashes) {
@@ -237,7 +259,7 @@ class BuildWatch : public RecordPart {
         if (ReplacedFiles().contains(path)) continue;
         // Beside the frozen files, it must still be that of the command's beginning.
         const int64_t now = ChangeTimeOf(std::string(path).c_str());
-        if (FrozenRoot().empty() ? now > clients_began_ : now != file.changed)
+        if (FrozenRoot().empty() ? now > use_.clients_began : now != file.changed)
           changed.emplace(path);
       }
     }
@@ -360,17 +382,19 @@ class BuildWatch : public RecordPart {
   const TestSetup& setup_;
   const Json description_;
   const fs::path file_, bin_;  // empty if there is no target file, or no --bin
-  const FrozenProject* const project_;  // nullptr: the target file is shipped, or there is none
-  const ScriptRecord* const script_;    // nullptr: the target file has no "script"
+  const Build& build_;
+  const FrozenProject* const project_ = build_.project;
+  const ScriptRecord* const script_ = build_.script;
+  const int64_t began_ = NanosecondsSince1970();
   const fs::path run_ = weakly_canonical(setup_.directory.path());
   std::vector<FolderWatch> folders_;  // that of --bin first
-  Json git_;
+  std::optional<ProjectReads> reads_;
   FileHashes files_, inputs_, modules_;
   FileHashes executed_;      // by the servers' processes
   CodeFiles last_executed_;  // at the last look that found any
-  CodeFiles from_bin_;
+  CodeFiles from_bin_, written_by_start_;
   std::set<std::string> servers_;  // the programs of their processes
-  int64_t clients_began_ = 0;      // nanoseconds since 1970
+  CodeUse use_;
   std::string changed_;
   bool server_from_bin_ = false, refused_ = false;
 };

@@ -18,6 +18,7 @@
 
 namespace cleave {
 
+struct Build;
 struct ClusterFile;
 
 /// What a running cluster allows: see running/way_back.h.
@@ -47,6 +48,7 @@ struct Plan {
   std::vector<std::string> ends_at = {};                                  // see TestSetup
   /// In a local run, each of these paths shows the other file: see ReplaceFiles.
   std::map<std::string, std::string> replaced_files = {};
+  std::shared_ptr<const Build> build = nullptr;  // RunPlan sets it
 };
 
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).

@@ -12,11 +12,10 @@
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/view/view_mounts.h"
-#include "harness/controller/plan/plan_files.h"
+#include "harness/controller/build/build_layers.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/controller/scene/saved_data.h"
-#include "harness/controller/script/plan_script.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/run_until_done.h"
 #include "targets/common/user/server_start.h"
@@ -85,21 +84,21 @@ asio::awaitable<void> StartFromCopies(const HeldCluster& held, Target& target, f
 
 int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
                  const fs::path& output) {
-  RequireScriptRecord(plan);
+  const std::shared_ptr<const Build> build = RequireBuild(plan);
   const Outside outside;
   std::signal(SIGPIPE, [](int) {});
   return EnterPrivateNamespaces([&] {
     int code = 0;
     try {
       asio::io_context io(1);
-      std::optional<PrivateFiles> files = PrivateFilesOf(plan);
-      const ScriptLayer script(plan, output, &files);
+      std::optional<PrivateFiles> files = build->private_files;
       if (files) files->earlier_run = run;
-      const auto cluster = MakeLocalCluster(io, {.nodes = plan.options.nodes,
-                                                 .run_directory = output,
-                                                 .backtraces = plan.options.backtraces,
-                                                 .core_files = plan.options.core_files,
-                                                 .files = files});
+      const auto cluster = MakeClusterOfBuild(io, *build,
+                                              {.nodes = plan.options.nodes,
+                                               .run_directory = output,
+                                               .backtraces = plan.options.backtraces,
+                                               .core_files = plan.options.core_files,
+                                               .files = files});
       const std::unique_ptr<Target> target = MakeTarget(plan);
       const HeldCluster held = {plan, outside, *cluster, *target, output};
       RunUntilDone(io, StartFromCopies(held, *target, run, nodes));

@@ -13,12 +13,12 @@
 #include "harness/base/write_file.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
+#include "harness/controller/build/build_layers.h"
+#include "harness/controller/build/file_hash.h"
 #include "harness/controller/doctor/rehearsal.h"
-#include "harness/controller/fingerprint/file_hash.h"
 #include "harness/controller/script/launchers.h"
 #include "harness/controller/script/record_script.h"
 #include "harness/run/logins/secrets.h"
-#include "harness/run/request/run_place.h"
 #include "targets/common/programs.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/running.h"
@@ -29,19 +29,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::vector<std::pair<std::string, std::unique_ptr<ScriptRecord>>>& ScriptRecordsByKey() {
-  static std::vector<std::pair<std::string, std::unique_ptr<ScriptRecord>>> results;
-  return results;
-}
-
-std::optional<UserDescription> FileWithScript(const Plan& plan) {
-  if (plan.target->file.empty() || !IsLocal(plan.options)) return std::nullopt;
-  const std::unique_ptr<Target> target = MakeTarget(plan);
-  const DescribedStore* const store = target->described_store();
-  if (store == nullptr || !store->file().script) return std::nullopt;
-  return store->file();
-}
-
 WatchedLines LinesOfScript(const Plan& plan, const UserDescription& file) {
   const StartScript script = file.script.value_or(StartScript());
   WatchedLines watched = {script.lines, file.port_lists.at("port")};
@@ -49,6 +36,7 @@ WatchedLines LinesOfScript(const Plan& plan, const UserDescription& file) {
   watched.files = file.private_files.value_or(PrivateFiles());
   watched.stop_signal = script.keeps_data ? file.stop_signal : 0;
   watched.knows_servers = true;
+  watched.may_fail = script.may_fail;
   TargetOptions options;
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.interface = plan.workload.interface;
@@ -93,18 +81,17 @@ std::vector<std::string> DataPathsInEffect(const PrivateFiles& files) {
   return paths;
 }
 
-std::unique_ptr<FileArchive> RunScriptAside(const Plan& plan, const WatchedLines& watched) {
+std::unique_ptr<FileArchive> RunScriptAside(const Build& build, const WatchedLines& watched) {
   if (!InPrivateNamespaces() && isatty(STDERR_FILENO) != 0)
     std::cerr << "cleave: running the start script\n";
-  FrozenProjectOf(plan);
   auto archive = std::make_unique<FileArchive>();
   SharedText failure;
   const int code = OnRehearsalStage([&](const fs::path& scratch) {
     try {
-      const FrozenLayer frozen(plan, scratch);
+      const FrozenLayer frozen(build, scratch);
       fs::current_path(watched.files.folder);
       ResolvePathThroughRun();
-      RecordScript(watched, plan.replaced_files, scratch, archive.get());
+      RecordScript(watched, build.replaced_files, scratch, archive.get());
     } catch (const std::runtime_error& error) {
       failure.Set(Redact(error.what()));
     }
@@ -140,67 +127,39 @@ std::vector<size_t> ServersOfNodes(const UserDescription& file, const ScriptAcco
 
 }  // namespace
 
-const ScriptRecord* ScriptRecordOf(const Plan& plan) {
-  const std::optional<UserDescription> file = FileWithScript(plan);
-  if (!file) return nullptr;
-  const WatchedLines watched = LinesOfScript(plan, *file);
+const ScriptRecord* ScriptRecordOf(const Plan& plan, const Build& build) {
+  static std::map<std::string, std::unique_ptr<ScriptRecord>> records;
+  const WatchedLines watched = LinesOfScript(plan, *build.file);
   const std::vector<std::string> data = DataPathsInEffect(watched.files);
   const std::string key = Sha256OfText(
-      DumpJson(Json::array({file->file.string(), watched.lines, watched.ports, watched.variables,
-                            watched.stop_signal, data, plan.replaced_files})));
-  for (const auto& [its_key, result] : ScriptRecordsByKey()) {
-    if (its_key == key) return result.get();
-  }
+      DumpJson(Json::array({build.file->file.string(), watched.lines, watched.ports,
+                            watched.variables, watched.stop_signal, data, build.replaced_files})));
+  if (records.contains(key)) return records.at(key).get();
   std::unique_ptr<FileArchive> archive;
   if (ScopedFd inherited = FileArchive::Inherited(key); inherited.get() >= 0) {
     archive = std::make_unique<FileArchive>(std::move(inherited));
   } else {
-    archive = RunScriptAside(plan, watched);
+    archive = RunScriptAside(build, watched);
     archive->Share(key);
   }
-  auto result = std::make_unique<ScriptRecord>(std::move(archive));
-  return ScriptRecordsByKey().emplace_back(key, std::move(result)).second.get();
+  return (records[key] = std::make_unique<ScriptRecord>(std::move(archive))).get();
 }
 
-const ScriptRecord* RequireScriptRecord(const Plan& plan) {
-  const ScriptRecord* const result = ScriptRecordOf(plan);
-  if (result == nullptr || result->account().error.empty()) return result;
-  throw ScriptFailure(result->account().error);
-}
-
-std::string WarningOnScript(const Plan& plan) {
-  const ScriptRecord* const result = RequireScriptRecord(plan);
-  return result != nullptr ? result->account().warning : "";
-}
-
-std::string HashOfBuildFile(const std::string& name) {
-  for (const auto& [key, result] : ScriptRecordsByKey()) {
-    if (const FileArchive::File* made = result->Code(name)) return std::string(made->hash);
-  }
-  return Sha256OfFile(name);
-}
-
-ScriptLayer::ScriptLayer(const Plan& plan, const fs::path& run,
-                         std::optional<PrivateFiles>* files) {
-  const std::optional<UserDescription> file = FileWithScript(plan);
-  if (!file || !files->has_value()) return;
-  PrivateFiles& view = **files;
-  const StartScript script = file->script.value_or(StartScript());
-  const ScriptRecord* const result = RequireScriptRecord(plan);
+void UnpackScript(const Build& build, const fs::path& folder, PrivateFiles* view) {
+  const StartScript script = build.file->script.value_or(StartScript());
+  const ScriptRecord* const result = build.script;
   const ScriptAccount& account = result->account();
-  const fs::path& folder = folder_.emplace(run / kScriptFolder).path();
   std::map<std::string, std::string> parts;  // by node
-  for (const size_t server : ServersOfNodes(*file, account)) {
+  for (const size_t server : ServersOfNodes(*build.file, account)) {
     const std::string node = "n" + std::to_string(parts.size() + 1);
     WriteFile(folder / node, LauncherOfServer(account.servers[server], script.first));
     parts[node] = ScriptRecord::PartOf(server);
   }
   WriteFile(folder / kCallsLauncher, LauncherOfCalls(account.calls, script.keeps_data));
-  view.made = folder / "shared";
-  result->archive().Unpack(view.made, ScriptRecord::kShared);
-  folder_->Seal();
-  view.data.insert(view.data.end(), account.hidden.begin(), account.hidden.end());
-  view.plant_data = [result, parts](const std::string& node, const fs::path& root) {
+  view->made = folder / "shared";
+  result->archive().Unpack(view->made, ScriptRecord::kShared);
+  view->data.insert(view->data.end(), account.hidden.begin(), account.hidden.end());
+  view->plant_data = [result, parts](const std::string& node, const fs::path& root) {
     if (parts.contains(node)) result->archive().Unpack(root, parts.at(node));
   };
 }

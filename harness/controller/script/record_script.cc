@@ -9,7 +9,8 @@
 #include "harness/base/folders.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/view/view_mounts.h"
-#include "harness/controller/fingerprint/code_files.h"
+#include "harness/controller/build/code_files.h"
+#include "harness/controller/script/failed_step.h"
 #include "harness/controller/script/script_calls.h"
 #include "harness/controller/script/script_files.h"
 #include "harness/controller/script/script_secrets.h"
@@ -30,27 +31,28 @@ ScriptProgram ProgramOfScript(const SeenProgram& seen) {
   return program;
 }
 
-/// A step that has read the user's files and failed before any server began, as a build does.
-bool IsFailedStep(const SeenStart& seen, int place) {
-  const SeenProgram& step = seen.programs[place];
-  const auto is_later = [place](const SeenServer& server) { return server.program > place; };
-  if (step.status.value_or(0) == 0 || step.parent < 0 || !seen.StartsServer(step.parent) ||
-      !step.called.empty() || !std::ranges::all_of(seen.servers, is_later))
-    return false;
-  for (int i = place; i < std::ssize(seen.programs); ++i) {
-    if (seen.Descends(i, place) && !SourcesOfProgram(seen.programs[i]).empty()) return true;
+constexpr size_t kShownOutputOfScript = 300;
+
+std::set<std::string> FilesReadByScript(const SeenStart& seen) {
+  std::set<std::string> files;
+  const auto is_index = [](const fs::path& file) { return file.native().ends_with(".git/index"); };
+  for (int i = 0; i < std::ssize(seen.programs); ++i) {
+    // A build may ask git for its version, and git then reads every file of the frozen project.
+    if (seen.InServer(i) || std::ranges::any_of(seen.programs[i].opened, is_index)) continue;
+    for (const fs::path& file : OldFilesOpenedBy(seen, i, fs::current_path())) {
+      if (file.native().find("/.git/") == std::string::npos) files.insert(file);
+    }
   }
-  return false;
+  return files;
 }
 
 /// A script that has failed or is not done may have left another cluster than its author thinks.
-std::string WarningOnExit(const SeenStart& seen) {
-  constexpr size_t kShownOutput = 300;
+std::string WarningOnExit(const SeenStart& seen, const FailedStep& failed) {
   const auto name = [&seen](int program) { return "`" + seen.programs[program].words[0] + "`"; };
-  for (int i = 0; i < std::ssize(seen.programs); ++i) {
-    if (!IsFailedStep(seen, i)) continue;
-    return "the start script went on after " + name(i) + " had failed, so this may test an old " +
-           "build. Begin the script with `set -e`. " + EndOfOutput(seen, kShownOutput);
+  if (!failed.program.empty()) {
+    return "the start script went on after `" + failed.program + "` had failed, so this may test " +
+           "an old build. Begin the script with `set -e`, or list that program in \"may_fail\". " +
+           EndOfOutput(seen, kShownOutputOfScript);
   }
   for (const int program : seen.unfinished) {
     if (seen.StartsServer(program)) continue;
@@ -61,7 +63,7 @@ std::string WarningOnExit(const SeenStart& seen) {
     const int status = program.status.value_or(0);
     if (program.parent >= 0 || !WIFEXITED(status) || status == 0) continue;
     return "the start script has exited with " + std::to_string(WEXITSTATUS(status)) +
-           ", so the cluster may be incomplete. " + EndOfOutput(seen, kShownOutput);
+           ", so the cluster may be incomplete. " + EndOfOutput(seen, kShownOutputOfScript);
   }
   return "";
 }
@@ -172,7 +174,15 @@ void RecordScript(WatchedLines watched, const std::map<std::string, std::string>
     account.secrets.push_back(value);
   }
   account.error = WhyNotStarted(seen, watched);
-  account.warning = WarningOnExit(seen);
+  const FailedStep failed = FindFailedStep(seen, fs::current_path(), watched.may_fail);
+  if (account.error.empty() && failed.is_build) {
+    account.error = "the start script went on after `" + failed.program +
+                    "` had failed, so a run would test an old build. If that program builds " +
+                    "nothing, list it in \"may_fail\" of \"script\". " +
+                    EndOfOutput(seen, kShownOutputOfScript);
+  }
+  account.warning = WarningOnExit(seen, failed);
+  account.read = FilesReadByScript(seen);
   ScriptRecord::AddAccount(account, archive);
 }
 

@@ -2,11 +2,18 @@
 #pragma once
 
 #include <memory>
+#include <stdexcept>
 
-#include "harness/controller/fingerprint/file_archive.h"
+#include "harness/controller/build/file_archive.h"
 #include "harness/controller/script/seen_program.h"
 
 namespace cleave {
+
+/// The script has not started the store that the target file describes.
+class ScriptFailure : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
 
 /// A server or a call, as the script has started it.
 struct ScriptProgram {
@@ -20,6 +27,7 @@ struct ScriptProgram {
 struct ScriptAccount {
   std::vector<ScriptProgram> servers = {}, calls = {};
   std::vector<std::string> hidden = {}, secrets = {};
+  std::set<std::string> read = {};  // the files of the project that it has opened, and not written
   /// The paths of programs that may lie elsewhere after the next build, by names that stay.
   std::map<std::string, std::string> temporary = {};
   std::string error = {}, warning = {};  // with an error, no run can begin

@@ -15,6 +15,9 @@ namespace cleave {
 using WatchClock = std::chrono::steady_clock;
 using VariableValues = std::map<std::string, std::string>;
 
+/// The exit code of a shell, and of wrappers such as env(1), for a program that is missing.
+inline constexpr int kCommandNotFound = 127;
+
 /// A file that another program had written, as its reader found it.
 struct HandedFile {
   int writer = 0;
@@ -51,6 +54,7 @@ struct SeenProgram {
   bool removes = false;                     // it has tried to remove a file that it has not written
   bool is_gone = false;                     // its executable, at the end of the watch
   size_t content = 0;                       // a hash of a server's executable
+  bool printed = false;                     // it has written to its standard output or error
   bool in_shim = false;
   std::set<std::string> read_by_shim = {};  // names of variables; see shims.h
 
@@ -72,6 +76,7 @@ struct SeenStart {
   std::set<int> unfinished = {};  // programs that are no servers, and may yet have done more
   std::vector<FileEdit> edits = {};  // in order
   std::string output = {};
+  bool lacked_command = false;  // a child of a shell has found no program to execute
 
   /// A program also descends from itself.
   bool Descends(int program, int ancestor) const {

@@ -68,6 +68,13 @@ void StopAtWatchedCalls() {
   for (const CallWithPath& call : kCallsWithPath) stop_if(call.number);
   stop_if(SYS_connect);
   stop_if(SYS_listen);
+  for (const uint32_t prints : {SYS_write, SYS_writev}) {
+    code.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, prints, 0, 6));
+    code.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)));
+    stop_if(STDOUT_FILENO);
+    stop_if(STDERR_FILENO);
+    code.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
+  }
   code.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_read, 0, 3));
   code.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)));
   stop_if(STDIN_FILENO);
@@ -207,6 +214,8 @@ void TracedShell::Handle(pid_t pid, int status) {
   if (!WIFSTOPPED(status)) {
     const auto ended = executed_.extract(pid);
     if (ended && !holds_) programs_[ended.mapped()].status = status;
+    if (!ended && WIFEXITED(status) && WEXITSTATUS(status) == kCommandNotFound)
+      seen_.lacked_command = true;
     threads_.erase(pid);
     return;
   }
@@ -265,6 +274,7 @@ void TracedShell::NoteCall(pid_t pid) {
   const auto& arguments = info.seccomp.args;
   const uint64_t number = info.seccomp.nr;
   if (number == SYS_read && program.input.size() < kLongestHandedText) reading_[pid] = arguments[1];
+  if (number == SYS_write || number == SYS_writev) program.printed = true;
   if (number == SYS_listen) program.listened = WatchClock::now();
   if (number == SYS_connect) {
     sockaddr_in address = {};  // IPv6 has its port in the same place.

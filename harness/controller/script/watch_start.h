@@ -18,6 +18,7 @@ struct WatchedLines {
   bool can_serve = true;         // false if the lines have placeholders that only a run can fill
   bool knows_servers = false;    // `ports` has one of each
   int stop_signal = 0;           // with which the servers are stopped cleanly; 0: they are killed
+  std::vector<std::string> may_fail = {};  // see StartScript
 };
 
 /// Some managers of toolchains put a link below /run into PATH. It ends with the user's shell, and

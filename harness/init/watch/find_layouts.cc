@@ -12,7 +12,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
-#include "harness/controller/fingerprint/code_files.h"
+#include "harness/controller/build/code_files.h"
 #include "harness/controller/script/script_calls.h"
 #include "harness/init/watch/script_choice.h"
 #include "harness/init/watch/shims.h"

@@ -27,8 +27,10 @@ std::string SumOfHashes(const std::string& one, const std::string& other) {
 
 std::map<std::string, std::string> HashesByName(const Json& build, const std::string& target) {
   std::map<std::string, std::string> by_path, by_name;
-  for (const char* list : {"files", "own", "inputs"}) {
-    if (!At(build, list).is_object()) continue;
+  // "own" also has the code that nobody has opened, such as the project's other tools.
+  const bool observed = build.contains("read") && !build.contains("read-incomplete");
+  for (const std::string list : {"read", "files", "own", "inputs"}) {
+    if (!At(build, list).is_object() || (observed && list == "own")) continue;
     for (const auto& file : At(build, list).items()) {
       by_path[file.key()] = TextAt(At(build, list), file.key()).substr(0, kDigitsOfPart);
     }

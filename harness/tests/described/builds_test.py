@@ -66,6 +66,16 @@ class Builds(BuildCase):
         self.run_kv(1, "--bin", "a")
         self.assertNotEqual(self.recorded()["fingerprint"], build["fingerprint"])
 
+    def test_the_record_has_the_settings_that_the_server_reads_and_no_other_file(self):
+        self.write("settings", "fixed")
+        self.write("LICENSE", "text")
+        self.build(".", '$(cat "${0%/*}/settings")')
+        for view in (False, True):
+            self.describe("", start=["sh", "-c", "cd {data}; exec {dir}/kvd"], private_files=view)
+            self.run_kv(0)
+            self.assertEqual({Path(path).name for path in self.recorded()["read"]} - {"kv.json"},
+                             {"kvd", "settings", "client.py"})
+
     def test_a_process_that_changes_its_program_gives_no_file_the_hash_of_another(self):
         shells = [self.folder / f"shell{i}" for i in range(20)]
         for i, shell in enumerate(shells):
@@ -279,6 +289,12 @@ class SuiteBuilds(BuildCase):
     def suite(self, code, *arguments):
         return self.cleave(code, "suite", "nightly.json", *arguments)
 
+    def git(self):
+        git = ["git", "-C", str(self.folder), "-c", "user.name=t", "-c", "user.email=t@example.org"]
+        subprocess.check_call([*git, "init", "-q"])
+        subprocess.check_call([*git, "commit", "--allow-empty", "-qm", "Begin"])
+        return git
+
     def cancelled(self):
         """A night that has recorded only its first run."""
         self.suite(0)
@@ -306,8 +322,7 @@ class SuiteBuilds(BuildCase):
         self.assertIn("2 runs passed", (self.folder / "out/earlier/latest/summary.md").read_text())
 
     def test_merged_nights_name_the_commit_that_broke_a_test_and_its_fix(self):
-        git = ["git", "-C", self.folder, "-c", "user.name=t", "-c", "user.email=t@example.org"]
-        subprocess.check_call([*git, "init", "-q"])
+        git = self.git()
         for night, (kind, code) in enumerate([("fixed", 0), ("broken", 1), ("improved", 0)]):
             self.build("bin", kind)
             subprocess.check_call([*git, "add", "bin"])
@@ -322,6 +337,33 @@ class SuiteBuilds(BuildCase):
                          r"(?s)\(bin/kvd\).*since build \w{8} \(Make it broken\).*Make it fixed")
         self.assertRegex((self.folder / "2/summary.md").read_text(),
                          r"(?s)\| fixed \|.*Make it improved.*since build \w{8} \(Make it broken")
+
+    def test_changed_settings_or_another_commit_get_no_old_results(self):
+        git = self.git()
+        self.write("settings", "fixed")
+        self.build("bin", '$(cat "${0%/*}/../settings")')
+        self.suite(0, "--output", "out")
+        subprocess.check_call([*git, "commit", "--allow-empty", "-qm", "Change nothing"])
+        self.assertIn("has another commit", self.suite(0, "--output", "out"))
+        self.write("settings", "broken")
+        self.assertIn("settings has changed", self.suite(1, "--output", "out"))
+
+    def test_a_commit_during_the_night_is_not_that_of_its_runs(self):
+        git = self.git()
+        first = subprocess.check_output([*git, "rev-parse", "HEAD"], text=True).strip()
+        self.write("client.py", f"import subprocess\nsubprocess.run({git!r} + "
+                                f"['commit', '--allow-empty', '-qm', 'Later'])\n{CLIENT}")
+        self.suite(0, "--output", "out")
+        self.assertIn(b"Later", subprocess.check_output([*git, "log"]))
+        runs = (self.folder / "out/runs.jsonl").read_text().splitlines()
+        self.assertEqual([json.loads(run)["build"]["git"]["commit"] for run in runs], [first] * 2)
+
+    def test_a_missing_release_is_an_error_of_its_own_row(self):
+        self.describe("{dir}/bin/kvd", releases={"debian": ["python3-minimal"]})
+        self.write("nightly.json", {"tests": [
+            {"name": "old", "args": ["kv.json", "--release", "1.2.3", *CALM]},
+            {"name": "healthy", "args": ["kv.json", *CALM]}]})
+        self.assertIn("1 run ended with an error of the environment, 1 passed", self.suite(255))
 
     def test_a_merge_names_shards_of_different_builds(self):
         for shard, kind in [(1, "fixed"), (2, "improved")]:

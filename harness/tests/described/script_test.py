@@ -125,12 +125,28 @@ class Files(Scripted):
         self.assertIn("exited with 3", self.run_store(0, scripted(f"{two} & exit 3", nodes=2,
                       ports={"port": [9001, 9002]}, roles={"a": 1, "b": 1}, serves="a"), *FEW))
 
-    def test_a_failed_build_that_the_script_ignores_is_a_warning(self):
+    def test_after_a_failed_build_there_is_no_verdict_whatever_wraps_the_tool(self):
         self.write("build.py", "syntax error")
+        self.write("exec.sh", "exec /usr/bin/python3 build.py")
+        self.write("ignore.sh", "/usr/bin/python3 build.py | cat; echo done")
+        self.write("lacks.sh", "no-such-tool build; true")
         serve = "python3 -S journal_store.py 9001 data/a"
-        self.assertRegex(self.run_store(0, scripted(f"/usr/bin/python3 build.py; {serve}"), *FEW),
-                         "may test an old build.*SyntaxError")
-        self.assertNotIn("old build", self.run_store(0, scripted(f"rm none; {serve}"), *FEW))
+        for step in ["/usr/bin/python3 build.py 2>/dev/null", "sh exec.sh", "nice sh ignore.sh",
+                     "no-such-tool build", "env X=1 no-such-tool", "sh lacks.sh"]:
+            self.assertIn("would test an old build",
+                          self.run_store(255, scripted(f"{step}; {serve}"), *FEW), step)
+
+    def test_a_harmless_failure_leaves_the_verdict(self):
+        self.write("notes", "text")
+        serve = "python3 -S journal_store.py 9001 data/a"
+        line = f"rm none; diff notes /dev/null; {serve}"
+        file = scripted(script={"run": line, "may_fail": ["diff"]})
+        self.assertNotIn("old build", self.run_store(0, file, *FEW))
+        self.write("store.json", scripted(f"grep -q x_ notes; {serve}"))
+        self.write("suite.json", {"tests": [
+            {"name": "kv", "args": "store.json --nemesis none --ops 40 --op-timeout 30s"}]})
+        self.cleave(0, "suite", "suite.json", "--output", "night")
+        self.assertIn("may test an old build", (self.folder / "night/summary.md").read_text())
 
     def test_what_cannot_work_with_a_script_is_refused(self):
         for words, file in [

@@ -44,7 +44,7 @@ std::optional<StartScript> ReadStartScript(const JsonReader& file) {
   if (file.Find("script") == nullptr) return std::nullopt;
   const JsonReader in =
       file.Part("script", file.Object("script", R"(an object, e.g. {"run": "./cluster.sh"})"));
-  in.RequireKeys({"run", "keep_data", "repeat_calls", "first"}, {"run"});
+  in.RequireKeys({"run", "keep_data", "repeat_calls", "first", "may_fail"}, {"run"});
   StartScript script = {in.Texts("run"), in.Flag("keep_data"),
                         in.Find("repeat_calls") == nullptr || in.Flag("repeat_calls")};
   if (script.lines.empty() || std::ranges::count(script.lines, "") > 0)
@@ -53,6 +53,7 @@ std::optional<StartScript> ReadStartScript(const JsonReader& file) {
     const size_t blank = text.find(' ');
     script.first.push_back({NameOfOption(text.substr(0, blank)), blank != std::string::npos});
   }
+  script.may_fail = in.Texts("may_fail");
   RequireKeysAroundScript(file, script);
   return script;
 }

@@ -32,6 +32,7 @@ struct StartScript {
   bool keeps_data = false;              // a run begins with what the servers have written too
   bool repeats_calls = true;
   FirstOptions first = {};
+  std::vector<std::string> may_fail = {};  // programs whose failure leaves no old build behind
 };
 
 /// In a run's folder. It has the launchers: one with each node's name, and kCallsLauncher.

@@ -1,5 +1,5 @@
 // Tests the bounds of the copies that failed runs keep.
-#include "harness/controller/fingerprint/kept_files.h"
+#include "harness/controller/build/kept_files.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/build/file_hash.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "harness/base/json.h"
-#include "harness/controller/fingerprint/file_archive.h"
+#include "harness/controller/build/file_archive.h"
 
 namespace cleave {
 

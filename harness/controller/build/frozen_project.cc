@@ -1,10 +1,10 @@
 // See frozen_project.h.
-#include "harness/controller/fingerprint/frozen_project.h"
+#include "harness/controller/build/frozen_project.h"
 
 #include <algorithm>
 
 #include "harness/base/read_file.h"
-#include "harness/controller/fingerprint/project_files.h"
+#include "harness/controller/build/project_files.h"
 
 namespace cleave {
 

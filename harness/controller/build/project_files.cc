@@ -1,5 +1,5 @@
 // See project_files.h.
-#include "harness/controller/fingerprint/project_files.h"
+#include "harness/controller/build/project_files.h"
 
 #include <dirent.h>
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
 // See kept_files.h. A copy gets its name only once it is whole, so runs need no lock.
-#include "harness/controller/fingerprint/kept_files.h"
+#include "harness/controller/build/kept_files.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -13,8 +13,8 @@
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
-#include "harness/controller/fingerprint/code_files.h"
-#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/build/code_files.h"
+#include "harness/controller/build/file_hash.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/cache.h"
 

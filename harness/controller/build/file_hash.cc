@@ -1,5 +1,5 @@
 // See file_hash.h.
-#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/build/file_hash.h"
 
 #include <openssl/evp.h>
 #include <sys/stat.h>

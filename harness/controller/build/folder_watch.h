@@ -12,19 +12,23 @@ namespace cleave {
 
 class FolderWatch {
  public:
+  FolderWatch();
   /// Also watches the folders below, and the files that their links lead to.
   explicit FolderWatch(const std::filesystem::path& folder);
 
+  /// Watches one folder or file, as the calling thread's mounts show it.
+  void Add(const std::filesystem::path& path);
   /// The files that were opened or executed since the last call.
   std::set<std::filesystem::path> TakeOpened();
+  /// The files that were made before the last such call.
+  const std::set<std::filesystem::path>& made() const { return made_; }
   /// False if it may have missed a file.
   bool complete() const { return complete_; }
 
  private:
-  void Add(const std::filesystem::path& path);
-
   ScopedFd events_;
   std::map<int, std::filesystem::path> watched_;  // by the number of the watch
+  std::set<std::filesystem::path> made_;
   bool complete_ = true;
 };
 

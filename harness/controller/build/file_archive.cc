@@ -1,6 +1,6 @@
 // The archive is a row of records: a header, the name, the hash and the content. Only the same
 // program reads it.
-#include "harness/controller/fingerprint/file_archive.h"
+#include "harness/controller/build/file_archive.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>
@@ -13,7 +13,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/sparse_copy.h"
-#include "harness/controller/fingerprint/file_hash.h"
+#include "harness/controller/build/file_hash.h"
 
 namespace cleave {
 namespace {

@@ -11,13 +11,16 @@
 #include <string>
 
 #include "harness/base/json.h"
-#include "harness/controller/fingerprint/file_archive.h"
+#include "harness/controller/build/file_archive.h"
 
 namespace cleave {
 
 /// Keys of "build" in test.json: the user's own code, with the SHA-256 of each path, and why that
 /// list may lack some.
 inline constexpr char kOwnFilesKey[] = "own", kOwnFilesGapKey[] = "own-incomplete";
+/// The files of the project that the nodes, the clients or the script have opened, and whether that
+/// list may lack some.
+inline constexpr char kReadFilesKey[] = "read", kReadFilesGapKey[] = "read-incomplete";
 /// Another one says which files have changed under the servers.
 inline constexpr char kChangedFilesKey[] = "changed";
 

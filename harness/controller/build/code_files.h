@@ -17,6 +17,9 @@ bool HasEndingOfCode(const std::filesystem::path& file);
 /// Whether it is a program or a library in ELF.
 bool IsBinaryProgram(const std::filesystem::path& file);
 
+/// Python opens only __pycache__/NAME.VERSION.pyc once it has compiled NAME.py.
+std::filesystem::path SourceOfOpened(const std::filesystem::path& file);
+
 /// The script and the jars that a process of this machine runs, and those of its libraries that are
 /// not the system's. Its program is not among them. A file of the `build` that its arguments name
 /// counts whatever its ending is, because it may be an archive or a script of any language.

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/controller/fingerprint/code_files.h"
+#include "harness/controller/build/code_files.h"
 
 namespace cleave {
 

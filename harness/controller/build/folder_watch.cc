@@ -1,5 +1,5 @@
 // See folder_watch.h, and inotify(7).
-#include "harness/controller/fingerprint/folder_watch.h"
+#include "harness/controller/build/folder_watch.h"
 
 #include <sys/inotify.h>
 #include <unistd.h>
@@ -7,7 +7,7 @@
 #include <array>
 #include <deque>
 
-#include "harness/controller/fingerprint/project_files.h"
+#include "harness/controller/build/project_files.h"
 
 namespace cleave {
 namespace {
@@ -19,8 +19,9 @@ constexpr size_t kMostWatches = 1000;
 
 }  // namespace
 
-FolderWatch::FolderWatch(const fs::path& folder)
-    : events_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {
+FolderWatch::FolderWatch() : events_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)) {}
+
+FolderWatch::FolderWatch(const fs::path& folder) : FolderWatch() {
   for (std::deque<fs::path> open = {folder}; !open.empty() && complete_; open.pop_front()) {
     Add(open.front());
     std::error_code unreadable;
@@ -37,7 +38,8 @@ FolderWatch::FolderWatch(const fs::path& folder)
 
 void FolderWatch::Add(const fs::path& path) {
   const bool full = watched_.size() >= kMostWatches;
-  const int number = full ? -1 : inotify_add_watch(events_.get(), path.c_str(), IN_OPEN);
+  const int number =
+      full ? -1 : inotify_add_watch(events_.get(), path.c_str(), IN_OPEN | IN_CREATE);
   if (number < 0) {
     complete_ = false;
     return;
@@ -53,6 +55,7 @@ std::set<fs::path> FolderWatch::TakeOpened() {
       const auto* event = reinterpret_cast<const inotify_event*>(at);
       at += sizeof(inotify_event) + event->len;
       if ((event->mask & IN_Q_OVERFLOW) != 0) complete_ = false;
+      if (event->mask == IN_CREATE) made_.insert(watched_.at(event->wd) / event->name);
       if (event->mask != IN_OPEN) continue;  // A folder has IN_ISDIR as well.
       const fs::path& watched = watched_.at(event->wd);
       opened.insert(event->len == 0 ? watched : watched / event->name);

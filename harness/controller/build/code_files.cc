@@ -1,5 +1,5 @@
 // See code_files.h, and proc(5). A process may end at any moment, so no error is one here.
-#include "harness/controller/fingerprint/code_files.h"
+#include "harness/controller/build/code_files.h"
 
 #include <algorithm>
 #include <fstream>
@@ -37,6 +37,11 @@ bool IsCodeFile(const fs::path& file) {
   const fs::file_status status = fs::status(file, gone);
   if (!is_regular_file(status)) return false;
   return (status.permissions() & fs::perms::owner_exec) != fs::perms::none || HasEndingOfCode(file);
+}
+
+fs::path SourceOfOpened(const fs::path& file) {
+  if (file.parent_path().filename() != "__pycache__") return file;
+  return file.parent_path().parent_path() / file.stem().replace_extension(".py");
 }
 
 CodeFiles CodeOfProcess(int pid, const CodeFiles& build) {

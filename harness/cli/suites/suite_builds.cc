@@ -1,0 +1,76 @@
+// See suite_builds.h.
+#include "harness/cli/suites/suite_builds.h"
+
+#include <set>
+
+#include "harness/base/json_at.h"
+#include "harness/cli/suites/suite_rows.h"
+#include "harness/cluster/processes/relay_signals.h"
+#include "harness/controller/build/build.h"
+#include "harness/suite/run_files.h"
+
+namespace cleave {
+
+namespace fs = std::filesystem;
+
+SuiteBuilds::SuiteBuilds(const Suite& suite) {
+  std::set<std::string> taken;
+  for (const SuiteTest& test : suite.tests) {
+    const TestOptions& given = test.request.options();
+    const Json store = {given.target, given.target_flags, given.workload, given.connect};
+    if (!taken.insert(DumpJson(store)).second) continue;
+    const Plan plan = PlanOfRequest(test.request);
+    try {
+      builds_.emplace(plan.options.target, TakeBuild(plan));
+    } catch (const std::runtime_error&) {
+      if (RelayedInterrupt() != 0) throw;
+    }
+  }
+}
+
+std::string SuiteBuilds::ChangeSinceRun(const Json& test) const {
+  const Json& recorded = At(At(test, "target"), "build");
+  const auto [first, last] = builds_.equal_range(TextAt(At(test, "options"), "target"));
+  std::string change = first == last ? Build().ChangeSince(recorded) : "";
+  // Tests with other settings may let one script build other programs.
+  for (auto build = first; build != last; ++build) {
+    change = build->second->ChangeSince(recorded);
+    if (change.empty()) break;
+  }
+  return change;
+}
+
+std::string SuiteBuilds::ChangeSince(const fs::path& directory, const Night& stored,
+                                     const Night& planned) const {
+  // A run may have finished without its line in the night, so this looks at the folders.
+  std::set<std::string> compared;
+  std::error_code none;
+  for (const char* folder : {"runs", "running"}) {
+    for (fs::recursive_directory_iterator run(directory / folder, none), end; run != end;
+         run.increment(none)) {
+      if (run->is_symlink(none) || !fs::exists(run->path() / "test.json", none)) continue;
+      run.disable_recursion_pending();
+      const Json test = TryParseJson(ReadFileEnd(run->path() / "test.json"));
+      const Json& build = At(At(test, "target"), "build");
+      if (build.is_null() || !compared.insert(DumpJson(build)).second) continue;
+      if (std::string change = ChangeSinceRun(test); !change.empty()) return change;
+    }
+  }
+  const auto lost_its_files = [&](const NightRun& run) {
+    return !run.first.build.fingerprint.empty() &&
+           !fs::exists(directory / run.first.directory / "test.json", none);
+  };
+  if (std::ranges::any_of(stored.runs, lost_its_files)) return "the old runs' files are gone";
+
+  // The folder of --bin may be a link that leads elsewhere now.
+  const auto options = [](const NightTest& test) {
+    return test.command.substr(std::min(test.command.find(" test "), test.command.size()));
+  };
+  for (size_t i = 0; i < stored.tests.size() && !compared.empty(); ++i) {
+    if (options(stored.tests[i]) == options(planned.tests.at(i))) continue;
+    return "the test '" + stored.tests[i].name + "' has other paths";
+  }
+  return "";
+}
+
+}  // namespace cleave

@@ -1,0 +1,32 @@
+// The builds that the tests of a suite are about to run.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "harness/suite/suite.h"
+
+namespace cleave {
+
+struct Build;
+
+class SuiteBuilds {
+ public:
+  /// Takes each build, so a start script runs once, and outside the budget. A test whose build
+  /// cannot be taken is left out here, because each of its runs reports that error itself.
+  explicit SuiteBuilds(const Suite& suite);
+
+  /// Why the runs in `directory` say nothing about these builds; "" if they do.
+  std::string ChangeSince(const std::filesystem::path& directory, const Night& stored,
+                          const Night& planned) const;
+
+ private:
+  /// `test` is the content of a test.json.
+  std::string ChangeSinceRun(const Json& test) const;
+
+  std::multimap<std::string, std::shared_ptr<const Build>> builds_;  // by the option "target"
+};
+
+}  // namespace cleave

@@ -1,0 +1,32 @@
+// Observes which files of the user's project a run opens. A file of settings thus belongs to the
+// build, and a licence beside it does not.
+#pragma once
+
+#include "harness/controller/build/build.h"
+#include "harness/controller/build/folder_watch.h"
+
+namespace cleave {
+
+class ProjectReads {
+ public:
+  /// The build must have a project, whose folder is `top`. Make it before any server starts.
+  ProjectReads(const Build& build, const std::filesystem::path& top);
+
+  /// With private files, call it before the first program of a node or of the clients starts.
+  void WatchView(const std::string& view);
+  /// Takes the kernel's events, of which it keeps only a limited number.
+  const std::set<std::filesystem::path>& Opened();
+  /// Of the opened files that nobody has written since `began`, in nanoseconds since 1970.
+  std::map<std::string, std::string> Hashes(int64_t began);
+  /// False if it may have missed a file.
+  bool complete() const { return watch_.complete(); }
+
+ private:
+  const Build& build_;
+  std::vector<std::filesystem::path> folders_;
+  std::set<std::string> views_;
+  FolderWatch watch_;
+  std::set<std::filesystem::path> opened_;
+};
+
+}  // namespace cleave
