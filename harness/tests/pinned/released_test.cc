@@ -10,6 +10,8 @@
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/run/record/test_record.h"
 #include "harness/suite/night_directory.h"
+#include "harness/suite/results/finding_ids.h"
+#include "harness/suite/run_files.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {
@@ -183,6 +185,26 @@ TEST_F(ReleasedFiles, TheRunsOfTheSixthReleaseKeepTheirVerdicts) {
   Cleave("check storm-valid", 0, "d80f411");
   Cleave("check facts-invalid", 1, "d80f411");
   EXPECT_THAT(Cleave("trend explore", 0, "d80f411"), HasSubstr("1 night"));
+}
+
+/// Each line has a run, its exit code, its headline, and the ids that accept its anomalies.
+TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeItsHeadlineAndItsIds) {
+  int runs = 0;
+  std::ifstream in(PinnedFile("verdicts.tsv"));
+  for (std::string line; std::getline(in, line); ++runs) {
+    const std::string name = line.substr(0, line.find('\t'));
+    const int code = RunCleave("check '" + (top_ / name).string() + "'").exit_code;
+    NightRun run;
+    run.first = ReadAttempt(top_ / name);
+    std::set<std::string> ids;
+    for (const SeenAnomaly& seen : run.first.anomalies) {
+      for (const std::string& id : AcceptingIds(run, seen)) ids.insert(id);
+    }
+    const std::string headline = TextAt(TryReadResults(top_ / name)["summary"], "headline");
+    EXPECT_EQ(Join({name, std::to_string(code), headline, Join({ids.begin(), ids.end()})}, "\t"),
+              line);
+  }
+  EXPECT_GE(runs, 26);
 }
 
 TEST_F(ReleasedFiles, TheNightsOfAllReleasesOpenInOneTrend) {
