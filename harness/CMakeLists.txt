@@ -12,7 +12,7 @@ add_subdirectory(cli)
 
 if(CLEAVE_TESTS)
   add_subdirectory(tests)
-  cleave_test(cleave_tidy_test cleave_pch_core tools/tidy_test.cc)
+  cleave_test(cleave_tidy_test cleave_pch_core tools/tidy_test.cc tools/tidy_anomalies_test.cc)
   target_compile_definitions(cleave_tidy_test PRIVATE CLEAVE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
   target_link_libraries(cleave_tidy_test PRIVATE GTest::gtest_main)
 endif()

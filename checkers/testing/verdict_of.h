@@ -6,6 +6,7 @@
 
 #include "checkers/checker.h"
 #include "harness/base/check.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/notation.h"
 
 namespace cleave {
@@ -15,7 +16,11 @@ inline CheckResult ResultOf(std::string_view checker, std::string_view notation,
                             const CheckOptions& options = {}) {
   const CheckerInfo* info = FindChecker(checker);
   CHECK(info != nullptr) << "no checker " << checker;
-  return RunChecker(*info, ParseNotation(notation), options);
+  CheckResult result = RunChecker(*info, ParseNotation(notation), options);
+  for (const Anomaly& anomaly : result.anomalies) {
+    CHECK(!AnomalyNamed(anomaly.name).name.empty()) << anomaly.name << " has no row";
+  }
+  return result;
 }
 
 /// The name of the first anomaly, or the verdict if there is none.

@@ -4,27 +4,12 @@
 #include <algorithm>
 
 #include "harness/base/json_at.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/history.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
-
-/// By kind, with a space around each.
-constexpr std::pair<unsigned, std::string_view> kFailureFamilies[] = {
-    {kLosesWrites,
-     " lost-write lost-append diverged incompatible-order wrong-final-read below-bounds "
-     "inconsistent-offsets non-linearizable changed-by-restart stuck-replica stalled "},
-    {kAnswersWrongly,
-     " stale-read non-linearizable incomparable-reads incompatible-order reordered unexpected "
-     "unwritten duplicate duplicates duplicate-elements read-of-unwritten cas-of-unwritten "
-     "read-of-failed-write future-read cas-cycle cycle cyclic-versions lost-update revived "
-     "below-bounds above-bounds inconsistent-offsets causal-reverse order-by-errors "
-     "value-reorders two-holders old-token not-empty trailing-nil G1a internal "},
-    {kBreaksIsolation,
-     " G0 G1a G1b G1c G-single G-single-item G-nonadjacent G-nonadjacent-item G-cursor G2 G2-item "
-     "write-skew read-skew read-only-anomaly lost-update long-fork fractured-read dirty-update "
-     "phantom internal wrong-total negative-value nil-balance "}};
 
 /// A check that could not finish and names no step has left out all of its subject.
 std::vector<Unchecked> GapsOf(const CheckResult& result) {
@@ -63,25 +48,13 @@ int ExitCode(Verdict verdict) {
 std::string KindOfName(const std::string& name, const Json& detail) {
   // After a migration a row of the new store can be stale, whoever reads it.
   if (name == "stale" && detail.contains("row")) return "stale row";
-  if (name == "stale-read" || name == "stale") return "stale read";
-  if (name == "lost" || name == "lost-write") return "lost write";
-  // Two cas succeeded from the same value, so the second overwrote the result of the first.
-  if (name == "lost-update" || name == "double-cas") return "lost update";
-  if (name == "two-holders") return "two holders";
-  if (name == "duplicated") return "duplicate";
-  return name;
+  const std::string_view kind = AnomalyNamed(name).kind;
+  return kind.empty() ? name : std::string(kind);
 }
 
 unsigned FamiliesOf(const std::string& name, const std::string& kind) {
-  // A cycle that needs the order of time or of a client has a read that is too old.
-  if (name.ends_with("-realtime") || name.ends_with("-process")) return kAnswersWrongly;
-  std::string word = kind;
-  std::ranges::replace(word, ' ', '-');
-  unsigned families = 0;
-  for (const auto& [family, kinds] : kFailureFamilies) {
-    if (kinds.find(" " + word + " ") != std::string_view::npos) families |= family;
-  }
-  return families;
+  const AnomalyInfo named = AnomalyNamed(name);
+  return named.Has(AnomalyInfo::kNeedsClock) ? named.families : AnomalyNamed(kind).families;
 }
 
 const char* EndingName(CheckEnding ending) {
