@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "harness/history/anomalies.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections/failovers.h"
@@ -230,7 +231,7 @@ std::string WrongWords(const RunFigures& figures) {
   for (const auto& [name, count] : figures.anomalies) {
     if (count == 0) continue;
     text += text.empty() ? "" : ", ";
-    if (name == "lost" && figures.acknowledged > 0) {
+    if (AnomalyNamed(name).Has(AnomalyInfo::kGone) && figures.acknowledged > 0) {
       text += Grouped(count) + " of " + Grouped(figures.acknowledged) + " acknowledged lost";
     } else {
       text += Grouped(count) + " × " + name;

@@ -9,6 +9,7 @@
 #include "harness/base/json_reader.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/suite.h"
@@ -77,26 +78,14 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun&
   return std::ranges::all_of(bug.faults, preceded) && std::ranges::all_of(bug.requests, sent);
 }
 
-/// The anomalies that an old answer can cause, and those that only a loss can. Neither invents a
-/// value, or breaks isolation.
-constexpr const char* kSymptomsOfStaleRead[] = {
-    "stale read",   "*-realtime",         "*-process",      "non-linearizable", "below-bounds",
-    "trailing-nil", "incomparable-reads", "causal-reverse", "cyclic-versions"};
-constexpr const char* kSymptomsOfLostWrite[] = {
-    "lost*",     "diverged",   "changed-by-restart", "wrong-final-read",     "incompatible-order",
-    "duplicate", "duplicates", "two holders",        "inconsistent-offsets", "value-reorders",
-    "old-token", "reordered"};
-
 /// A bug shows under another name in each workload.
 bool IsSymptom(const std::string& pattern, const NightRun& run, const SeenAnomaly& seen) {
-  const auto names_it = [&seen](const char* symptom) {
-    return seen.features.empty() &&
-           NamesAnomaly(symptom, symptom[0] == '*' ? seen.name : seen.kind);
-  };
-  const bool stale = std::ranges::any_of(kSymptomsOfStaleRead, names_it);
+  if (!seen.features.empty()) return false;
+  const AnomalyInfo kind = AnomalyNamed(seen.kind);
+  const bool stale =
+      kind.Has(AnomalyInfo::kByStaleRead) || AnomalyNamed(seen.name).Has(AnomalyInfo::kNeedsClock);
   if (pattern == "symptom:stale-read") return stale && BroadId(run, seen) != "lost-writes";
-  return pattern == "symptom:lost-write" &&
-         (stale || std::ranges::any_of(kSymptomsOfLostWrite, names_it));
+  return pattern == "symptom:lost-write" && (stale || kind.Has(AnomalyInfo::kByLostWrite));
 }
 
 bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& run,

@@ -157,7 +157,7 @@ std::string ResponsesOfAnomaly(const Json& detail) {
 std::string ProofOf(const Json& anomaly) {
   const std::string why = WhyItIsWrong(TextAt(anomaly, "explanation"));
   const std::string name = TextAt(anomaly, "name");
-  const bool quotes_log = name == "crashed" || IsStandstill(name);
+  const bool quotes_log = IsCrash(name) || IsStandstill(name);
   const std::string words = quotes_log ? WhatHappened(why) : why;
   if (why.empty()) return "";
   return "<p class=\"explanation\">" + WithCode(words) + "</p>" +

@@ -61,8 +61,6 @@ void DateByOperations(const History& history, const std::vector<uint32_t>& cited
   first->what = Join(words, ", and ");
 }
 
-bool IsDivergence(const std::string& name) { return name == "diverged" || name == "stuck-replica"; }
-
 /// The audit sees a divergence long after its cause, when the servers are about to stop.
 void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes,
                      FirstViolation* first) {
@@ -88,8 +86,8 @@ void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes
 /// A final read proves a loss long after its cause, so the logs of the write say more.
 int64_t FocusOfViolation(const History& history, const std::vector<uint32_t>& cited,
                          const FirstViolation& first) {
-  const std::string name = TextAt(first.anomaly, "name");
-  if (!name.starts_with("lost") && name != "resurrected" && name != "stalled") return first.moment;
+  const AnomalyInfo info = AnomalyNamed(TextAt(first.anomaly, "name"));
+  if (!info.Has(AnomalyInfo::kProvenLate)) return first.moment;
   const Clock clock(history);
   const Position final_phase = FinalPhase(history);
   std::optional<int64_t> written;
@@ -168,7 +166,7 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
   for (AccusedEvent& answer : AnswersOfNodes(history, At(detail, "answers"))) {
     events.push_back(std::move(answer));
   }
-  if (TextAt(anomaly, "name") != "crashed") return events;
+  if (!IsCrash(TextAt(anomaly, "name"))) return events;
   for (const FaultEvent& exit : history.faults()) {
     if (exit.position != CountAt(detail, "event")) continue;
     const int64_t time = clock.At({exit.position, exit.time});
@@ -227,13 +225,14 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   const std::vector<uint32_t> cited = OperationsOf(first.anomaly, history);
   std::vector<AccusedEvent> events = AccusedEvents(history, first.anomaly);
   // A node that does not recover has no operations. Its trouble began with a crash, if any.
-  const auto crash = std::ranges::find(anomalies, "crashes", &CitedAnomaly::checker);
+  const AnomalyInfo info = AnomalyNamed(anomalies[first.number].name);
+  const auto crash = std::ranges::find_if(anomalies, IsCrash, &CitedAnomaly::name);
   if (first.checker == "recovery" && cited.empty() && crash != anomalies.end()) {
     events = AccusedEvents(history, *crash->anomaly);
   }
-  if (IsDivergence(anomalies[first.number].name)) {
+  if (info.Has(AnomalyInfo::kDivergence)) {
     DateByLastWrite(history, cited, &first);
-  } else if (anomalies[first.number].name == kMajorityUnavailable) {
+  } else if (info.Has(AnomalyInfo::kStandstill) && !info.Has(AnomalyInfo::kStaysDown)) {
     const Json& detail = At(first.anomaly, "detail");
     first.moment = clock.At({static_cast<Position>(CountAt(detail, "event")),
                              static_cast<int64_t>(CountAt(detail, "time"))});

@@ -7,6 +7,7 @@
 #include "checkers/words.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
@@ -247,8 +248,9 @@ std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
 
 void AcceptBoundedLosses(const RunFacts& facts, const CheckResult& failovers, Judgement* earlier) {
   const std::string& limit = facts.test.options.max_rpo;
+  const auto loses = [](const Anomaly& one) { return SeverityOf(one.name) == Severity::kLostData; };
   const bool bounded = !limit.empty() && failovers.data.contains("lost-writes") &&
-                       std::ranges::count(failovers.anomalies, "rpo-exceeded", &Anomaly::name) == 0;
+                       std::ranges::none_of(failovers.anomalies, loses);
   CheckResult& first = earlier->results.front();
   if (!bounded || !OnlyLosesElements(first)) return;
   first.verdict = Verdict::kValid;

@@ -7,8 +7,8 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/plan_files.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/faults/fault_spans.h"
-#include "harness/run/record/severity.h"
 #include "workloads/own/workload_file.h"
 #include "workloads/registry.h"
 #include "workloads/types/data_types.h"
@@ -109,8 +109,9 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
   if (const auto op = invalid ? FirstSightOfOldData(facts, !names.empty(), &keys) : std::nullopt) {
     // Old data may differ between the nodes, but it removes nothing and stops no server.
     const auto covers = [keys, &history](const CheckResult& check, const Anomaly& anomaly) {
-      if (anomaly.name == "diverged" || anomaly.name == "state-differs") return true;
-      if (anomaly.name == "lost" || SeverityOf(anomaly.name) > Severity::kWrongData) return false;
+      const AnomalyInfo info = AnomalyNamed(anomaly.name);
+      if (info.Has(AnomalyInfo::kByOldData)) return true;
+      if (info.Has(AnomalyInfo::kGone) || info.severity > Severity::kWrongData) return false;
       if (anomaly.operations.empty()) return check.judged_data || check.anomalies.empty();
       return std::ranges::any_of(anomaly.operations, [&](uint32_t i) {
         return keys.contains(history.operations()[i].key);

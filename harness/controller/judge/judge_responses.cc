@@ -10,9 +10,10 @@
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/severity.h"
+#include "reports/timeline/violation.h"
 #include "targets/common/user/requests/meaning.h"
 
 namespace cleave {
@@ -74,9 +75,14 @@ std::string SentenceOfOperations(const ResponseKind& kind, const std::vector<std
 }
 
 /// A repeated write brings back an old value, or counts twice. It removes nothing.
-bool RepeatCouldExplain(const Anomaly& anomaly) {
-  return anomaly.name != "lost" && anomaly.name != "diverged" && !IsStandstill(anomaly.name) &&
-         anomaly.explanation.find("returned null") == std::string::npos;
+bool RepeatCouldExplain(const History& history, const Anomaly& anomaly) {
+  using enum AnomalyInfo::Trait;
+  const auto finds_nothing = [&history](uint32_t i) {
+    const Operation& op = history.operations()[i];
+    return op.function == kRead && op.output == kNull;
+  };
+  return !AnomalyNamed(anomaly.name).Has(kLoss | kDivergence | kStandstill) &&
+         std::ranges::none_of(BlamedOperations(history, anomaly.detail), finds_nothing);
 }
 
 /// A node whose reads the file does not fit may well have served, also for its followers.
@@ -258,7 +264,7 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
     for (const auto& [kind, numbers] : events) {
       anomaly->detail["responses"].push_back(SentenceOfOperations(kinds[kind], numbers));
     }
-    if (!by_command || !RepeatCouldExplain(*anomaly)) continue;
+    if (!by_command || !RepeatCouldExplain(history, *anomaly)) continue;
     anomaly->detail["responses"].push_back(
         "if the client's command retries by itself, a write that it has repeated could explain "
         "this");

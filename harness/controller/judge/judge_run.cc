@@ -8,6 +8,7 @@
 #include "checkers/run/run_checkers.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/fault_spans.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
@@ -25,9 +26,10 @@ CheckResult PlainResult(Verdict verdict, const std::string& reason) {
   return result;
 }
 
-/// An unknown result, if the checker of the data has such an anomaly.
-std::optional<CheckResult> DoubtData(const RunFacts& facts, bool (*covers)(const Anomaly&),
+/// An unknown result, if the checker of the data has an anomaly with this trait.
+std::optional<CheckResult> DoubtData(const RunFacts& facts, AnomalyInfo::Trait trait,
                                      const std::string& cause) {
+  const auto covers = [trait](const Anomaly& one) { return AnomalyNamed(one.name).Has(trait); };
   const std::vector<CheckResult>& results = facts.earlier.results;
   if (results.empty() || std::ranges::none_of(results.front().anomalies, covers)) return {};
   facts.doubts->push_back({cause, [covers](auto&, const Anomaly& one) { return covers(one); }});
@@ -105,18 +107,13 @@ std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
 std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts) {
   const std::string doubt = TextAt(facts.test.target_description, kUnorderedKeys);
   if (doubt.empty()) return {};
-  const auto of_order = [](const Anomaly& one) { return one.name.starts_with("value-reorders"); };
-  return DoubtData(facts, of_order,
+  return DoubtData(facts, AnomalyInfo::kByCachedKeys,
                    "values are out of order, but " + doubt +
                        R"(. If its keys never go back, name "monotonic" in "offers")");
 }
 
 std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
   if (!OnlyConverges(facts.judges.promise)) return {};
-  const auto may_heal = [](const Anomaly& one) {
-    return one.name == "diverged" || one.name == "resurrected" || one.name.starts_with("lost") ||
-           one.name == "wrong-final-read";
-  };
   const History& history = facts.run.history;
   const auto phase =
       std::ranges::find(history.faults(), FinalPhase(history), &FaultEvent::position);
@@ -124,7 +121,7 @@ std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
       phase == history.faults().end() ? 0 : history.times().back().call - phase->time;
   const int64_t limit = facts.test.options.recovery_time;
   if (limit > 0 && waited >= limit) return {};
-  return DoubtData(facts, may_heal,
+  return DoubtData(facts, AnomalyInfo::kMayConverge,
                    "the nodes had not converged, but they were not read for all of "
                    "--recovery-time, or that is 0");
 }

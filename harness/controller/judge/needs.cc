@@ -6,6 +6,7 @@
 #include <set>
 
 #include "harness/base/json_at.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/faults/fault_spans.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/own/workload_file.h"
@@ -62,7 +63,7 @@ void AddFaultsNeeded(const History& history, const std::vector<FaultSpan>& spans
   }
   Json& needs = anomaly->detail["needs"];
   needs["faults"] = before;
-  if (last == kNever && anomaly->name != "did-not-recover") {
+  if (last == kNever && !AnomalyNamed(anomaly->name).Has(AnomalyInfo::kStaysDown)) {
     if (before.size() <= kMostNearFaults) needs["near"] = before;
     return;
   }

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -42,8 +43,9 @@ std::optional<uint32_t> WriteToOtherKey(const History& history, const Operation&
 }  // namespace
 
 void ExplainByOtherKey(const History& history, Anomaly* anomaly) {
-  const bool has_failed_write = anomaly->name == "read-of-failed-write";
-  if (anomaly->name != "read-of-unwritten" && !has_failed_write) return;
+  const AnomalyInfo info = AnomalyNamed(anomaly->name);
+  if (!info.Has(AnomalyInfo::kForeignValue)) return;
+  const bool has_failed_write = info.Has(AnomalyInfo::kFailedWrite);
   const auto ops = history.operations();
   const auto cited = std::ranges::find_if(anomaly->operations, [&ops](uint32_t i) {
     return ops[i].key != kNoKey && (ops[i].function == kRead || ops[i].has_observed);

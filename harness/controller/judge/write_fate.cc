@@ -7,6 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/controller/judge/other_keys.h"
+#include "harness/history/anomalies.h"
 
 namespace cleave {
 namespace {
@@ -30,7 +31,8 @@ std::optional<uint32_t> WriteMissedBy(const History& history, const Anomaly& ano
 /// missed the write already.
 std::optional<uint32_t> ReadThatMissed(const History& history, const Anomaly& anomaly) {
   const auto ops = history.operations();
-  if (anomaly.name == "lost" && anomaly.operations.size() == 2) {
+  const AnomalyInfo info = AnomalyNamed(anomaly.name);
+  if (info.Has(AnomalyInfo::kGone) && anomaly.operations.size() == 2) {
     const Operation &write = ops[anomaly.operations[0]], &last = ops[anomaly.operations[1]];
     const auto first = std::ranges::find_if(ops, [&](const Operation& op) {
       return op.function == kRead && op.outcome == Outcome::kOk && op.key == last.key &&
@@ -39,7 +41,7 @@ std::optional<uint32_t> ReadThatMissed(const History& history, const Anomaly& an
     if (first != ops.end()) return static_cast<uint32_t>(first - ops.begin());
   }
   const Json& accused = ListAt(anomaly.detail, "accused");
-  if (anomaly.name != "stale-read" || accused.size() != 1) return std::nullopt;
+  if (!info.Has(AnomalyInfo::kStale) || accused.size() != 1) return std::nullopt;
   for (const uint32_t i : anomaly.operations) {
     if (accused[0] == ops[i].call && ops[i].function == kRead) return i;
   }
@@ -75,7 +77,7 @@ std::optional<WriteFate> WriteUndoneByRepeat(const History& history, uint32_t re
 
 /// Has only the write, the read that missed it, and the repeat.
 std::optional<WriteFate> MissOfAnomaly(const History& history, const Anomaly& anomaly) {
-  if (anomaly.name == "stale-read" || anomaly.name == "lost") {
+  if (AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStale | AnomalyInfo::kGone)) {
     for (const uint32_t read : anomaly.operations) {
       if (auto fate = WriteUndoneByRepeat(history, read)) return fate;
     }

@@ -10,6 +10,7 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/write_fate.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
@@ -395,19 +396,21 @@ void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
       {WriteFate::kNotRead, "not read"},
       {WriteFate::kVanished, "vanished"},
       {WriteFate::kLackedByNode, "on one node"}};
+  const auto is_stale = [](const Anomaly& one) {
+    return AnomalyNamed(one.name).Has(AnomalyInfo::kStale);
+  };
   std::optional<StorySources> sources;
   for (CheckResult& result : *results) {
     for (Anomaly& anomaly : result.anomalies) {
       if (!sources) sources.emplace(StorySources{history, disks});
       const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly, sources->faults);
       if (!fate) continue;
-      anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(anomaly.name == "lost");
-      if (anomaly.name == "stale-read" && kFatesAtEnd.contains(fate->kind))
+      anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(!is_stale(anomaly));
+      if (is_stale(anomaly) && kFatesAtEnd.contains(fate->kind))
         anomaly.detail["needs"]["fate"] = kFatesAtEnd.at(fate->kind);
     }
     // A write that stays away says the most, and a proof with two suspects the least.
-    const auto end = std::ranges::find_if(
-        result.anomalies, [](const Anomaly& one) { return one.name != "stale-read"; });
+    const auto end = std::ranges::find_if_not(result.anomalies, is_stale);
     std::ranges::stable_sort(result.anomalies.begin(), end, std::greater(), [](const Anomaly& one) {
       return std::tuple(At(one.detail, "needs").contains("fate"),
                         At(one.detail, "story").contains("followed"),

@@ -6,6 +6,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -84,7 +85,7 @@ std::string WhatElse(const Judgement& judgement, const CheckResult& failed) {
 /// A crash may hide its cause in the middle of a long log.
 Texts QuoteOfLog(const Anomaly& anomaly) {
   Texts lines = ProofInLines(anomaly);
-  if (anomaly.name != "crashed" || anomaly.log_line.empty()) return lines;
+  if (!IsCrash(anomaly.name) || anomaly.log_line.empty()) return lines;
   lines.resize(std::min<size_t>(lines.size(), 1));
   lines.push_back(Shorten(WithoutBlanksAround(anomaly.log_line), 300));
   return lines;
@@ -111,7 +112,7 @@ std::string OtherFailures(const Judgement& judgement, const CheckResult& failed)
     const Anomaly first = other.anomalies.empty() ? Anomaly() : other.anomalies[0];
     parts.push_back(first.name.empty() ? other.checker + " is invalid" : first.name);
     // It often is the cause of the rest.
-    if (first.name == "crashed" && !first.log_line.empty())
+    if (IsCrash(first.name) && !first.log_line.empty())
       parts.back() += " (" + Shorten(WithoutBlanksAround(first.log_line), 200) + ")";
   }
   return parts.empty() ? "" : "Also: " + Join(parts, "; ");

@@ -202,7 +202,7 @@ void AddAdviceOnStaleReads(const Judgement& judgement, const History& history,
   const bool several_nodes = history.node_names().size() > 2;  // The first name is "".
   if (judgement.verdict != Verdict::kInvalid || judgement.results.empty() || !several_nodes) return;
   const auto without_fault = [](const Anomaly& anomaly) {
-    return KindOfName(anomaly.name, anomaly.detail) == "stale read" &&
+    return AnomalyNamed(KindOfName(anomaly.name, anomaly.detail)).Has(AnomalyInfo::kStale) &&
            NoFaultPreceded(At(anomaly.detail, "needs"));
   };
   if (std::ranges::none_of(judgement.results.front().anomalies, without_fault)) return;

@@ -7,6 +7,7 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/plan.h"
+#include "harness/history/anomalies.h"
 #include "harness/shrink/edits.h"
 #include "harness/shrink/outcome.h"
 #include "harness/shrink/requests/list_trials.h"
@@ -236,7 +237,7 @@ std::vector<ApiRequests> SuspectScopes(const Original& original, bool beside) {
   const std::set<std::string> named = wanted.name == kNotRecovered
                                           ? UnansweredScopes(history)
                                           : ScopesOfAnomaly(original.directory, wanted).scopes;
-  if (beside && named.empty() && wanted.name != "crashed") return {};
+  if (beside && named.empty() && !IsCrash(wanted.name)) return {};
   std::map<std::string, ApiRequests> by_name;
   for (const ApiRequest& request : RequestsOfHistory(history)) {
     if (!named.empty() && !named.contains(request.scope)) continue;

@@ -5,6 +5,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
 
@@ -25,10 +26,7 @@ std::string WorkloadOfRun(const NightRun& run) {
 /// An anomaly of SQL names the features that it needs.
 struct SuspectFeatures {
   explicit SuspectFeatures(const SeenAnomaly& seen) : names(seen.features) {
-    const std::string& name = seen.name;
-    const bool cycle =
-        name.starts_with('G') || name == "OTV" || name == "PMP" || name == "lost-update";
-    shape = cycle ? "cycle" : name;
+    shape = AnomalyNamed(seen.name).Has(AnomalyInfo::kPhenomenon) ? "cycle" : seen.name;
     std::ranges::sort(names);
   }
 
@@ -66,33 +64,25 @@ IdWords TextsAt(const Json& json, const char* key) {
   return texts;
 }
 
-/// The shapes of cycles, from the one that the weakest level forbids.
-constexpr std::string_view kCycleNames[] = {
-    "G0", "G1c", "lost-update", "G-cursor", "fractured-read", "G-single", "G-nonadjacent", "G2"};
-
-/// A place in kCycleNames, or beyond it.
 size_t RankOfCycle(const SeenAnomaly& seen) {
-  const auto begins = [&seen](std::string_view name) { return seen.name.starts_with(name); };
-  if (!seen.features.empty()) return std::size(kCycleNames);
-  return std::ranges::find_if(kCycleNames, begins) - std::begin(kCycleNames);
+  return seen.features.empty() ? RankOfShape(AnomalyNamed(seen.name)) : SIZE_MAX;
 }
-bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) < std::size(kCycleNames); }
+bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) != SIZE_MAX; }
 
 /// Whether `seen` is what one must expect of a store that shows `cause`.
 bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
-  if (seen.name == kNoRecoveryAnomaly) return cause.name == kCrashAnomaly;
+  using enum AnomalyInfo::Trait;
+  if (AnomalyNamed(seen.name).Has(kStaysDown)) return IsCrash(cause.name);
   // The audit has found another field that differs in the same objects.
   if (seen.needs.contains("follows")) return cause.kind == TextAt(seen.needs, "follows");
   if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
-  const bool lost = cause.kind == "lost write" || cause.kind == "lost-append";
+  const AnomalyInfo kind = AnomalyNamed(seen.kind);
   // One loss takes writes that were seen, and others that were not.
-  if (seen.kind == "stale read" && cause.needs.contains("fate")) return &cause < &seen;
-  if (seen.kind == "stale read" || seen.kind == "non-linearizable") return lost;
+  if (kind.Has(kStale) && cause.needs.contains("fate")) return &cause < &seen;
+  if (kind.Has(kFollowsLoss)) return AnomalyNamed(cause.kind).Has(kLoss);
   // Beside a checker's anomaly, the audit gives its differences no kind of their own.
-  const bool differs =
-      seen.kind == "diverged" || seen.kind == "changed-by-restart" || seen.kind == "stuck-replica";
-  return differs && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
+  return kind.Has(kFollowsAny) && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
 }
 
 /// What the last request of the shrunk list has used.
@@ -117,7 +107,7 @@ struct FindingName {
     } else if (needs.is_null() || !speaker.features.empty()) {
       stem = BroadId(run, speaker);
       narrow = !speaker.features.empty() || !speaker.log_line.empty();
-    } else if (speaker.name == kCrashAnomaly) {
+    } else if (IsCrash(speaker.name)) {
       const std::string frames = Join(TextsAt(needs, "frames"), " ");
       stem = AsId(Join({kCrashAnomaly, LogTemplate(speaker.log_line), TextAt(needs, "ending"),
                         frames.empty() ? "" : "at " + frames},
@@ -125,7 +115,7 @@ struct FindingName {
       narrow = !needs.contains("ending");
     } else {
       const bool cycle = IsCycleOfRun(speaker);
-      stem = AsId(cycle ? std::string(kCycleNames[RankOfCycle(speaker)])
+      stem = AsId(cycle ? std::string(AnomalyNamed(speaker.name).shape)
                         : speaker.kind + " " + LogTemplate(speaker.log_line));
       faults = common.value_or(TextsAt(needs, "near"));
       requests = ShrunkRequests(run, speaker);
@@ -144,7 +134,8 @@ struct FindingName {
 /// One release put the form of a stale read's story into its id. It read before the store had
 /// settled, so such a write now counts as lost, or a lagging node has caught up.
 IdWords StemsWithForms(const NightRun& run, const SeenAnomaly& speaker) {
-  const bool stale = speaker.kind == "stale read";
+  const AnomalyInfo kind = AnomalyNamed(speaker.kind);
+  const bool stale = kind.Has(AnomalyInfo::kStale);
   IdWords stems;
   if (stale && !IsWriteThatStaysAway(speaker)) stems = {"stale-read-on-one-node"};
   if ((stale || speaker.kind == "lost write") &&
@@ -247,7 +238,7 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
     return "It covers the failures that match the signature of this bug.";
   std::string text = "every \"" + (IsCycleOfRun(speaker) ? name.stem : speaker.kind) + "\"";
   if (!speaker.features.empty()) text = "every such anomaly that uses " + Join(speaker.features);
-  if (speaker.name == kCrashAnomaly) {
+  if (IsCrash(speaker.name)) {
     const IdWords frames = TextsAt(speaker.needs, "frames");
     text = frames.empty() ? "every crash" : "every crash in " + frames.front();
     if (!name.narrow) text += " that leaves neither a message nor a backtrace";
@@ -287,7 +278,7 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   const SeenAnomaly& speaker = SpeakerOf(run, seen);
   // A wildcard for stale reads must not accept a loss.
   for (const std::string& stem : StemsWithForms(run, speaker)) {
-    if (speaker.kind == "stale read")
+    if (AnomalyNamed(speaker.kind).Has(AnomalyInfo::kStale))
       ids.push_back(stem + PartOfId(kAfterFaults, TextsAt(speaker.needs, "near")));
   }
   if (!seen.bug.id.empty()) return ids;
