@@ -6,6 +6,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/history/checks.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/run_effort.h"
@@ -135,11 +136,11 @@ std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
       adjective.empty() ? "violates " + even + NounOfLevel(level) : "is not " + even + adjective;
   std::string text = "The history " + broken;
   const uint64_t keys = CountAt(judge.data, "keys");
-  // This checker counts one anomaly for each key.
-  if (judge.name == "linearizable" && keys > 1)
+  const bool per_key = CheckNamed(judge.name).Has(CheckInfo::kPerKey);
+  if (per_key && keys > 1)
     text += " in " + Grouped(judge.anomaly_count) + " of " + Grouped(keys) + " keys";
   const Json& holds = ListAt(judge.data, "holds");
-  if (judge.name == "linearizable" && holds.size() == 1 && holds[0].is_string())
+  if (per_key && holds.size() == 1 && holds[0].is_string())
     text += ", but it keeps " + NounOfLevel(holds[0]);
   return text + ".";
 }
@@ -148,16 +149,13 @@ std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
 std::string ConsequenceOf(const ReportInput& input, const StoredResults& results,
                           const StoredCheck& check) {
   const std::string store = input.test ? input.test->target : "The store";
-  if (check.name == "recovery") return store + " did not recover.";
-  if (check.name == "majorities") return store + " stopped serving.";
-  if (check.name == "crashes") return store + " crashed.";
-  if (check.name == "audit") return store + " failed the audit of its data.";
-  if (check.name == "read-back") return store + " lost writes that it had acknowledged.";
-  if (check.name == "migration") return "The migration damaged the data.";
+  const CheckInfo info = CheckNamed(check.name);
+  if (!info.consequence.empty()) return store + " " + std::string(info.consequence) + ".";
+  if (info.Has(CheckInfo::kComparesRows)) return "The migration damaged the data.";
   const std::string broken = TextAt(check.data, "broken");
   if (!broken.empty()) return store + " broke its promise of " + broken + ".";
   std::string promise = results.promise;
-  if (promise.empty() && check.name == "linearizable") promise = check.name;
+  if (promise.empty() && info.Has(CheckInfo::kPerKey)) promise = check.name;
   if (&check != results.JudgeOfData() || promise.empty())
     return "The check " + check.name + " failed.";
   return BrokenLevel(check, promise);
@@ -176,16 +174,17 @@ std::string HeadlineOfLoss(uint64_t count, const Json& detail) {
 void SummarizeViolation(const ReportInput& input, const StoredResults& results,
                         const FirstViolation& first, RunSummary* summary) {
   const StoredCheck& check = *results.Find(first.checker);
+  const CheckInfo info = CheckNamed(check.name);
   const Json& detail = At(first.anomaly, "detail");
   const std::string happened = Shorten(WhatHappened(TextAt(first.anomaly, "explanation")), 400);
   summary->anomaly = first.number + 1;
   summary->consequence = ConsequenceOf(input, results, check);
   summary->headline = TextAt(At(detail, "story"), "brief", happened);
   // The reason of an older release is all that tells whether it has counted keys or writes.
-  if (check.name == "read-back" && detail.contains("written-keys")) {
+  if (info.Has(CheckInfo::kReadsBack) && detail.contains("written-keys")) {
     summary->headline = HeadlineOfLoss(check.anomaly_count, detail);
     summary->example = happened;
-  } else if (check.name == "migration" && !check.reason.empty()) {
+  } else if (info.Has(CheckInfo::kComparesRows) && !check.reason.empty()) {
     summary->headline = AsSentence(Shorten(check.reason, 400));
     summary->example = happened;
   }
@@ -204,7 +203,8 @@ RunSummary Summarize(const ReportInput& input) {
   for (const StoredCheck& check : results.checks) {
     for (const Unchecked& gap : check.unchecked) {
       // A migration has checked its clients' writes. Only the recovery adds none of its own.
-      if (IsMigration(results) && check.name == "recovery" && gap.subject == "writes") continue;
+      const bool of_recovery = CheckNamed(check.name).Has(CheckInfo::kRecovery);
+      if (IsMigration(results) && of_recovery && gap.subject == "writes") continue;
       summary.unchecked.push_back(gap.Words());
     }
   }

@@ -29,6 +29,7 @@ constexpr AnomalyInfo kRows[] = {
     {"wrong-final-read", kMayConverge | kByLostWrite, kLoses},
     {"resurrected", kProvenLate | kMayConverge},
     {"stalled", kProvenLate, kLoses},
+    {"max-lag"},
 
     // Replicas and the audit.
     {"diverged", kDivergence | kMayConverge | kByOldData | kByLostWrite | kFollowsAny, kLoses},
@@ -90,7 +91,7 @@ constexpr AnomalyInfo kRows[] = {
     {"dirty-update", 0, kIsolation},
     {"long-fork", 0, kIsolation},
     {"phantom", 0, kIsolation},
-    {"read-only-anomaly", 0, kIsolation},
+    {"read-only anomaly", 0, kIsolation},
     {"read-skew", 0, kIsolation},
     {"write-skew", 0, kIsolation},
     {"wrong-total", 0, kIsolation},
@@ -196,7 +197,8 @@ AnomalyInfo AnomalyNamed(std::string_view name) {
             .families = kAnswersWrongly,
             .shape = cycle.shape};
   }
-  return anomaly_table::RowOf(word);
+  const AnomalyInfo row = anomaly_table::RowOf(word);
+  return row.name.empty() ? anomaly_table::RowOf(name) : row;
 }
 
 size_t RankOfShape(const AnomalyInfo& anomaly) {

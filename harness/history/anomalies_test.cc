@@ -19,6 +19,7 @@ TEST(AnomalyTable, AUsersOwnAnomalyIsWrongDataAndNothingElse) {
 TEST(AnomalyTable, AFindingHasTheFamiliesOfItsKind) {
   EXPECT_EQ(FamiliesOf("lost", KindOfName("lost", {})), kLosesWrites);
   EXPECT_EQ(FamiliesOf("G2-item", "write skew"), kBreaksIsolation);
+  EXPECT_EQ(FamiliesOf("G2-item", "read-only anomaly"), kBreaksIsolation);
   EXPECT_EQ(FamiliesOf("diverged", "diverged in members"), 0U);
 }
 

@@ -10,6 +10,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
+#include "harness/run/record/anomaly_context.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
 #include "harness/suite/suite.h"
@@ -52,11 +53,9 @@ bool HasAlternative(const std::string& text, const std::string& alternatives) {
 }
 
 /// Each name is followed by a space, so that a signature can name a whole one.
-std::string NamesNeeded(const SeenAnomaly& seen, const char* list) {
+std::string NamesNeeded(const AnomalyContext::Names& names) {
   std::string text;
-  for (const Json& name : ListAt(seen.needs, list)) {
-    if (name.is_string()) text += name.get<std::string>() + " ";
-  }
+  for (const std::string& name : NamesOrNone(names)) text += name + " ";
   return text;
 }
 
@@ -64,10 +63,10 @@ std::string NamesNeeded(const SeenAnomaly& seen, const char* list) {
 bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun& run,
                 const SeenAnomaly& seen) {
   const bool older = seen.needs.is_null();
-  const std::string faults = older ? options : NamesNeeded(seen, "faults");
-  std::string requests = NamesNeeded(seen, "requests");
+  const std::string faults = older ? options : NamesNeeded(ContextOf(seen.needs).faults);
+  std::string requests = NamesNeeded(ContextOf(seen.needs).requests);
   for (const SeenAnomaly& other : run.first.anomalies) {
-    if (bug.spreads) requests += NamesNeeded(other, "requests");
+    if (bug.spreads) requests += NamesNeeded(ContextOf(other.needs).requests);
   }
   const auto preceded = [&faults](const std::string& text) {
     return text == "*" ? !faults.empty() : HasAlternative(faults, text);

@@ -1,5 +1,6 @@
 // The verdict and the reason of every checker.
 #include "harness/base/json_at.h"
+#include "harness/history/checks.h"
 #include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -10,8 +11,7 @@ namespace {
 
 /// These checks pass whatever they measure, so "valid" would read as praise of the figure.
 bool IsOnlyAFigure(const StoredCheck& check) {
-  return check.verdict == "valid" && (check.name == "stats" || check.name == "availability" ||
-                                      check.name == "durability" || check.name == "lag");
+  return check.verdict == "valid" && CheckNamed(check.name).Has(CheckInfo::kFigures);
 }
 
 }  // namespace

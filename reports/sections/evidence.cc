@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/history/checks.h"
 #include "harness/run/record/responses.h"
 #include "harness/run/record/severity.h"
 #include "reports/drawing/diagram.h"
@@ -153,6 +154,10 @@ std::string ResponsesOfAnomaly(const Json& detail) {
   return items.empty() ? "" : "<ul class=\"quiet\">" + items + "</ul>";
 }
 
+bool CitesHints(const std::string& checker) {
+  return CheckNamed(checker).Has(CheckInfo::kCitesHints);
+}
+
 /// The explanation without its first line.
 std::string ProofOf(const Json& anomaly) {
   const std::string why = WhyItIsWrong(TextAt(anomaly, "explanation"));
@@ -185,7 +190,7 @@ std::string StoryOfAnomaly(const History& history, const Json& anomaly,
 
 bool IsToldAsStory(const History& history, const std::string& checker, const Json& anomaly) {
   const Json& detail = At(anomaly, "detail");
-  return checker != "audit" && ListAt(detail, "answers").empty() &&
+  return !CitesHints(checker) && ListAt(detail, "answers").empty() &&
          ListAt(detail, "edges").empty() && !StoryOfAnomaly(history, anomaly).empty();
 }
 
@@ -194,7 +199,7 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
                              const std::vector<StoryContext>& context) {
   const Json& detail = At(anomaly, "detail");
   const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
-  if (checker == "audit") {
+  if (CitesHints(checker)) {
     // Any of these requests may be innocent, so there is no diagram.
     const Json& places = ListAt(detail, "places");
     const std::string why =
@@ -224,7 +229,7 @@ std::string ParticularsOfAnomaly(const History& history, const std::string& chec
                                  const Json& anomaly, const std::string& report) {
   const Json& detail = At(anomaly, "detail");
   const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
-  if (operations.empty() || checker == "audit") return OtherDetails(detail);
+  if (operations.empty() || CitesHints(checker)) return OtherDetails(detail);
   const bool has_graph = !ListAt(detail, "edges").empty();
   const bool has_story = !StoryOfAnomaly(history, anomaly).empty();
   return (has_graph ? DiagramOf(history, operations, detail) : "") +

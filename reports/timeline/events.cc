@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/base/words.h"
+#include "harness/history/checks.h"
 #include "harness/run/faults/link_gate.h"
 #include "harness/run/nodes/server_exit.h"
 #include "reports/facts.h"
@@ -95,7 +96,8 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     lines.push_back({answer.time, LineKind::kInfo, answer.node, answer.text});
   }
   for (const AccusedEvent& event : AccusedEvents(history, first->anomaly)) {
-    const char* note = first->checker == "audit" ? "touched the object: " : "";
+    const bool hint = CheckNamed(first->checker).Has(CheckInfo::kCitesHints);
+    const char* note = hint ? "touched the object: " : "";
     lines.push_back({event.time, LineKind::kAccused, event.node, note + event.text});
   }
   lines.push_back(

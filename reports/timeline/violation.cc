@@ -5,6 +5,7 @@
 
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
+#include "harness/history/checks.h"
 #include "harness/run/record/severity.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -226,8 +227,9 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   std::vector<AccusedEvent> events = AccusedEvents(history, first.anomaly);
   // A node that does not recover has no operations. Its trouble began with a crash, if any.
   const AnomalyInfo info = AnomalyNamed(anomalies[first.number].name);
+  const CheckInfo check = CheckNamed(first.checker);
   const auto crash = std::ranges::find_if(anomalies, IsCrash, &CitedAnomaly::name);
-  if (first.checker == "recovery" && cited.empty() && crash != anomalies.end()) {
+  if (check.Has(CheckInfo::kRecovery) && cited.empty() && crash != anomalies.end()) {
     events = AccusedEvents(history, *crash->anomaly);
   }
   if (info.Has(AnomalyInfo::kDivergence)) {
@@ -237,7 +239,7 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
     first.moment = clock.At({static_cast<Position>(CountAt(detail, "event")),
                              static_cast<int64_t>(CountAt(detail, "time"))});
     first.what = "the majority still did not serve";
-  } else if (events.empty() || first.checker == "audit") {
+  } else if (events.empty() || check.Has(CheckInfo::kCitesHints)) {
     first.moment = clock.end();
     first.what = "the run ended, and its final checks found this";
   } else if (cited.empty()) {

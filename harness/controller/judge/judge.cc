@@ -24,6 +24,7 @@
 #include "harness/controller/judge/untried.h"
 #include "harness/controller/judge/write_story.h"
 #include "harness/controller/plan/repeat_command.h"
+#include "harness/history/checks.h"
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/history_file.h"
@@ -95,7 +96,9 @@ std::string JepsenHistory(const std::filesystem::path& directory) {
 CheckResult ResultOfJudge(const std::string& name, bool first, const History& history,
                           const Judges& judges) {
   const bool own = judges.own && judges.own->HasOwnCheck();
-  if (judges.own && !first && name == "vacuous") return JudgeVacuous(history, judges.options, own);
+  const CheckInfo info = CheckNamed(name);
+  if (judges.own && !first && info.Has(CheckInfo::kVacuity))
+    return JudgeVacuous(history, judges.options, own);
   const CheckerInfo* checker = FindChecker(name);
   if (checker == nullptr && !(own && first)) {
     throw UsageError(UnknownWord("checker", name, CheckerNames()));
@@ -103,8 +106,8 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
   CheckResult result = own && first ? RunOwnCheck(*judges.own, history, judges.options)
                                     : RunChecker(*checker, history, judges.options);
   // A user's function may be one that must always be refused. `vacuous` knows the difference.
-  if (own && !first && name == "stats") result.verdict = Verdict::kValid;
-  const bool only_counts = name == "stats" || name == "availability" || name == "vacuous";
+  if (own && !first && info.Has(CheckInfo::kFigures)) result.verdict = Verdict::kValid;
+  const bool only_counts = info.Has(CheckInfo::kCountsOnly);
   result.judged_data = first && !only_counts && !(own && judges.own->HasRequests());
   if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
   return result;

@@ -6,6 +6,7 @@
 #include "harness/controller/judge/run_checks.h"
 #include "harness/run/audit/run_memory.h"
 #include "harness/run/clients/answers.h"
+#include "harness/run/record/anomaly_context.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -94,7 +95,8 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   }
   const std::string widest = TextAt(finding, "widest_field", field);
   if (alone && widest != field) {
-    anomaly.detail["needs"]["follows"] = anomaly.name + (widest.empty() ? "" : " in " + widest);
+    const std::string kind = anomaly.name + (widest.empty() ? "" : " in " + widest);
+    AddContext({.follows = kind}, &anomaly.detail["needs"]);
   }
   const std::vector<std::string> clues = TextsOfAudit(finding, "clues");
   for (size_t i = 0; i < clues.size() && anomaly.operations.empty(); ++i) {

@@ -10,6 +10,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/nodes/server_exit.h"
+#include "harness/run/record/anomaly_context.h"
 
 namespace cleave {
 namespace {
@@ -71,11 +72,14 @@ Anomaly CrashAnomaly(const History& history, const FaultEvent& event, const Json
 }
 
 Json NeedsOfCrash(const CrashName& name, const Json& exit) {
-  Json needs = {{"frames", name.frames}};
-  if (!name.message.empty() || !name.frames.empty()) return needs;
-  const Json& signal = At(exit, "signal");
-  needs["ending"] = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
-                                               : "exit " + DumpJson(At(exit, "code"));
+  AnomalyContext context = {.frames = name.frames};
+  if (name.message.empty() && name.frames.empty()) {
+    const Json& signal = At(exit, "signal");
+    context.ending = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
+                                                : "exit " + DumpJson(At(exit, "code"));
+  }
+  Json needs;
+  AddContext(context, &needs);
   return needs;
 }
 
@@ -100,7 +104,7 @@ class ShownCrashes {
     if (!distinct && !(new_here && anomalies->size() < kMostCrashesShown)) return;
     Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
     anomaly.log_line = own.message;
-    if (!own.last_line.empty()) needs["last-line"] = own.last_line;
+    AddContext({.last_line = own.last_line}, &needs);
     const auto keep_former = [&](const char* field, const CrashName& former) {
       if (former.message == own.message && former.frames == own.frames) return;
       needs[field] = NeedsOfCrash(former, exit);

@@ -11,6 +11,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/checks.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/history/verdict_words.h"
 #include "reports/timeline/violation.h"
@@ -94,7 +95,8 @@ bool IsMisreadRecovery(const ResponseKinds& kinds, const CheckResult& result, co
              (node.is_null() || kind.nodes.contains(PlainText(node)));
     });
   };
-  return result.checker == "recovery" && std::ranges::any_of(result.anomalies, misread);
+  return CheckNamed(result.checker).Has(CheckInfo::kRecovery) &&
+         std::ranges::any_of(result.anomalies, misread);
 }
 
 KindsOfOperations::key_type InvocationAt(const History& history, uint32_t operation) {
@@ -206,7 +208,7 @@ std::optional<CheckResult> JudgeResponses(const RunFacts& facts) {
   const ResponseKinds kinds = ResponseKindsOf(ListAt(TryParseJson(ContentOfFile(file)), "kinds"));
   const bool in_trouble = std::ranges::any_of(facts.earlier.results, [](const CheckResult& one) {
     return one.verdict == Verdict::kVacuous ||
-           (one.checker == "recovery" && one.verdict != Verdict::kValid);
+           (CheckNamed(one.checker).Has(CheckInfo::kRecovery) && one.verdict != Verdict::kValid);
   });
   // A run that stops at a violation may have tested little, which no longer matters.
   CheckResult result = JudgeResponseKinds(kinds, in_trouble && facts.judges.violation.empty());
@@ -228,8 +230,9 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
   facts.doubts->push_back(
       {"the target file does not fit its reads", std::bind_front(IsMisreadRecovery, kinds)});
   for (CheckResult& result : earlier->results) {
+    if (CheckNamed(result.checker).Has(CheckInfo::kCitesHints)) continue;
     for (Anomaly& anomaly : result.anomalies) {
-      if (anomaly.operations.empty() || result.checker == "audit") continue;
+      if (anomaly.operations.empty()) continue;
       anomalies.push_back(&anomaly);
       for (const uint32_t operation : anomaly.operations) got[InvocationAt(history, operation)];
     }

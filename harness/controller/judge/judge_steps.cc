@@ -8,6 +8,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
+#include "harness/history/checks.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 #include "nemesis/registry.h"
@@ -16,7 +17,9 @@
 namespace cleave {
 namespace {
 
-constexpr char kVacuityCheck[] = "vacuous";
+bool IsOfVacuity(const CheckResult& result) {
+  return CheckNamed(result.checker).Has(CheckInfo::kVacuity);
+}
 
 /// What has become of a step. If the schedule repeats, its best round counts.
 struct FateOfStep {
@@ -104,9 +107,7 @@ std::optional<CheckResult> ResultOfSteps(const Json& schedule, const History& hi
 std::optional<CheckResult> JudgeSteps(const RunFacts& facts) {
   const std::vector<CheckResult>& earlier = facts.earlier.results;
   if (WorstOf(earlier) != Verdict::kValid || facts.test.interrupted) return std::nullopt;
-  if (std::ranges::count(earlier, std::string(kVacuityCheck), &CheckResult::checker) == 0) {
-    return std::nullopt;
-  }
+  if (std::ranges::none_of(earlier, IsOfVacuity)) return std::nullopt;
   const std::filesystem::path file = facts.run.directory / kRequestedSchedule;
   if (facts.test.options.schedule.empty() || !is_regular_file(file)) return std::nullopt;
   // ReadSchedule would need the target's admin operations, and its file may be gone.
@@ -115,7 +116,7 @@ std::optional<CheckResult> JudgeSteps(const RunFacts& facts) {
 
 void WithdrawProofOfFaults(const RunFacts&, const CheckResult&, Judgement* earlier) {
   for (CheckResult& result : earlier->results) {
-    if (result.checker != kVacuityCheck) continue;
+    if (!IsOfVacuity(result)) continue;
     result.reason = std::to_string(CountAt(result.data, "ok")) +
                     " operations were ok, and each kind of fault took effect at least once";
   }

@@ -8,6 +8,7 @@
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/faults/fault_spans.h"
+#include "harness/run/record/anomaly_context.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/own/workload_file.h"
 
@@ -41,9 +42,13 @@ std::pair<Position, Position> TimeOfAnomaly(const History& history, const Anomal
   return {first, last};
 }
 
-void AddFaultsNeeded(const History& history, const std::vector<FaultSpan>& spans,
-                     Anomaly* anomaly) {
-  const auto [first, last] = TimeOfAnomaly(history, *anomaly);
+AnomalyContext::Names ListOfNames(const NeedNames& names) {
+  return std::vector<std::string>(names.begin(), names.end());
+}
+
+AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>& spans,
+                            const Anomaly& anomaly) {
+  const auto [first, last] = TimeOfAnomaly(history, anomaly);
   NeedNames before, near;
   std::string latest;
   size_t during = 0;
@@ -61,14 +66,14 @@ void AddFaultsNeeded(const History& history, const std::vector<FaultSpan>& spans
     latest = NameWithShape(span);
     if (span.last() > first && during++ < kMostNearFaults) near.insert(latest);
   }
-  Json& needs = anomaly->detail["needs"];
-  needs["faults"] = before;
-  if (last == kNever && !AnomalyNamed(anomaly->name).Has(AnomalyInfo::kStaysDown)) {
-    if (before.size() <= kMostNearFaults) needs["near"] = before;
-    return;
+  AnomalyContext context = {.faults = ListOfNames(before)};
+  if (last == kNever && !AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStaysDown)) {
+    if (before.size() <= kMostNearFaults) context.near = context.faults;
+    return context;
   }
   if (!latest.empty() && (near.empty() || last == kNever)) near = {latest};
-  needs["near"] = near;
+  context.near = ListOfNames(near);
+  return context;
 }
 
 RequestsByScope RequestsOfRun(const RecordedRun& run) {
@@ -112,11 +117,12 @@ void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results) {
   for (CheckResult& result : *results) {
     for (Anomaly& anomaly : result.anomalies) {
       if (!anomaly.detail.is_null() && !anomaly.detail.is_object()) continue;
-      AddFaultsNeeded(run.history, spans, &anomaly);
+      AnomalyContext context = FaultsNeeded(run.history, spans, anomaly);
       // The requests beside a workload keep off the data that its model judges.
       const bool of_model = !anomaly.operations.empty() && !anomaly.detail.contains("paths");
-      if (scopes.empty() || of_model) continue;
-      anomaly.detail["needs"]["requests"] = RequestsNeeded(scopes, anomaly);
+      if (!scopes.empty() && !of_model)
+        context.requests = ListOfNames(RequestsNeeded(scopes, anomaly));
+      AddContext(context, &anomaly.detail["needs"]);
     }
   }
 }

@@ -5,12 +5,7 @@
 
 namespace cleave {
 
-/// Adds these lists to "needs" in the detail of each anomaly:
-/// - "faults" took effect before it, such as "partition:leader".
-/// - "near" are at most three of them, which its evidence points to. Absent if none stands out.
-///   An admin operation is near a moment only if no other fault has struck by then.
-/// - "requests" are the kinds and features of the workload api that each affected scope has got. If
-///   no scope is known, they are those of the whole run.
+/// Adds the faults and the requests to the AnomalyContext of each anomaly.
 void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results);
 
 }  // namespace cleave

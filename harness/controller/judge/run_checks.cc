@@ -14,6 +14,7 @@
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/rule_check.h"
 #include "harness/controller/judge/term_check.h"
+#include "harness/history/checks.h"
 #include "harness/run/record/severity.h"
 
 namespace cleave {
@@ -42,9 +43,10 @@ struct RunCheck {
   std::string (*headline)(const CheckResult& result) = nullptr;
   /// Adds what its result has shown to the earlier ones. May be null.
   void (*amend)(const RunFacts& facts, const CheckResult& own, Judgement* earlier) = nullptr;
-  bool leads = false;        // it explains the results of the checkers, so it stands before them
   bool needs_record = true;  // it reads test.json
 };
+
+constexpr bool IsDeclaredCheck(const RunCheck& one) { return !CheckNamed(one.name).name.empty(); }
 
 std::string NameOfFirstAnomaly(const CheckResult& result) {
   return result.anomalies.empty() ? "" : result.anomalies.front().name;
@@ -62,8 +64,8 @@ constexpr RunCheck kRunChecks[] = {
     {"recovery", JudgeRecoveryOfRun, HeadlineOfRecovery},
     {"environment", JudgeEnvironment},
     {"interrupted", JudgeInterruption},
-    {.name = "whole-values", .judge = JudgeTornValues, .leads = true},
-    {"lost-keys", JudgeLostKeys},
+    {"whole-values", JudgeTornValues},
+    {"read-back", JudgeLostKeys},
     {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
      NameOfFirstAnomaly},
     {"stops", SummarizeStops},
@@ -91,8 +93,10 @@ constexpr RunCheck kRunChecks[] = {
     {"servers", NoteInseparableServers},
     {"private-files", JudgePrivateFiles},
     {"changed-files", JudgeChangedBuild},
-    {.name = kFaultModel, .judge = JudgeUnmodelled, .needs_record = false},
+    {.name = "fault-model", .judge = JudgeUnmodelled, .needs_record = false},
 };
+static_assert(std::ranges::all_of(kRunChecks, IsDeclaredCheck),
+              "a check needs a row in harness/history/checks.h");
 
 /// A result stays invalid while one anomaly is uncovered, and then shows only the uncovered ones.
 void ApplyDoubt(const Doubt& doubt, CheckResult* result) {
@@ -116,7 +120,7 @@ Verdict VerdictOfRun(const TestRecord& test, const std::vector<CheckResult>& res
   // Then the run is no fair test, whether or not faults and operations are missing.
   const bool unfair =
       test.error_cause == kMachineLost || std::ranges::any_of(results, [](const CheckResult& one) {
-        return one.checker == kFaultModel && one.verdict == Verdict::kUnknown;
+        return CheckNamed(one.checker).Has(CheckInfo::kUnfair) && one.verdict == Verdict::kUnknown;
       });
   return unfair && worst == Verdict::kVacuous ? Verdict::kUnknown : worst;
 }
@@ -141,7 +145,8 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
     for (const Doubt& doubt : std::exchange(doubts, {})) {
       for (CheckResult& earlier : results) ApplyDoubt(doubt, &earlier);
     }
-    results.insert(check.leads ? results.begin() : results.end(), std::move(*result));
+    const bool leads = CheckNamed(check.name).Has(CheckInfo::kLeads);
+    results.insert(leads ? results.begin() : results.end(), std::move(*result));
   }
   for (CheckResult& result : results) {
     std::ranges::stable_sort(result.anomalies, {},

@@ -102,8 +102,6 @@ std::string HeadlineOfAim(const CheckResult& result);
 /// it may explain one. No result if every stop was clean.
 std::optional<CheckResult> SummarizeStops(const RunFacts& facts);
 
-inline constexpr char kFaultModel[] = "fault-model";
-
 /// Has a result if a node has used such calls. It doubts the anomalies that they can cause.
 std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts);
 /// Has a result if a node had copies for a view, or has met old files or old data.

@@ -14,6 +14,7 @@
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
+#include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/run_effort.h"
 #include "reports/facts.h"
 #include "reports/run_summary.h"
@@ -391,11 +392,11 @@ class WriteStory {
 
 void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
                         std::vector<CheckResult>* results) {
-  static const std::map<WriteFate::Kind, const char*> kFatesAtEnd = {
-      {WriteFate::kNeverSeen, "never seen"},
-      {WriteFate::kNotRead, "not read"},
-      {WriteFate::kVanished, "vanished"},
-      {WriteFate::kLackedByNode, "on one node"}};
+  static const std::map<WriteFate::Kind, AnomalyContext::Fate> kFatesAtEnd = {
+      {WriteFate::kNeverSeen, AnomalyContext::Fate::kNeverSeen},
+      {WriteFate::kNotRead, AnomalyContext::Fate::kNotRead},
+      {WriteFate::kVanished, AnomalyContext::Fate::kVanished},
+      {WriteFate::kLackedByNode, AnomalyContext::Fate::kOnOneNode}};
   const auto is_stale = [](const Anomaly& one) {
     return AnomalyNamed(one.name).Has(AnomalyInfo::kStale);
   };
@@ -407,12 +408,12 @@ void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
       if (!fate) continue;
       anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(!is_stale(anomaly));
       if (is_stale(anomaly) && kFatesAtEnd.contains(fate->kind))
-        anomaly.detail["needs"]["fate"] = kFatesAtEnd.at(fate->kind);
+        AddContext({.fate = kFatesAtEnd.at(fate->kind)}, &anomaly.detail["needs"]);
     }
     // A write that stays away says the most, and a proof with two suspects the least.
     const auto end = std::ranges::find_if_not(result.anomalies, is_stale);
     std::ranges::stable_sort(result.anomalies.begin(), end, std::greater(), [](const Anomaly& one) {
-      return std::tuple(At(one.detail, "needs").contains("fate"),
+      return std::tuple(ContextOf(At(one.detail, "needs")).fate.has_value(),
                         At(one.detail, "story").contains("followed"),
                         ListAt(one.detail, "accused").size() == 1);
     });

@@ -7,6 +7,7 @@
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -49,6 +50,11 @@ Texts OperationsInLines(const Anomaly& anomaly, const History& history) {
                     Shorten(DescribeBriefly(history, i, anomaly.detail), 80));
   }
   return lines;
+}
+
+bool IsProvenByOperations(const CheckResult& failed) {
+  return !failed.anomalies[0].operations.empty() &&
+         !CheckNamed(failed.checker).Has(CheckInfo::kCitesHints);
 }
 
 /// "" if the history has no faults at all.
@@ -104,9 +110,10 @@ Texts DecidingSteps(const Anomaly& anomaly, const History& history) {
 
 /// The other checks of a run that have failed. The judge of the data adds nothing to a loss.
 std::string OtherFailures(const Judgement& judgement, const CheckResult& failed) {
+  const bool reads_back = CheckNamed(failed.checker).Has(CheckInfo::kReadsBack);
   Texts parts;
   for (const CheckResult& other : judgement.results) {
-    if (&other == &failed || (other.judged_data && failed.checker == "read-back")) continue;
+    if (&other == &failed || (other.judged_data && reads_back)) continue;
     if (other.verdict == Verdict::kUnknown) parts.push_back(other.checker + " is unknown");
     if (other.verdict != Verdict::kInvalid) continue;
     const Anomaly first = other.anomalies.empty() ? Anomaly() : other.anomalies[0];
@@ -129,7 +136,7 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
   };
   Texts evidence = DecidingSteps(anomaly, history);
   const bool has_story = !evidence.empty();
-  const bool by_operations = !anomaly.operations.empty() && failed.checker != "audit";
+  const bool by_operations = IsProvenByOperations(failed);
   // The example of a migration says all that its operations would.
   const bool told = has_story || !summary.example.empty();
   if (!told) {
@@ -151,8 +158,7 @@ SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& faile
   SummaryLines lines = {{SummaryLine::kPlain, "  " + anomaly.name + ": " +
                                                   WhatHappened(anomaly.explanation) +
                                                   HeadlineOfStory(anomaly.detail)}};
-  // The audit cites requests that have touched an object, and none of them need be wrong.
-  const bool by_operations = !anomaly.operations.empty() && failed.checker != "audit";
+  const bool by_operations = IsProvenByOperations(failed);
   const Texts evidence =
       by_operations ? OperationsInLines(anomaly, history) : ProofInLines(anomaly);
   for (const std::string& text : BothEnds(evidence)) {

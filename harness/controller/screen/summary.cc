@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/screen/brief_failure.h"
+#include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/calm_failure.h"
 #include "harness/run/record/responses.h"
@@ -87,8 +88,10 @@ void AddLinesOfAnomalies(const CheckResult& result, const History& history, size
 
 /// A server that cannot start has crashed too, and its last words are needed only once.
 void DropLogOfCrash(const Judgement& judgement, SummaryLines* recovery) {
-  const auto crashes = std::ranges::find(judgement.results, "crashes", &CheckResult::checker);
-  if (crashes == judgement.results.end() || crashes->anomalies.empty()) return;
+  const auto crashes = std::ranges::find_if(judgement.results, [](const CheckResult& result) {
+    return !result.anomalies.empty() && IsCrash(result.anomalies[0].name);
+  });
+  if (crashes == judgement.results.end()) return;
   const auto unindented = [](const std::string& line) {
     return line.substr(std::min(line.size(), line.find_first_not_of(' ')));
   };
@@ -170,12 +173,13 @@ void AddWarning(const CheckResult& result, size_t indent, SummaryLines* lines) {
 
 /// Only --failovers keeps the faults far enough apart for a table that is worth a screen's room.
 bool AskedForFailovers(const CheckResult& result) {
-  return result.checker == "failovers" && result.data.contains("asked");
+  return CheckNamed(result.checker).Has(CheckInfo::kHasFailovers) && result.data.contains("asked");
 }
 
 /// The line of a check, and those below it.
 SummaryLines LinesOfCheck(const CheckResult& result, const History& history, size_t max_anomalies,
                           bool on_screen) {
+  const CheckInfo info = CheckNamed(result.checker);
   const bool skipped = result.ending() == CheckEnding::kDoesNotApply;
   std::string text =
       "  " + result.checker + ": " + (skipped ? "skipped" : VerdictName(result.verdict));
@@ -185,12 +189,12 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   SummaryLines lines = {{SummaryLine::kPlain, text}};
   AddDoubts(result, 4, &lines);
   AddWarning(result, 4, &lines);
-  if (on_screen ? AskedForFailovers(result) : result.checker == "failovers") {
+  if (on_screen ? AskedForFailovers(result) : info.Has(CheckInfo::kHasFailovers)) {
     AddFailoverLines(result, &lines);
   }
   AddLinesOfAnomalies(result, history, max_anomalies, &lines);
-  const bool plain = result.unchecked.empty() && lines.size() == 1 && result.checker != "lag" &&
-                     result.checker != "durability";
+  const bool plain =
+      result.unchecked.empty() && lines.size() == 1 && !info.Has(CheckInfo::kAlwaysShown);
   if (result.ending() == CheckEnding::kProved && plain) {
     lines[0] = {SummaryLine::kPassedCheck, text, result.checker};
   }
@@ -226,7 +230,7 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
   SummaryLines lines = HeadOfSummary(judgement, history);
   for (const CheckResult& result : judgement.results) {
     SummaryLines own = LinesOfCheck(result, history, max_anomalies, on_screen);
-    if (result.checker == "recovery") DropLogOfCrash(judgement, &own);
+    if (CheckNamed(result.checker).Has(CheckInfo::kRecovery)) DropLogOfCrash(judgement, &own);
     const bool first = &result == &judgement.results.front();
     if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
     lines.insert(lines.end(), own.begin(), own.end());
@@ -246,7 +250,7 @@ void AddLinesOfChecks(const Judgement& judgement, const History& history, Summar
                         std::back_inserter(*lines));
       continue;
     }
-    const bool figure = result.checker == "lag" || result.checker == "durability";
+    const bool figure = CheckNamed(result.checker).Has(CheckInfo::kAlwaysShown);
     if (figure || AskedForFailovers(result))
       AddLines(SummaryLine::kPlain, 2, result.checker + ": " + result.reason, lines);
     if (AskedForFailovers(result)) AddFailoverLines(result, lines);
@@ -305,9 +309,9 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
     AddLines(SummaryLine::kPlain, 2, sentence, &lines);
   }
   for (const CheckResult& result : judgement.results) {
-    if (&result == failed || result.checker == "responses") AddDoubts(result, 2, &lines);
-    // This warning limits what any verdict on the file means.
-    if (result.checker == "servers") AddWarning(result, 2, &lines);
+    const bool limits = CheckNamed(result.checker).Has(CheckInfo::kLimitsAll);
+    if (&result == failed || limits) AddDoubts(result, 2, &lines);
+    if (limits) AddWarning(result, 2, &lines);
   }
   AddAdviceOnStaleReads(judgement, history, &lines);
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);

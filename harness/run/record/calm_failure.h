@@ -1,13 +1,14 @@
 // An anomaly that needs no fault ends every run early, and so hides what the faults would find.
 #pragma once
 
-#include "harness/base/json_at.h"
+#include "harness/run/record/anomaly_context.h"
 
 namespace cleave {
 
 /// `needs` is that of an anomaly's detail. Older runs have none.
 inline bool NoFaultPreceded(const Json& needs) {
-  return needs.contains("faults") && ListAt(needs, "faults").empty();
+  const AnomalyContext::Names faults = ContextOf(needs).faults;
+  return faults && faults->empty();
 }
 
 inline constexpr char kBeyondStaleReads[] =

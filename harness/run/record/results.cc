@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/history/checks.h"
 #include "harness/run/record/older_runs.h"
 
 namespace cleave {
@@ -61,9 +62,10 @@ const StoredCheck* StoredResults::Find(std::string_view name) const {
 }
 
 const StoredCheck* StoredResults::JudgeOfData() const {
-  // Torn values explain the judge's result, so their check stands before it.
-  const size_t first = Find("whole-values") == nullptr ? 0 : 1;
-  return first < checks.size() ? &checks[first] : nullptr;
+  const auto judge = std::ranges::find_if(checks, [](const StoredCheck& check) {
+    return !CheckNamed(check.name).Has(CheckInfo::kLeads);
+  });
+  return judge == checks.end() ? nullptr : &*judge;
 }
 
 std::vector<std::string> StoredResults::Warnings(bool untested) const {

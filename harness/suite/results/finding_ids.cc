@@ -8,6 +8,7 @@
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
+#include "harness/run/record/anomaly_context.h"
 
 namespace cleave {
 namespace {
@@ -69,18 +70,25 @@ size_t RankOfCycle(const SeenAnomaly& seen) {
 }
 bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) != SIZE_MAX; }
 
+/// A write that only some replicas miss was called lost by earlier releases.
+bool ShowsMissingWrite(const SeenAnomaly& seen) {
+  return AnomalyNamed(WithFormerName(seen).kind).Has(AnomalyInfo::kLoss);
+}
+
 /// Whether `seen` is what one must expect of a store that shows `cause`.
 bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   using enum AnomalyInfo::Trait;
   if (AnomalyNamed(seen.name).Has(kStaysDown)) return IsCrash(cause.name);
   // The audit has found another field that differs in the same objects.
-  if (seen.needs.contains("follows")) return cause.kind == TextAt(seen.needs, "follows");
+  const std::string follows = ContextOf(seen.needs).follows;
+  if (!follows.empty()) return cause.kind == follows;
   if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
   const AnomalyInfo kind = AnomalyNamed(seen.kind);
   // One loss takes writes that were seen, and others that were not.
-  if (kind.Has(kStale) && cause.needs.contains("fate")) return &cause < &seen;
-  if (kind.Has(kFollowsLoss)) return AnomalyNamed(cause.kind).Has(kLoss);
+  if (kind.Has(kStale) && ContextOf(cause.needs).fate) return &cause < &seen;
+  if (kind.Has(kFollowsLoss)) return ShowsMissingWrite(cause);
+  if (ShowsMissingWrite(seen)) return false;
   // Beside a checker's anomaly, the audit gives its differences no kind of their own.
   return kind.Has(kFollowsAny) && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
 }
@@ -88,7 +96,8 @@ bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
 /// What the last request of the shrunk list has used.
 IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
   const Json& shrunk = run.explored.shrunk;
-  const IdWords names = TextsAt(shrunk, "to-skip"), got = TextsAt(speaker.needs, "requests");
+  const IdWords names = TextsAt(shrunk, "to-skip");
+  const IdWords got = NamesOrNone(ContextOf(speaker.needs).requests);
   const auto was_sent = [&got](const std::string& name) {
     return std::ranges::count(got, name) > 0;
   };
@@ -101,25 +110,25 @@ IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
 struct FindingName {
   FindingName(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& common = {})
       : speaker(SpeakerOf(run, seen)) {
-    const Json& needs = speaker.needs;
+    const AnomalyContext context = ContextOf(speaker.needs);
     if (!speaker.bug.id.empty()) {
       stem = speaker.bug.id;
-    } else if (needs.is_null() || !speaker.features.empty()) {
+    } else if (speaker.needs.is_null() || !speaker.features.empty()) {
       stem = BroadId(run, speaker);
       narrow = !speaker.features.empty() || !speaker.log_line.empty();
     } else if (IsCrash(speaker.name)) {
-      const std::string frames = Join(TextsAt(needs, "frames"), " ");
-      stem = AsId(Join({kCrashAnomaly, LogTemplate(speaker.log_line), TextAt(needs, "ending"),
+      const std::string frames = Join(NamesOrNone(context.frames), " ");
+      stem = AsId(Join({kCrashAnomaly, LogTemplate(speaker.log_line), context.ending,
                         frames.empty() ? "" : "at " + frames},
                        " "));
-      narrow = !needs.contains("ending");
+      narrow = context.ending.empty();
     } else {
       const bool cycle = IsCycleOfRun(speaker);
       stem = AsId(cycle ? std::string(AnomalyNamed(speaker.name).shape)
                         : speaker.kind + " " + LogTemplate(speaker.log_line));
-      faults = common.value_or(TextsAt(needs, "near"));
+      faults = common.value_or(NamesOrNone(context.near));
       requests = ShrunkRequests(run, speaker);
-      const IdWords got = TextsAt(needs, "requests");
+      const IdWords got = NamesOrNone(context.requests);
       if (requests.empty() && got.size() <= kMostRequestsInId) requests = got;
       narrow = !faults.empty() || !requests.empty() || !speaker.log_line.empty();
     }
@@ -168,10 +177,11 @@ void SkipNames(std::string_view mark, IdWords names, std::string_view* rest) {
 
 /// What a user can do in place of accepting a broad id.
 std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
-  if (speaker.needs.contains("requests")) {
+  const AnomalyContext context = ContextOf(speaker.needs);
+  if (context.requests) {
     return "`cleave shrink` finds the requests for --skip-requests, which hides nothing.";
   }
-  const bool calm = ListAt(speaker.needs, "faults").empty();
+  const bool calm = NamesOrNone(context.faults).empty();
   const std::string workload = WorkloadOfRun(run);
   const std::string what = !calm ? "FAULT" : workload.empty() ? "WORKLOAD" : workload;
   return "In a search, --avoid " + what + " hides nothing.";
@@ -180,7 +190,8 @@ std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
 }  // namespace
 
 bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
-  return seen.needs.contains("fate") && TextAt(seen.needs, "fate") != "on one node";
+  const std::optional<AnomalyContext::Fate> fate = ContextOf(seen.needs).fate;
+  return fate && fate != AnomalyContext::Fate::kOnOneNode;
 }
 
 // A crash speaks only for itself.
@@ -239,7 +250,7 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
   std::string text = "every \"" + (IsCycleOfRun(speaker) ? name.stem : speaker.kind) + "\"";
   if (!speaker.features.empty()) text = "every such anomaly that uses " + Join(speaker.features);
   if (IsCrash(speaker.name)) {
-    const IdWords frames = TextsAt(speaker.needs, "frames");
+    const IdWords frames = NamesOrNone(ContextOf(speaker.needs).frames);
     text = frames.empty() ? "every crash" : "every crash in " + frames.front();
     if (!name.narrow) text += " that leaves neither a message nor a backtrace";
   } else if (speaker.needs.is_null() && RankOfFamily(speaker) < std::size(kFamilyIds)) {
@@ -261,11 +272,11 @@ bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnoma
   }
   if (!id.starts_with(stem)) return false;
   std::string_view rest = std::string_view(id).substr(stem.size());
-  IdWords faults = TextsAt(name.speaker.needs, "faults");
+  IdWords faults = NamesOrNone(ContextOf(name.speaker.needs).faults);
   // A fault without its shape stands for every shape.
   for (const std::string& fault : IdWords(faults))
     faults.push_back(fault.substr(0, fault.find(':')));
-  SkipNames(kByRequests, TextsAt(name.speaker.needs, "requests"), &rest);
+  SkipNames(kByRequests, NamesOrNone(ContextOf(name.speaker.needs).requests), &rest);
   SkipNames(kAfterFaults, faults, &rest);
   return rest.empty();
 }
@@ -279,7 +290,7 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   // A wildcard for stale reads must not accept a loss.
   for (const std::string& stem : StemsWithForms(run, speaker)) {
     if (AnomalyNamed(speaker.kind).Has(AnomalyInfo::kStale))
-      ids.push_back(stem + PartOfId(kAfterFaults, TextsAt(speaker.needs, "near")));
+      ids.push_back(stem + PartOfId(kAfterFaults, NamesOrNone(ContextOf(speaker.needs).near)));
   }
   if (!seen.bug.id.empty()) return ids;
   const SuspectFeatures features(seen);

@@ -1,0 +1,42 @@
+// What an anomaly may have needed, so that a suite can tell it from those of another bug. It is
+// stored as "needs" in the anomaly's detail. Older runs lack some members, or all.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+struct AnomalyContext {
+  using Names = std::optional<std::vector<std::string>>;
+  /// What had become of a missed write at the end of the run.
+  enum class Fate : uint8_t { kNeverSeen, kNotRead, kVanished, kOnOneNode };
+
+  Names faults = {};  // that took effect before it, such as "partition:leader"
+  /// At most three of them, which its evidence points to. Not set if none stands out. An admin
+  /// operation is near a moment only if no other fault has struck by then.
+  Names near = {};
+  /// The kinds and features of the workload api that each affected scope has got. If no scope is
+  /// known, they are those of the whole run.
+  Names requests = {};
+  std::optional<Fate> fate = {};
+  std::string follows = {};  // the kind of the audit's finding that has the same objects
+
+  /// Of a crash: its backtrace. Without that and a message, how it ended and what it last logged.
+  Names frames = {};
+  std::string ending = {}, last_line = {};
+};
+
+AnomalyContext ContextOf(const Json& needs);
+/// Writes the members that are set, and leaves the others as they are.
+void AddContext(const AnomalyContext& context, Json* needs);
+
+/// Empty if they are not set.
+inline std::vector<std::string> NamesOrNone(const AnomalyContext::Names& names) {
+  return names.value_or(std::vector<std::string>());
+}
+
+}  // namespace cleave
