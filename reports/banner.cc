@@ -31,6 +31,16 @@ std::string BelowViolation(const ReportInput& input, const RunSummary& summary,
                     (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
 }
 
+std::string KnownCausesHtml(const RunSummary& summary) {
+  std::string html;
+  for (const KnownCause& one : summary.known) {
+    const std::string link = Escape(one.link);
+    html += "<p class=\"note\">" + WithCode(one.Words()) + " " +
+            (link.starts_with("https://") ? "<a href=\"" + link + "\">Source</a>" : link) + "</p>";
+  }
+  return html;
+}
+
 /// The reasons of the checks that decided the verdict. Of a valid one, that is the first check,
 /// unless the summary says what the run has done.
 std::string Reasons(const StoredResults& results, const RunSummary& summary) {
@@ -122,7 +132,7 @@ std::string BannerOfReport(const ReportInput& input) {
          "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
          WithCode(summary.headline) + "</span></h1>" + BannerLine(Escape(summary.caveat)) +
          (violated ? BelowViolation(input, summary, *first) : Reasons(results, summary)) +
-         Warnings(input, results) + FiguresOfRun(input) + "</div>";
+         KnownCausesHtml(summary) + Warnings(input, results) + FiguresOfRun(input) + "</div>";
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/report.h"
+#include "reports/run_summary.h"
 
 namespace cleave {
 namespace {
@@ -66,8 +67,18 @@ std::string OutputOfCase(const StoredCheck& check) {
   return "      <system-out>" + EscapeXml(Join(lines, "\n")) + "</system-out>\n";
 }
 
-std::string TestCase(const StoredCheck& check, const std::string& suite,
-                     const std::string& element) {
+/// What the anomalies of this check look like, with a space before each sentence.
+std::string KnownCausesText(const StoredCheck& check, const RunSummary& summary) {
+  std::string text;
+  for (const KnownCause& one : summary.known) {
+    if (std::ranges::count(check.anomalies, one.kind, &CitedAnomaly::kind) > 0)
+      text += " " + one.Words() + " " + one.link;
+  }
+  return text;
+}
+
+std::string TestCase(const StoredCheck& check, const std::string& suite, const std::string& element,
+                     const RunSummary& summary) {
   const std::string verdict = check.verdict.empty() ? "unknown" : check.verdict;
   std::string xml = "    <testcase classname=\"" + EscapeXml(suite) + "\" name=\"" +
                     EscapeXml(check.name) + "\" time=\"0\"";
@@ -75,8 +86,8 @@ std::string TestCase(const StoredCheck& check, const std::string& suite,
   if (element.empty())
     return xml + (warning.empty() ? "/>\n" : ">\n" + warning + "    </testcase>\n");
   return xml + ">\n      <" + element + " type=\"" + EscapeXml(verdict) + "\" message=\"" +
-         EscapeXml(Message(check)) + "\">" + EscapeXml(EvidenceText(check)) + "</" + element +
-         ">\n" + warning + "    </testcase>\n";
+         EscapeXml(Message(check) + KnownCausesText(check, summary)) + "\">" +
+         EscapeXml(EvidenceText(check)) + "</" + element + ">\n" + warning + "    </testcase>\n";
 }
 
 /// A test case that ended without a verdict.
@@ -93,13 +104,14 @@ void JUnitDocument::Add(const ReportInput& input) {
   Counts counts;
   const std::string suite = SuiteName(input);
   const bool ended_by_ops = EndedByOps(input);
+  const RunSummary summary = SummaryFromJson(At(input.results, "summary"));
   for (const StoredCheck& check : StoredResults(input.results).checks) {
     const std::string element = ElementOf(check, ended_by_ops);
     ++counts.tests;
     counts.failures += element == "failure";
     counts.errors += element == "error";
     counts.skipped += element == "skipped";
-    cases += TestCase(check, suite, element);
+    cases += TestCase(check, suite, element, summary);
   }
   if (counts.tests == 0) {  // an empty suite would look like a success
     counts.tests = counts.errors = 1;

@@ -24,6 +24,13 @@ constexpr std::pair<const char*, std::string RunSummary::*> kTextsOfSummary[] = 
     {"consequence", &RunSummary::consequence},
     {"example", &RunSummary::example}};
 
+constexpr std::pair<const char*, std::string KnownCause::*> kTextsOfCause[] = {
+    {"kind", &KnownCause::kind},
+    {"id", &KnownCause::id},
+    {"title", &KnownCause::title},
+    {"link", &KnownCause::link},
+    {"by_design", &KnownCause::by_design}};
+
 std::string AsSentence(const std::string& text) {
   return Uppercase(text.substr(0, 1)) + text.substr(std::min<size_t>(1, text.size())) + ".";
 }
@@ -192,6 +199,11 @@ void SummarizeViolation(const ReportInput& input, const StoredResults& results,
 
 }  // namespace
 
+std::string KnownCause::Words() const {
+  if (by_design.empty()) return "Looks like a known bug: " + title + ".";
+  return "By design (" + kind + "): " + title + ". " + by_design;
+}
+
 RunSummary Summarize(const ReportInput& input) {
   const StoredResults results(input.results);
   RunSummary summary;
@@ -227,6 +239,10 @@ Json ToJson(const RunSummary& summary) {
   json["untried"] = summary.untried;
   json["unchecked"] = summary.unchecked;
   json["anomaly"] = summary.anomaly;
+  for (const KnownCause& one : summary.known) {
+    Json& stored = json["known"].emplace_back(Json{{"anomaly", one.anomaly}});
+    for (const auto& [key, text] : kTextsOfCause) stored[key] = one.*text;
+  }
   return json;
 }
 
@@ -240,6 +256,10 @@ RunSummary SummaryFromJson(const Json& json) {
     if (one.is_string()) summary.unchecked.push_back(one);
   }
   summary.anomaly = CountAt(json, "anomaly");
+  for (const Json& stored : ListAt(json, "known")) {
+    KnownCause& one = summary.known.emplace_back(KnownCause{CountAt(stored, "anomaly")});
+    for (const auto& [key, text] : kTextsOfCause) one.*text = TextAt(stored, key);
+  }
   return summary;
 }
 

@@ -9,6 +9,16 @@
 
 namespace cleave {
 
+/// A published bug, or documented behaviour, that an anomaly of the run looks like.
+struct KnownCause {
+  size_t anomaly = 0;  // see RunSummary
+  std::string kind = {}, id = {}, title = {}, link = {};
+  std::string by_design = {};  // how to test the real promise; "": it is a bug
+
+  /// All but the link.
+  std::string Words() const;
+};
+
 /// Every text is plain, and may be empty. All but `tested` and the lists are whole sentences.
 struct RunSummary {
   std::string headline;  // one sentence of about 20 words: what happened, and how much
@@ -22,9 +32,10 @@ struct RunSummary {
   size_t anomaly = 0;
   std::string consequence;  // the weakest level that is broken, or what else follows
   std::string example;      // what the anomaly says of itself, if the headline only counts
+  std::vector<KnownCause> known;  // each once, and that of `anomaly` first
 };
 
-/// Leaves `untried` empty, because that needs the registries of targets and faults.
+/// Leaves `untried` and `known` empty, because they need the registries of targets and faults.
 RunSummary Summarize(const ReportInput& input);
 /// The stored one. The results of older releases have none, so they get a new one.
 RunSummary SummaryOfRun(const ReportInput& input);

@@ -3,7 +3,6 @@
 
 #include <cmath>
 #include <iostream>
-#include <set>
 
 #include "harness/base/bad_usage.h"
 #include "harness/base/json_at.h"
@@ -16,43 +15,16 @@
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/run_plan.h"
-#include "harness/controller/screen/fit_verdict.h"
 #include "harness/run/audit/audit_haste.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
-#include "harness/suite/known_bugs.h"
-#include "reports/html.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
-#include "targets/registry.h"
 
 namespace cleave {
 namespace {
 
 /// The values of kOrderOption; empty if the user has started this run.
 using FromSuite = std::pair<std::string, std::string>;
-
-/// The run stays invalid.
-void NameKnownBugs(const Plan& plan, const CommandEnd& end) {
-  NightRun run;
-  run.first = end.seen;
-  RecogniseBugs(ReadKnownBugs(TargetsFolder(), plan.target->name), Join(plan.options.command, " "),
-                &run);
-  if (PrintsToScreen()) {
-    // A screen has shown only the worst anomaly.
-    const size_t shown = SummaryFromJson(At(end.results, "summary")).anomaly;
-    const auto& all = run.first.anomalies;
-    const auto worst = std::ranges::find(all, shown, &SeenAnomaly::number);
-    if (worst == all.end() || worst->bug.id.empty()) return;
-    PrintWrapped("  Looks like a known bug: " + worst->bug.title + ". " + worst->bug.link);
-    return;
-  }
-  std::set<std::string> named;
-  for (const SeenAnomaly& seen : run.first.anomalies) {
-    if (seen.bug.id.empty() || !named.insert(seen.bug.id).second) continue;
-    std::cout << "  known bug: the anomaly \"" << seen.kind
-              << "\" looks like this one: " << seen.bug.title << ". " << seen.bug.link << "\n";
-  }
-}
 
 /// That is the user's choice of a workload, although only the running store could show it.
 bool WorkloadSpansShards(const PlanOutcome& outcome) {
@@ -87,9 +59,6 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   } catch (const std::runtime_error& error) {
     std::cerr << "cleave: " << error.what() << "\n";
     outcome = {.exit_code = kEnvironment, .error = error.what()};
-  }
-  if (outcome.exit_code == ExitCode(Verdict::kInvalid)) {
-    NameKnownBugs(plan, EndOfRun(outcome));
   }
   if (WorkloadSpansShards(outcome)) outcome.exit_code = kBadUsage;
   if (JsonWasAsked()) PrintJsonResult(ResultOfCommand(EndOfRun(outcome), &plan));

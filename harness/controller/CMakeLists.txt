@@ -3,4 +3,4 @@ cleave_library(cleave_controller cleave_pch_asio
     plan/*.cc running/*.cc scene/*.cc screen/*.cc script/*.cc
   LINK
   cleave_checkers cleave_workloads cleave_targets cleave_nemesis cleave_reports cleave_remote
-  cleave_own_workloads)
+  cleave_own_workloads cleave_suite)

@@ -79,13 +79,9 @@ std::vector<std::string> FaultsWithIngredients(const Plan& plan) {
 void RequireMechanisms(const Plan& plan) {
   for (const std::string& word : FaultsWithIngredients(plan)) {
     const FaultInfo& fault = *ResolveFault(word);
-    std::string why = WhyImpossible(fault);
-    if (why.empty()) {
-      const std::string no_disk = WhyMachineLacks(fault.also_needs);
-      if (!fault.Has(kHasFallback)) why = no_disk;
-      if (why.empty() && !no_disk.empty()) {
-        std::cerr << "cleave: note: crash points only kill, for lack of " << no_disk << "\n";
-      }
+    const std::string why = WhyImpossible(fault), no_disk = WhyMachineLacks(fault.also_needs);
+    if (why.empty() && !no_disk.empty()) {
+      std::cerr << "cleave: note: crash points only kill, for lack of " << no_disk << "\n";
     }
     if (why.empty()) continue;
     throw std::runtime_error("the fault " + fault.name + " is impossible on this machine: " + why);
@@ -185,9 +181,28 @@ void RecordLastPhases(const std::filesystem::path& directory, std::chrono::nanos
   }
 }
 
+/// What the anomaly of the headline looks like; nullptr if it is not known.
+const KnownCause* CauseOfHeadline(const Judgement& judgement) {
+  const std::optional<RunSummary>& summary = judgement.summary;
+  if (!summary || summary->known.empty() || summary->known[0].anomaly != summary->anomaly)
+    return nullptr;
+  return summary->known.data();
+}
+
+void PrintKnownCauses(const Judgement& judgement) {
+  if (!judgement.summary) return;
+  for (const KnownCause& one : judgement.summary->known) {
+    std::cout << "  known bug: the anomaly \"" << one.kind
+              << "\" looks like this one: " << one.title << ". " << one.link << "\n";
+    if (!one.by_design.empty()) std::cout << "  by design: " << one.by_design << "\n";
+  }
+}
+
 /// The one command that a terminal suggests; "" if there is none.
 std::string NextCommand(const Plan& plan, const Judgement& judgement,
                         const std::filesystem::path& directory) {
+  const KnownCause* const cause = CauseOfHeadline(judgement);
+  if (cause != nullptr && !cause->by_design.empty()) return "";  // It has its own advice.
   if (judgement.verdict == Verdict::kInvalid)
     return CommandLine({CleaveAsCalled(), "shrink", ShortPath(directory)});
   const TestOptions& options = plan.options;
@@ -225,6 +240,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
         std::cout << "  " << purpose << ": " << command << std::endl;
       }
     }
+    const KnownCause* const cause = PrintsToScreen() ? CauseOfHeadline(judgement) : nullptr;
+    if (cause != nullptr) PrintWrapped("  " + cause->Words() + " " + cause->link);
     const std::string next = PrintsToScreen() ? NextCommand(plan, judgement, directory) : "";
     if (!next.empty()) std::cout << "  Next: " << next << std::endl;
   }
@@ -244,6 +261,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
     std::cout << "  report: " << (PrintsToScreen() ? ShortPath(report) : report).string()
               << std::endl;
   }
+  if (!brief && !PrintsToScreen()) PrintKnownCauses(judgement);
   const bool judged = outcome.error.empty() || outcome.error_cause == kMachineLost ||
                       judgement.verdict == Verdict::kInvalid;
   return judged && mistake.empty() ? ExitCode(judgement.verdict) : kEnvironment;

@@ -10,6 +10,7 @@
 #include "harness/explore/trial.h"
 #include "harness/explore/trial_faults.h"
 #include "harness/suite/results/refused_workload.h"
+#include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "reports/html.h"
 #include "targets/common/tuning/tuning.h"
@@ -23,7 +24,19 @@ class Explorer : public RunSearch {
   explicit Explorer(ExploreSetup setup)
       : space_(std::move(setup)), go_on_(space_.setup().has_known_failures) {}
 
-  Exploration Describe() const override { return {.space = space_.items()}; }
+  Exploration Describe() const override {
+    Exploration described = {.space = space_.items()};
+    const std::vector<std::string> named =
+        ExpandPackages(space_.setup().survives, space_.base().options.nodes);
+    for (const auto& [word, why] : space_.setup().impossible) {
+      const bool offered =
+          described.space.contains("fault=" + word) || described.space.contains("shape=" + word);
+      if (!offered) continue;
+      described.impossible.push_back({word, why.substr(0, why.find('\n')),
+                                      MustNotSkip() && std::ranges::count(named, word) > 0});
+    }
+    return described;
+  }
 
   size_t Begin(const std::vector<NightRun>& earlier,
                const std::vector<NightRun>& resumed) override {

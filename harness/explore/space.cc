@@ -93,7 +93,11 @@ TestRequest SearchSpace::Load(const std::string& value) {
 
 std::string SearchSpace::Refusal(const TestRequest& further) const {
   try {
-    setup_.plan(setup_.request.With(further));
+    const Plan plan = setup_.plan(setup_.request.With(further));
+    if (!further.Has(&TestOptions::nemesis)) return "";
+    for (const std::string& word : plan.options.nemesis) {
+      if (!Fixed("nemesis") && !WhyImpossibleHere(word).empty()) return WhyImpossibleHere(word);
+    }
     return "";
   } catch (const UsageError& error) {
     return error.what();
@@ -104,6 +108,11 @@ std::string SearchSpace::Refusal(const std::string& option, const std::string& v
   TestRequest further;
   further.Add(TestOptionNamed(option), value);
   return Refusal(further);
+}
+
+std::string SearchSpace::WhyImpossibleHere(const std::string& word) const {
+  const auto found = setup_.impossible.find(word);
+  return found == setup_.impossible.end() ? "" : found->second;
 }
 
 const Weighted& SearchSpace::Values(std::string_view dimension) const {
@@ -330,9 +339,8 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   }
   std::string why_not;
   if (usual || !shapes.empty()) {
-    why_not = setup_.impossible.contains(fault.name)
-                  ? setup_.impossible.at(fault.name)
-                  : Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
+    why_not = WhyImpossibleHere(fault.name);
+    if (why_not.empty()) why_not = Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
   }
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
   const double declared = PreferencesOfSearch().declared_weight;
@@ -341,7 +349,7 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   if (!why_not.empty()) return;
   if (usual) limits_.faults.push_back(fault.name);
   for (size_t i = 0; i < shapes.size(); ++i)
-    Add("shape", shapes[i], i < usual_shapes ? 1 : declared);
+    Add("shape", shapes[i], i < usual_shapes ? 1 : declared, WhyImpossibleHere(shapes[i]));
   for (const FaultInfo& row : fault.selectors) {
     if (!row.Has(kInBackground) || Has("shape", row.Word())) continue;
     if (IsAvoided(limits_.avoid, row.name, row.selector)) continue;

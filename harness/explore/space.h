@@ -19,7 +19,7 @@ namespace cleave {
 struct ExploreSetup {
   TestRequest request;                            // its options stay fixed
   std::vector<std::string> survives, avoid;       // beside those of TargetInfo
-  std::map<std::string, std::string> impossible;  // faults, with the reason
+  std::map<std::string, std::string> impossible;  // faults or FAULT:SELECTOR, with the reason
   std::set<std::string> refused;                  // see RefusedChoiceOf
   std::filesystem::path memory;
   std::vector<KnownBug> bugs;  // of the target
@@ -87,6 +87,7 @@ class SearchSpace {
   void AddRates();
   void AddLoads();
   void AddSingleNode();
+  std::string WhyImpossibleHere(const std::string& word) const;
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
   void AddAction(const StoreAction& action);
   std::vector<std::string> SurvivedStorms() const;

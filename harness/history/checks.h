@@ -67,6 +67,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"leader-faults"},
     {"log-stalls"},
     {"members"},
+    {"missing-faults"},
     {"online"},
     {"points"},
     {"private-files"},

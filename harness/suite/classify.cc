@@ -60,6 +60,23 @@ std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, co
   return ticket;
 }
 
+/// Another failure of the run may speak for an accepted anomaly, so each is also taken alone.
+std::vector<std::string> EntriesNeeded(const Expectation& expectation, const NightRun& run) {
+  std::vector<std::string> needed;
+  NightRun alone = run;
+  for (const KnownFailure& entry : expectation.known) {
+    Expectation only;
+    only.known = {entry};
+    const auto accepts = [&](const SeenAnomaly& seen) {
+      alone.first.anomalies = {seen};
+      return !TicketOf(seen, only, run).empty() ||
+             !TicketOf(alone.first.anomalies[0], only, alone).empty();
+    };
+    if (std::ranges::any_of(run.first.anomalies, accepts)) needed.push_back(entry.Words());
+  }
+  return needed;
+}
+
 /// A ticket excuses only its own anomalies.
 void Blame(std::vector<SeenAnomaly> wrong, const Expectation& expectation, NightRun* run) {
   for (SeenAnomaly& seen : wrong) seen.ticket = TicketOf(seen, expectation, *run);
@@ -128,6 +145,7 @@ bool OnlyDidNotRecover(const NightRun& run) {
 void ClassifyRun(const Expectation& expectation, NightRun* run) {
   if (expectation.bugs) RecogniseBugs(*expectation.bugs, expectation.arguments, run);
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
+  run->known = EntriesNeeded(expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
   if (!run->alone || !OnlyDidNotRecover(*run)) return;
   NightRun again;

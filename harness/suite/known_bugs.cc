@@ -22,12 +22,12 @@ namespace {
 /// A row of the gallery with the same name has the title, the link and the versions.
 KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
   in.RequireKeys({"id", "targets", "title", "link", "anomaly", "options", "unless", "message",
-                  "affected", "skip", "faults", "requests", "spreads"},
+                  "affected", "skip", "faults", "requests", "spreads", "by_design", "keeps"},
                  {"id", "anomaly"});
   const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
   const Json about = row != gallery.end() ? row->about : Json();
   KnownBug bug = {{in.Text("id"), in.Text("title", TextAt(about, "title")),
-                   in.Text("link", TextAt(about, "link"))},
+                   in.Text("link", TextAt(about, "link")), in.Text("by_design")},
                   in.Texts("anomaly"),
                   in.Texts("options"),
                   in.Texts("unless"),
@@ -36,7 +36,8 @@ KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& galler
                   in.Texts("skip"),
                   in.Texts("faults"),
                   in.Texts("requests"),
-                  in.Flag("spreads")};
+                  in.Flag("spreads"),
+                  in.Text("keeps")};
   if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
   for (const std::string& range : bug.versions.ranges) InVersionRange("1", range);
   if (bug.about.title.empty() || bug.about.link.empty())
@@ -101,6 +102,9 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& r
   // A resumed night has lost the explanation, but remembers what it matched.
   const bool says_it = HasAlternative(message, bug.message) ||
                        (seen.explanation.empty() && seen.bug.id == bug.about.id);
+  const bool kept = seen.broken.empty() ? seen.explanation.empty() && seen.bug.id == bug.about.id
+                                        : std::ranges::count(seen.broken, bug.keeps) == 0;
+  if (!bug.keeps.empty() && !kept) return false;
   return std::ranges::any_of(bug.anomalies, names_it) && std::ranges::all_of(bug.options, given) &&
          std::ranges::none_of(bug.unless, given) && says_it &&
          HasNeedsOf(bug, options, run, seen) && IsAffected(bug.versions, run.first.store_version);
@@ -149,6 +153,23 @@ void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& argumen
         bugs, [&](const KnownBug& one) { return ShowsBug(one, options, *run, seen); });
     seen.bug = bug != bugs.end() ? bug->about : PublishedBug();
   }
+}
+
+std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
+                                      const Json& results, size_t worst) {
+  NightRun run;
+  run.first = AttemptOfResults(results);
+  run.first.store_version = test.target_version;
+  RecogniseBugs(ReadKnownBugs(targets, test.target), Join(test.options.command, " "), &run);
+  std::ranges::stable_partition(run.first.anomalies,
+                                [worst](const SeenAnomaly& seen) { return seen.number == worst; });
+  std::vector<KnownCause> causes;
+  for (const SeenAnomaly& seen : run.first.anomalies) {
+    const PublishedBug& bug = seen.bug;
+    if (bug.id.empty() || std::ranges::count(causes, bug.id, &KnownCause::id) > 0) continue;
+    causes.push_back({seen.number, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
+  }
+  return causes;
 }
 
 }  // namespace cleave

@@ -6,8 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/record/test_record.h"
 #include "harness/suite/results/night.h"
 #include "harness/suite/versions.h"
+#include "reports/run_summary.h"
 
 namespace cleave {
 
@@ -23,6 +25,7 @@ struct KnownBug {
   std::vector<std::string> faults = {};    // each has preceded the anomaly; "*": any fault
   std::vector<std::string> requests = {};  // each was sent to every affected scope
   bool spreads = false;  // to innocent scopes, so any anomaly of the run may show the requests
+  std::string keeps = {};  // a level of isolation that the anomaly's check has not refuted
 };
 
 /// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.
@@ -34,5 +37,8 @@ bool NamesAnomaly(const std::string& pattern, const std::string& word);
 
 /// Gives each anomaly of the run the first bug whose signs hold. `arguments` are those of its test.
 void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments, NightRun* run);
+/// The same for a single run, from its results.json. `worst`: see RunSummary::anomaly.
+std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
+                                      const Json& results, size_t worst);
 
 }  // namespace cleave

@@ -97,6 +97,13 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
   }
   if (!night.problems.empty()) whole->problems.push_back(name + ": " + Join(night.problems, " "));
   whole->out_of_budget |= night.out_of_budget;
+  for (const auto& [hash, commit] : night.commits) {
+    // Each shard knows only the files of its own tests.
+    std::vector<std::string>& files = whole->commits.try_emplace(hash, commit).first->second.files;
+    for (const std::string& file : commit.files) {
+      if (std::ranges::count(files, file) == 0) files.push_back(file);
+    }
+  }
   whole->started = std::min(whole->started, night.started);
   std::string lacking;
   for (const NightRun& run : night.runs) {

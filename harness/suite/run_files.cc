@@ -61,6 +61,11 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     const std::string former = TextAt(cited.detail(), "former-name");
     if (!former.empty() && one.needs.is_object()) one.needs["former-name"] = former;
     one.number = ++number;
+    for (const char* list : {"not", "also-not"}) {
+      for (const Json& level : ListAt(check.data, list)) {
+        if (level.is_string()) one.broken.push_back(level);
+      }
+    }
     const std::vector<std::string> key = {one.name,
                                           one.kind,
                                           former,
@@ -129,6 +134,7 @@ RunAttempt AttemptOfResults(const Json& results) {
   const StoredResults stored(results);
   attempt.verdict = stored.verdict;
   attempt.unchecked = ListAt(results, "unchecked");
+  attempt.left_out = OmissionsFromJson(At(results, "left_out"));
   attempt.effort = At(results, "effort");
   attempt.ok = CountAt(At(results, "counts"), "ok");
   attempt.warnings = stored.health_warnings;

@@ -35,12 +35,29 @@ std::vector<std::string> TestFolders(const Suite& suite, const Night& night) {
   return folders;
 }
 
-/// A resumed search chooses other options for this seed. What was judged before must not be lost.
-void SetUnrecordedRunAside(const std::filesystem::path& run) {
+/// What was judged before must not be lost.
+void SetRunAside(const std::filesystem::path& run, const char* suffix) {
   if (exists(run / "results.json")) {
-    rename(run, run.string() + "-unrecorded-" + UtcName(std::chrono::system_clock::now()));
+    rename(run, run.string() + suffix + UtcName(std::chrono::system_clock::now()));
   }
   remove_all(run);
+}
+
+/// A run that stopped at an anomaly, which a new ticket accepts, must now go to its end. Removes
+/// such runs from the night, and returns their folders.
+std::vector<std::string> TakeCutRuns(const Suite& suite, Night* night) {
+  std::set<std::string> searches;
+  for (size_t i = 0; i < suite.tests.size(); ++i) {
+    if (suite.tests[i].search) searches.insert(night->tests[i].name);
+  }
+  std::vector<std::string> folders;
+  std::erase_if(night->runs, [&](const NightRun& run) {
+    const bool cut = run.status == RunStatus::kKnown && run.first.left_out &&
+                     run.first.left_out->cut_short && !searches.contains(run.test);
+    if (cut) folders.push_back(run.first.directory);
+    return cut;
+  });
+  return folders;
 }
 
 class NightRunner {
@@ -52,15 +69,18 @@ class NightRunner {
         options_(options),
         night_(*night),
         folders_(TestFolders(suite, *night)),
+        cut_runs_(TakeCutRuns(suite, night)),
         queue_(suite, *night) {}
 
   void Run() {
+    Guarded([this] { SetAsideCutRuns(); });
     Publish(true);
     Guarded([this] { RunJobs(); });
     for (size_t test = 0; test < suite_.tests.size(); ++test) {
       if (WantsToExplore(night_.tests[test])) Guarded([&] { Explore(test); });
     }
     night_.out_of_budget = !Halted() && DigestNight(night_).not_run > 0;
+    if (options_.log_commits) Guarded([this] { night_.commits = options_.log_commits(night_); });
     Publish(true);
     std::error_code not_empty;
     std::filesystem::remove(directory_.path() / "running", not_empty);
@@ -72,6 +92,10 @@ class NightRunner {
     Stopwatch age;
     std::optional<NightRun> result = {};  // only the job's thread writes it
   };
+
+  void SetAsideCutRuns() const {
+    for (const std::string& run : cut_runs_) SetRunAside(directory_.path() / run, "-cut-short-");
+  }
 
   void RunJobs() {
     pool_.Run([this] {
@@ -178,8 +202,13 @@ class NightRunner {
     }
     const std::string folder = FolderOf(queued);
     const std::filesystem::path files = directory_.path() / folder;
-    if (test.search) SetUnrecordedRunAside(files);
+    // A resumed search chooses other options for this seed.
+    if (test.search) SetRunAside(files, "-unrecorded-");
     ChildRun child = {&test, run.seed, folder, suite_.redact, run.explored.words};
+    // An accepted anomaly must not end its run, or it would hide all that comes after it.
+    run.keeps_going =
+        !test.search && !test.expectation.known.empty() && !test.request.options().keep_going;
+    if (run.keeps_going) child.explored.emplace_back("--keep-going");
     child.order.search_seconds = queued.search_seconds;
     child.order.accepts_failures = queued.search_seconds && !test.expectation.known.empty();
     const auto attempt = RunChild(child, directory_, stop);
@@ -257,6 +286,7 @@ class NightRunner {
   const NightOptions& options_;
   Night& night_;
   const std::vector<std::string> folders_;
+  const std::vector<std::string> cut_runs_;
   RunQueue queue_;
   std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
   Stopwatch age_, published_;

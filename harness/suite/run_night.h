@@ -28,6 +28,7 @@ struct NightOptions {
   std::function<bool()> should_stop;
   std::function<void(size_t test, const NightRun&)> on_result;
   std::function<void(const NightProgress&)> on_progress;
+  std::function<CommitLog(const Night&)> log_commits = nullptr;  // once the tested files are known
 };
 
 /// Takes over the runs that `stored` has finished, and judges them by the suite's present tickets.

@@ -9,6 +9,7 @@
 
 #include "harness/base/random.h"
 #include "harness/base/version.h"
+#include "harness/base/words.h"
 #include "harness/run/record/run_directory.h"
 #include "reports/facts.h"
 
@@ -24,6 +25,12 @@ std::vector<uint64_t> FreshSeeds(const std::string& night, const std::string& te
 }
 
 }  // namespace
+
+std::string KnownFailure::Words() const {
+  // The ticket of an option --known is that option itself.
+  const std::string patterns = Join(anomalies);
+  return ticket.ends_with(patterns) ? ticket : ticket + " (" + patterns + ")";
+}
 
 bool NamesTest(const std::string& pattern, const std::string& name) {
   return pattern == name || fnmatch(pattern.c_str(), name.c_str(), FNM_LEADING_DIR) == 0;
@@ -50,9 +57,13 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
         {name, CommandLine(written), CommandLine(command), test.expectation.expect,
          test.expectation.at_least,
          test.seeds.empty() ? FreshSeeds(seed, name, test.fresh_seeds) : test.seeds});
+    for (const KnownFailure& entry : test.expectation.known)
+      night.tests.back().known.push_back(entry.Words());
+    night.tests.back().fault = test.fault;
     if (test.search == nullptr) continue;
     Exploration& explore = night.tests.back().explore = test.search->Describe();
     explore.budget = test.explore;
+    for (MissingFault& one : explore.impossible) one.cause = suite.redact(one.cause);
     for (auto& item : explore.space) item.second = suite.redact(item.second);
   }
   return night;

@@ -19,6 +19,9 @@ namespace cleave {
 struct KnownFailure {
   std::vector<std::string> anomalies;
   std::string ticket;
+
+  /// See NightTest::known.
+  std::string Words() const;
 };
 
 /// Anomalies are given by name or kind, with a shell's wildcards.
@@ -52,6 +55,7 @@ struct SuiteTest {
   std::shared_ptr<RunSearch> search = nullptr;
   bool first_only = false;  // the first finding ends the search
   bool alone = false;       // it shares a store or machines, so its night has one job
+  std::string fault = {};   // see NightTest
   bool agreed = false;      // the user has allowed all that its search may do to other machines
 };
 

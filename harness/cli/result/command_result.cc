@@ -8,6 +8,7 @@
 #include "harness/run/request/run_place.h"
 #include "harness/run/store_missing.h"
 #include "harness/suite/run_files.h"
+#include "reports/run_summary.h"
 #include "targets/common/described_targets.h"
 
 namespace cleave {
@@ -39,6 +40,8 @@ void AddQualifications(const CommandEnd& end, Json* result) {
     if (end.results.contains(key)) (*result)[key] = end.results[key];
   }
   (*result)["unchecked"] = end.seen.unchecked;
+  if (end.seen.left_out) (*result)["left_out"] = ToJson(*end.seen.left_out);
+  if (!end.left_out.is_null()) (*result)["left_out"] = end.left_out;
   const StoredResults results(end.results);
   Json warnings = ListAt(end.test, "warnings");
   for (const std::string& warning : end.seen.warnings) {
@@ -47,6 +50,11 @@ void AddQualifications(const CommandEnd& end, Json* result) {
   for (const Json& warning : ListAt(end.results, "warnings")) warnings.push_back(warning);
   for (const std::string& warning : results.Warnings(/*untested=*/true)) {
     warnings.push_back(warning);
+  }
+  // Test runners show the message to whoever reads their output.
+  for (const std::string& line :
+       WordsOfMissing(MissingFaultsFromJson(At(At(*result, "left_out"), "impossible")))) {
+    (*result)["message"] = TextAt(*result, "message") + "\n  " + line;
   }
   (*result)["warnings"] = std::move(warnings);
   const Json failovers = FailoverData(end.results);
@@ -67,6 +75,8 @@ std::string StatusOfEnd(const CommandEnd& end) {
 }  // namespace
 
 void CommandEnd::AddGaps(const RunAttempt& run) {
+  if (run.left_out && !run.left_out->impossible.empty())
+    seen.left_out = Omissions{run.left_out->impossible};
   for (const Json& gap : run.unchecked) {
     if (std::ranges::count(seen.unchecked, gap) == 0) seen.unchecked.push_back(gap);
   }
@@ -120,6 +130,11 @@ Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
     result["anomalies"].push_back(
         Json{{"name", seen.name}, {"kind", seen.kind}, {"explanation", seen.sentence}});
     message += "\n  " + seen.name + ": " + seen.sentence;
+  }
+  const Json& summary = At(end.results, "summary");
+  if (summary.contains("known")) result["known"] = summary["known"];
+  for (const KnownCause& one : SummaryFromJson(summary).known) {
+    message += "\n  " + one.Words() + " " + one.link;
   }
   std::error_code missing;
   if (exists(end.directory, missing)) result["directory"] = absolute(end.directory).string();

@@ -15,6 +15,7 @@ struct CommandEnd {
   /// The anomalies of all runs. Its reason says why there is no verdict, or why it is undecided.
   RunAttempt seen = {};
   std::filesystem::path directory = {}, report = {};  // left out if they do not exist
+  Json left_out = nullptr;                            // of a night; null: that of `seen` counts
   Json results = nullptr, test = nullptr;             // the files of a single run
 
   /// Takes the anomalies and gaps that are new, and the reason if there is none yet or the run has

@@ -41,7 +41,7 @@ ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
   return setup;
 }
 
-/// The faults of the plan that its machines cannot inject, with the reasons.
+/// The faults and selectors of the plan that its machines cannot inject, with the reasons.
 std::map<std::string, std::string> AskMachines(const Plan& plan) {
   const TestOptions& options = plan.options;
   asio::io_context io(1);
@@ -50,8 +50,13 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
   std::map<std::string, std::string> impossible;
   for (const std::string& name : options.nemesis) {
     const FaultInfo& fault = *FindFault(name);
-    const std::string why = cluster ? WhyImpossibleOn(*cluster, fault) : WhyImpossible(fault);
-    if (!why.empty()) impossible[name] = why;
+    const auto ask = [&](const FaultInfo& row, const std::string& word) {
+      const std::string why = cluster ? WhyImpossibleOn(*cluster, row) : WhyImpossible(row);
+      if (!why.empty()) impossible[word] = cluster ? why : LackOfMachine(why);
+      return why.empty();
+    };
+    if (!ask(fault, name)) continue;
+    for (const FaultInfo& row : fault.selectors) ask(row, row.Word());
   }
   if (!cluster) return impossible;
   std::string logs = std::filesystem::temp_directory_path() / "cleave-explore.XXXXXX";

@@ -1,5 +1,6 @@
 // cleave suite: runs a file of tests, or merges the shards of such a night.
 #include "harness/cli/commands.h"
+#include "harness/cli/result/json_output.h"
 #include "harness/cli/suites/suite_run.h"
 
 namespace cleave {
@@ -9,6 +10,11 @@ void AddAgainst(CLI::App* command, SuiteArguments* a) {
   command
       ->add_option("--against", a->against,
                    "an earlier suite run: say what is new, fixed and still failing")
+      ->type_name("DIR");
+  command
+      ->add_option("--history", a->history,
+                   "keeps all nights: make a new folder there, compare with the last one, and "
+                   "draw trend.html")
       ->type_name("DIR");
 }
 
@@ -23,7 +29,7 @@ void AddSuiteMerge(CLI::App* suite, SuiteArguments* a) {
   command->footer(
       "A shard that is missing, doubled, unfinished or of another suite run is an error. The\n"
       "page is written all the same, and the exit code is 255, or 1 if a run failed.\n\n"
-      "Example:\n  cleave suite merge shards/* --output tonight --against yesterday");
+      "Example:\n  cleave suite merge shards/* --history nights");
 }
 
 }  // namespace
@@ -56,6 +62,7 @@ void AddSuite(CLI::App& app, Action* action) {
   command->add_flag("--list", a->list, "check the suite and print its runs, but start none");
   command->add_flag("--yes,-y", a->yes, "do not ask before using running stores or other machines");
   command->add_flag("--quiet", a->quiet, "no progress line");
+  AddJsonOption(command);
   command->require_subcommand(0, 1);
   AddSuiteMerge(command, a.get());
   command->footer(R"(A suite file (docs/reference/suites.md has all keys):
@@ -68,7 +75,7 @@ Exit: 0 as expected, 1 a failure without a ticket, 2 undecided or incomplete, 13
 Ctrl-C, 254 bad usage, 255 the environment failed and no store did.
 
 Examples:
-  cleave suite nightly.json --jobs 4 --budget 6h --output tonight --against yesterday
+  cleave suite nightly.json --jobs 4 --budget 6h --history nights
   cleave suite nightly.json --shard 1/2 --seed 42 --output shards/1
   cleave suite raft/bugs.json --only stale-read)");
   command->callback([action, a] {

@@ -2,16 +2,54 @@
 #include "harness/cli/suites/suite_builds.h"
 
 #include <set>
+#include <sstream>
 
+#include "harness/base/git.h"
 #include "harness/base/json_at.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/build/build.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/logins/secrets.h"
 #include "harness/suite/run_files.h"
 
 namespace cleave {
+namespace {
 
 namespace fs = std::filesystem;
+
+/// With -z, a NUL follows the format, each file's status, and each file's name: see git-log(1).
+void AddCommitsOf(const Checkout& checkout, const fs::path& project, const TestedBuild& tested,
+                  CommitLog* log) {
+  constexpr size_t kMostFiles = 20, kLongestSubject = 100;
+  std::istringstream fields(
+      GitOutput(checkout.top, {"log", "-300", "-z", "--no-show-signature", "--no-renames",
+                               "--name-status", "--format=%x01%H %P%n%s", checkout.commit, "--"}));
+  LoggedCommit* commit = nullptr;
+  for (std::string field, file; std::getline(fields, field, '\0');) {
+    if (field.starts_with('\n')) field.erase(0, 1);
+    if (field.starts_with('\1')) {
+      std::istringstream hashes(field.substr(1, field.find('\n') - 1));
+      std::string hash;
+      hashes >> hash;
+      commit = &(*log)[hash.substr(0, kDigitsOfLoggedCommit)];
+      commit->subject = Shorten(Redact(field.substr(field.find('\n') + 1)), kLongestSubject);
+      commit->parents.clear();
+      while (hashes >> hash) commit->parents.push_back(hash.substr(0, kDigitsOfLoggedCommit));
+    } else if (commit != nullptr && !field.empty() && std::getline(fields, file, '\0')) {
+      const fs::path path = checkout.top / file;
+      const std::string name = NameOfPart(path, project);
+      // Another file of the repository may be called like one of the project.
+      const bool namesake = name != path.lexically_relative(project) && fs::exists(project / name);
+      // Only the earlier night knows whether a deleted file was tested.
+      const bool wanted = tested.Has(name) || (field == "D" && commit->files.size() < kMostFiles);
+      if (wanted && !namesake && std::ranges::count(commit->files, name) == 0)
+        commit->files.push_back(name);
+    }
+  }
+}
+
+}  // namespace
 
 SuiteBuilds::SuiteBuilds(const Suite& suite) {
   std::set<std::string> taken;
@@ -26,6 +64,19 @@ SuiteBuilds::SuiteBuilds(const Suite& suite) {
       if (RelayedInterrupt() != 0) throw;
     }
   }
+}
+
+CommitLog SuiteBuilds::LogCommits(const Night& night) const {
+  TestedBuild tested;
+  for (const NightRun& run : night.runs) tested.Add(run.first.build);
+  CommitLog log;
+  std::set<std::pair<fs::path, fs::path>> asked;
+  for (const auto& [target, build] : builds_) {
+    const fs::path project = weakly_canonical(fs::absolute(target).parent_path());
+    if (!build->checkout.commit.empty() && asked.emplace(build->checkout.top, project).second)
+      AddCommitsOf(build->checkout, project, tested, &log);
+  }
+  return log;
 }
 
 std::string SuiteBuilds::ChangeSinceRun(const Json& test) const {

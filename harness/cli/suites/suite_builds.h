@@ -22,6 +22,9 @@ class SuiteBuilds {
   std::string ChangeSince(const std::filesystem::path& directory, const Night& stored,
                           const Night& planned) const;
 
+  /// Asks git for the latest commits of the builds, and for the tested files that each has changed.
+  CommitLog LogCommits(const Night& night) const;
+
  private:
   /// `test` is the content of a test.json.
   std::string ChangeSinceRun(const Json& test) const;

@@ -124,6 +124,10 @@ void CheckSuiteRows(Suite* suite) {
       test.expectation.arguments = Join(test.request.Words(), " ");
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
+      if (test.request.Has(&TestOptions::nemesis) && options.nemesis.size() == 1 &&
+          options.packages.empty()) {
+        test.fault = options.nemesis[0];
+      }
       // The look at a running store counts the connections and the room of one run only.
       test.alone = !IsLocal(options) || (test.explore > 0 && !options.fault_inject.empty());
     } catch (const UsageError& error) {

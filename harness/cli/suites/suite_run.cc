@@ -1,31 +1,26 @@
 // See suite_run.h.
 #include "harness/cli/suites/suite_run.h"
 
-#include <unistd.h>
-
 #include <iostream>
 #include <sstream>
 
 #include "harness/base/duration.h"
-#include "harness/base/environment.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/result/command_result.h"
 #include "harness/cli/suites/explore_rows.h"
+#include "harness/cli/suites/night_history.h"
+#include "harness/cli/suites/night_lines.h"
 #include "harness/cli/suites/suite_builds.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/controller/screen/fit_verdict.h"
 #include "harness/run/record/run_directory.h"
-#include "harness/suite/classify.h"
 #include "harness/suite/merge.h"
-#include "harness/suite/pages/coverage.h"
-#include "harness/suite/pages/night_pages.h"
 #include "harness/suite/results/changes.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
-#include "reports/timeline/violation.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -106,6 +101,7 @@ bool WaitsToBeResumed(const fs::path& directory, const Suite& suite, const Suite
 
 fs::path DefaultNightDirectory(const Suite& suite, const SuiteBuilds& builds,
                                const SuiteArguments& arguments) {
+  if (!arguments.history.empty()) return MakeDatedDirectory(arguments.history);
   const fs::path parent =
       fs::path(arguments.store) / "suites" /
       (FolderName(suite.name) +
@@ -115,11 +111,6 @@ fs::path DefaultNightDirectory(const Suite& suite, const SuiteBuilds& builds,
   fs::path latest = fs::canonical(parent / "latest", none);
   if (!none && WaitsToBeResumed(latest, suite, builds, arguments)) return latest;
   return MakeDatedDirectory(parent);
-}
-
-std::optional<Night> EarlierNight(const SuiteArguments& arguments) {
-  if (arguments.against.empty()) return std::nullopt;
-  return ReadNight(arguments.against);
 }
 
 void RefuseOwnComparison(const std::optional<Night>& earlier, const Night& night) {
@@ -159,92 +150,35 @@ void SayResumed(const Night& night, const fs::path& directory) {
     std::cerr << "cleave: these are old results; a new suite run needs another --output\n";
 }
 
-std::string SuiteResultLine(const NightRun& run) {
-  if (!run.explored.shrunk.is_null())
-    return Printable("shrinking: " + TextAt(run.explored.shrunk, "summary")) + "\n";
-  const std::string trial = TrialInBrief(run.explored);
-  return Printable(std::string(StatusName(run.status)) + ": " + run.test +
-                   (trial.empty() ? "" : " (" + trial + ")") + ", seed " +
-                   std::to_string(run.seed) + (run.alone ? ", repeated alone" : "") + ", " +
-                   ShortTime(1000 * run.alone.value_or(run.first).seconds) +
-                   (run.causes.empty() ? "" : ": " + run.causes[0])) +
-         "\n";
-}
-
-bool SearchesOnScreen(const Night& night) { return IsSearch(night) && PrintsToScreen(); }
-
-/// A search may go on for hours, so it tells each new finding at once.
-std::string NewFindingLines(const Night& night, const NightRun& run, const fs::path& directory) {
-  if (run.status != RunStatus::kFailed || NeedsRepeatAlone(run) || !run.explored.shrunk.is_null())
-    return "";
-  std::vector<const NightRun*> runs;
-  for (const NightRun& other : night.runs) {
-    if (other.test == run.test) runs.push_back(&other);
-  }
-  std::string lines;
-  for (const SearchFinding& finding : FindingsOfSearch(runs)) {
-    const Sighting& first = finding.sightings[0];
-    if (first.run->seed != run.seed) continue;
-    // The end of the search tells the finding, and a screen still has this line then.
-    if (SearchesOnScreen(night)) {
-      lines += "found " + first.anomaly->kind + ": " +
-               ShortPath(directory / first.Link()).string() + "\n";
-      continue;
-    }
-    const std::string calm = IsSearch(night) ? CalmFailureWords(finding) : "";
-    if (!calm.empty()) lines += "  " + calm + "\n";
-    lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
-    lines += "  report: " + (directory / first.Link()).string() + "\n";
-  }
-  return Printable(lines);
-}
-
-std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
-  const auto is_finding = [](const RunGroup& group) { return !group.finding.runs.empty(); };
-  std::string text = NightText(digest, isatty(STDOUT_FILENO) != 0);
-  if (IsSearch(*digest.night) && std::ranges::any_of(digest.groups, is_finding)) {
-    text += "  to accept all findings: --known " + CommandLine({directory / kIdsFile}) + "\n";
-    const std::string compare = CommandLine({"cleave", "replay", directory, "--compare"});
-    if (isatty(STDOUT_FILENO) != 0) text += "  to confirm a fix of the worst: " + compare + "\n";
-  }
-  return text + "  page: " + (directory / "index.html").string() + "\n";
-}
-
-void PrintEndOfSearch(const NightDigest& digest, const fs::path& directory) {
-  PrintWrapped(SearchScreen(digest));
-  const fs::path folder = ShortPath(directory);
-  const auto is_finding = [](const RunGroup& group) { return !group.finding.runs.empty(); };
-  const auto worst = std::ranges::find_if(digest.groups, is_finding);
-  if (worst != digest.groups.end()) {
-    const bool shrunk = NotShrunkWords(*worst).empty();
-    std::vector<std::string> next = {CleaveAsCalled(), shrunk ? "replay" : "shrink", folder};
-    if (shrunk) next.emplace_back("--compare");
-    std::cout << "  To accept all findings: --known " << CommandLine({folder / kIdsFile})
-              << (shrunk ? "\n  Next, after your fix: " : "\n  Next: ") << CommandLine(next)
-              << "\n";
-  }
-  std::cout << "  page: " << (folder / "index.html").string() << std::endl;
-}
-
-/// Only `explore` has --json. Known failures are no anomalies of the result.
-Json ResultOfSearch(const SuiteTest& test, const NightDigest& digest, const fs::path& directory) {
+/// Known failures are no anomalies of the result.
+Json ResultOfNight(const Suite& suite, const NightDigest& digest, const fs::path& directory) {
   CommandEnd end{.exit_code = digest.exit_code,
                  .interrupted = SuiteConsole::Interrupted(),
                  .directory = directory,
-                 .report = directory / "index.html"};
+                 .report = directory / "index.html",
+                 .left_out = ToJson(digest.gaps)};
   for (const NightRun& run : digest.night->runs) {
     RunAttempt attempt = run.alone.value_or(run.first);
     if (run.status != RunStatus::kFailed && run.status != RunStatus::kError) {
-      if (run.status == RunStatus::kPassed) end.AddGaps(attempt);
+      if (run.status != RunStatus::kUndecided) end.AddGaps(attempt);
       continue;
     }
     std::erase_if(attempt.anomalies, [](const SeenAnomaly& seen) { return !seen.ticket.empty(); });
     end.Add(attempt);
   }
+  RunSummary summary;
+  for (const SeenAnomaly& seen : end.seen.anomalies) {
+    const PublishedBug& bug = seen.bug;
+    if (bug.id.empty() || std::ranges::count(summary.known, bug.id, &KnownCause::id) > 0) continue;
+    summary.known.push_back({0, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
+  }
+  end.results = {{"summary", ToJson(summary)}};
   if (digest.faultless) end.seen.verdict = "vacuous";
   if (end.seen.reason.empty()) end.seen.reason = digest.headline;
-  const Plan plan = PlanOfRequest(test.request);
-  return ResultOfRuns(end, &plan, digest.night->runs.size(), digest.Count(RunStatus::kFailed));
+  const Plan plan = PlanOfRequest(suite.tests[0].request);
+  // What this machine lacks for one test is no reason to skip the others.
+  return ResultOfRuns(end, suite.tests.size() == 1 ? &plan : nullptr, digest.night->runs.size(),
+                      digest.Count(RunStatus::kFailed));
 }
 
 }  // namespace
@@ -263,7 +197,7 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   }
   if (!arguments.budget.empty())
     options.budget = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
-  const std::optional<Night> earlier = EarlierNight(arguments);
+  const std::optional<Night> earlier = EarlierNight(arguments, suite.name);
   if (earlier) options.earlier = &*earlier;
   AddSearches(arguments, &suite);
   Night night = PlanShard(suite, arguments, NewNightSeed(!arguments.shard.empty()));
@@ -290,35 +224,39 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
     }
   }
   if (earlier) night.past = PastAfter(*earlier);
+  options.log_commits = [&builds](const Night& whole) { return builds.LogCommits(whole); };
   SuiteConsole console(arguments.quiet, &options);
   options.on_result = [&](size_t test, const NightRun& run) {
     // The progress line counts the runs, and each finding gets a line of its own.
     const bool told = run.status == RunStatus::kPassed || run.status == RunStatus::kFailed ||
                       run.status == RunStatus::kKnown || !run.explored.shrunk.is_null();
-    if (!SearchesOnScreen(night) || !told) console.Print(SuiteResultLine(run));
-    if (suite.tests[test].explore > 0) console.Print(NewFindingLines(night, run, directory.path()));
+    if (!PrintsToScreen() || !told) console.Print(SuiteResultLine(run));
+    if (suite.tests[test].explore > 0 || PrintsToScreen())
+      console.Print(NewFindingLines(night, run, directory.path()));
   };
   RunNight(agreed, directory, options, &night);
   const NightDigest digest = DigestNight(night, options.earlier);
-  console.Print(SearchesOnScreen(night) ? "" : NightEnding(digest, directory.path()));
-  if (SearchesOnScreen(night)) PrintEndOfSearch(digest, directory.path());
+  console.Print("");
+  PrintEndOfNight(digest, directory.path(), arguments);
   if (digest.not_run > 0 && !night.out_of_budget) {
     console.Print("  to resume: the same command, with --output " + directory.path().string() +
-                  "\n");
+                  (arguments.history.empty() ? "\n" : " in place of --history\n"));
   }
-  if (JsonWasAsked()) PrintJsonResult(ResultOfSearch(suite.tests[0], digest, directory.path()));
+  if (JsonWasAsked()) PrintJsonResult(ResultOfNight(suite, digest, directory.path()));
   return SuiteConsole::Finish(digest.exit_code);
 }
 
 int MergeSuiteShards(const SuiteArguments& arguments) {
-  const std::optional<Night> stored = EarlierNight(arguments);
+  const std::optional<Night> stored = EarlierNight(arguments, "");
   const Night* earlier = stored ? &*stored : nullptr;
-  const fs::path output = arguments.output.empty() ? MakeDatedDirectory("store/suites/merged")
-                                                   : fs::path(arguments.output);
+  const fs::path output = arguments.output.empty()
+                              ? MakeDatedDirectory(arguments.history.empty() ? "store/suites/merged"
+                                                                             : arguments.history)
+                              : fs::path(arguments.output);
   const Night night =
       MergeShards({arguments.shards.begin(), arguments.shards.end()}, output, earlier);
   const NightDigest digest = DigestNight(night, earlier);
-  std::cout << NightEnding(digest, output);
+  PrintEndOfNight(digest, output, arguments);
   return digest.exit_code;
 }
 

@@ -10,7 +10,7 @@ namespace cleave {
 
 /// As the user typed them; "": not given.
 struct SuiteArguments {
-  std::string file, output, against, budget, shard, seed;
+  std::string file, output, against, history, budget, shard, seed;
   std::string store = "store";
   std::vector<std::string> only, shards;
   int jobs = 1;

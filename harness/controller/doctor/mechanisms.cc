@@ -37,7 +37,11 @@ LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes
           .only_log_calls = only_logs};
 }
 
-std::string WhyImpossible(const FaultInfo& fault) { return WhyMachineLacks(fault.needs); }
+std::string WhyImpossible(const FaultInfo& fault) {
+  std::string why = WhyMachineLacks(fault.needs);
+  if (why.empty() && !fault.Has(kHasFallback)) why = WhyMachineLacks(fault.also_needs);
+  return why;
+}
 
 std::string WhyMachineLacks(const std::string& mechanism) {
   static std::map<std::string, std::string> known = {{"", ""}, {kNeedsPods, kWhyNoPods}};

@@ -19,8 +19,8 @@ LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes
 std::vector<std::string> MechanismsOf(const std::string& word);
 
 /// Why this machine cannot inject the fault: "clocks of nodes: WHY\n  to enable: HOW"; "" if it
-/// can. Tries each mechanism once. The first call must come before any thread starts, and outside
-/// of private namespaces.
+/// can. Runs and searches both ask here, with the row of the selector. Tries each mechanism once.
+/// The first call must come before any thread starts, and outside of private namespaces.
 std::string WhyImpossible(const FaultInfo& fault);
 /// The same for one mechanism. No machine lacks "".
 std::string WhyMachineLacks(const std::string& mechanism);

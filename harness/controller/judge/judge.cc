@@ -32,6 +32,7 @@
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/run_pace.h"
 #include "harness/run/workload_error.h"
+#include "harness/suite/known_bugs.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "reports/report.h"
@@ -114,8 +115,10 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
 }
 
 RunSummary SummaryOfJudgement(const RecordedRun& run, const Judgement& judgement) {
-  RunSummary summary = Summarize(
-      {run.directory, run.history, run.test, nullptr, ResultsJson(judgement, run.history)});
+  const Json results = ResultsJson(judgement, run.history);
+  RunSummary summary = Summarize({run.directory, run.history, run.test, nullptr, results});
+  if (judgement.verdict == Verdict::kInvalid)
+    summary.known = KnownCausesOf(TargetsFolder(), *run.test, results, summary.anomaly);
   if (judgement.verdict != Verdict::kValid) return summary;
   const TestOptions& options = run.test->options;
   const TargetInfo* target = run.target.get();
@@ -198,6 +201,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
   json["unchecked"] = std::move(unchecked);
   if (!judgement.health.is_null()) json["health"] = judgement.health;
   if (judgement.effort) json["effort"] = ToJson(*judgement.effort);
+  if (!judgement.left_out.is_null()) json["left_out"] = judgement.left_out;
   if (judgement.summary) json["summary"] = ToJson(*judgement.summary);
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
@@ -305,6 +309,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);
+    judgement.left_out = ToJson(OmissionsOfRun(run, *run.test, judgement.verdict));
     judgement.summary = SummaryOfJudgement(run, judgement);
   }
   return judgement;

@@ -44,6 +44,7 @@ struct Judgement {
   Json health = nullptr;    // of a run: see checkers/health/health.h
   std::optional<RunEffort> effort = {};
   std::optional<RunSummary> summary = {};  // of a run
+  Json left_out = nullptr;                 // of a run: see harness/suite/results/omissions.h
 };
 
 /// The format that --format names. Throws UsageError for an unknown name.

@@ -14,6 +14,7 @@
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/rule_check.h"
 #include "harness/controller/judge/term_check.h"
+#include "harness/controller/judge/untried.h"
 #include "harness/history/checks.h"
 #include "harness/run/record/severity.h"
 
@@ -88,6 +89,7 @@ constexpr RunCheck kRunChecks[] = {
     {"functions", JudgeRefusedFunctions, HeadlineOfRefusals},
     {"workload", JudgeUnsentFunctions, HeadlineOfRefusals},
     {.name = "responses", .judge = JudgeResponses, .amend = QuoteResponses},
+    {.name = "missing-faults", .judge = JudgeMissingFaults, .amend = DropGapsOfMissingFaults},
     {"leader-faults", JudgeAim, HeadlineOfAim},
     {"data", RequireJudgedData},
     {"servers", NoteInseparableServers},

@@ -3,9 +3,13 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
+#include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/controller/plan/plan_workload.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/results.h"
 #include "harness/run/request/run_place.h"
 #include "reports/facts.h"
 #include "workloads/registry.h"
@@ -50,17 +54,35 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
 }
 
 std::vector<std::string> UntriedFaults(const TestOptions& options, const History& history) {
-  std::vector<std::string> faults = {"partition",  "kill",        "pause",
+  std::vector<std::string> faults = {"partition",  "kill",        "pause", "shutdown",
                                      "power-loss", "disk-errors", "clock"};
   if (options.nodes == 1) std::erase(faults, "partition");
   for (const FaultSpan& fault : FaultSpans(history)) {
     if (NeverStruck(fault) || fault.effective == false) continue;
-    // These bring other faults about, and the history does not list which.
-    if (fault.fault == "storm" || fault.fault == "command" || !EvidenceOfPlace(fault).is_null())
-      return {};
+    if (fault.fault == "command") return {};  // It may do anything.
     std::erase(faults, fault.fault);
+    // These bring other faults about, and the history does not list all of them.
+    if (fault.fault != "storm" && EvidenceOfPlace(fault).is_null()) continue;
+    for (const char* means : {"kill", "pause", "power-loss", "disk-errors"})
+      std::erase(faults, means);
+    if (fault.fault == "storm") std::erase(faults, "partition");
   }
   return faults;
+}
+
+std::vector<MissingFault> MissingFaultsOfRun(const RecordedRun& run) {
+  const Json test = TryParseJson(ContentOfFile(run.directory / "test.json"));
+  return MissingFaultsFromJson(At(test, "missing_faults"));
+}
+
+/// The beginning and the end of the main phase; nullptr where the history has no such mark.
+std::pair<const FaultEvent*, const FaultEvent*> MarksOfMainPhase(const History& history) {
+  std::map<std::string, const FaultEvent*> marks;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase" || event.value == kNoValue) continue;
+    marks[TextAt(history.values().ToJson(event.value), "phase")] = &event;
+  }
+  return {marks["main"], marks["heal"]};
 }
 
 }  // namespace
@@ -76,8 +98,57 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
     untried.emplace_back(R"(overwrites (the file has "replaces": false))");
   if (target != nullptr) AddUntriedWorkloads(*target, options, history, &untried);
   const std::vector<std::string> faults = UntriedFaults(options, history);
-  if (!faults.empty()) untried.push_back("the faults " + Join(faults));
+  if (!faults.empty()) untried.push_back("the faults " + Join(faults) + ", among others");
   return untried;
+}
+
+Omissions OmissionsOfRun(const RecordedRun& run, const TestRecord& test, Verdict verdict) {
+  const TestOptions& options = test.options;
+  Omissions omissions = {MissingFaultsOfRun(run), {}, UntriedFaults(options, run.history)};
+  for (const FaultSpan& fault : FaultSpans(run.history)) {
+    if (!NeverStruck(fault) && !fault.refused && fault.effective != false)
+      omissions.struck.insert(fault.fault);
+  }
+  for (const std::string& word : options.nemesis) {
+    const std::string fault = RequestedFault(word).fault;
+    if (!omissions.struck.contains(fault)) omissions.idle.insert(fault);
+  }
+  const auto [main, heal] = MarksOfMainPhase(run.history);
+  if (main == nullptr || heal == nullptr) return omissions;
+  omissions.seconds = static_cast<double>(heal->time - main->time) / 1e9;
+  const bool by_time = options.ops == 0 && options.rounds == 0 && options.failovers == 0;
+  if (by_time) omissions.planned = static_cast<double>(options.time_limit) / 1e9;
+  // Without a time to compare with, only the check during the run shows why the clients stopped.
+  const bool early = omissions.planned > 0 ? omissions.seconds < omissions.planned
+                                           : EventOfViolation(test) < heal->position;
+  omissions.cut_short = verdict == Verdict::kInvalid && !options.keep_going && early;
+  return omissions;
+}
+
+std::optional<CheckResult> JudgeMissingFaults(const RunFacts& facts) {
+  const std::vector<MissingFault> faults = MissingFaultsOfRun(facts.run);
+  if (faults.empty()) return std::nullopt;
+  CheckResult result;
+  const bool required = std::ranges::any_of(faults, &MissingFault::required);
+  for (const MissingFault& one : faults) {
+    result.unchecked.push_back(
+        {one.required ? CheckEnding::kUnfinished : CheckEnding::kDoesNotApply,
+         SubjectOfFault(one.fault), one.cause});
+  }
+  result.reason = Join(WordsOfMissing(faults), " ");
+  if (required) result.reason += " With CLEAVE_NO_SKIP=1, that is no pass.";
+  result.reason.pop_back();
+  result.verdict = required ? Verdict::kUnknown : Verdict::kValid;
+  result.applies = required;
+  return result;
+}
+
+void DropGapsOfMissingFaults(const RunFacts&, const CheckResult& own, Judgement* earlier) {
+  for (CheckResult& result : earlier->results) {
+    std::erase_if(result.unchecked, [&own](const Unchecked& gap) {
+      return std::ranges::count(own.unchecked, gap.subject, &Unchecked::subject) > 0;
+    });
+  }
 }
 
 }  // namespace cleave

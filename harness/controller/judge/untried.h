@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/history/history.h"
-#include "harness/run/test_options.h"
+#include "harness/controller/judge/run_checks.h"
+#include "harness/suite/results/omissions.h"
 
 namespace cleave {
 
@@ -16,5 +16,12 @@ struct TargetInfo;
 /// it. `target` is nullptr if it is unknown, and then only the faults are named.
 std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOptions& options,
                                       const History& history);
+
+Omissions OmissionsOfRun(const RecordedRun& run, const TestRecord& test, Verdict verdict);
+
+/// Lists the faults that the machine could not inject. It is unknown if one of them was required.
+std::optional<CheckResult> JudgeMissingFaults(const RunFacts& facts);
+/// An earlier check knows only that such a fault never started.
+void DropGapsOfMissingFaults(const RunFacts& facts, const CheckResult& own, Judgement* earlier);
 
 }  // namespace cleave

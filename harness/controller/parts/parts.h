@@ -29,6 +29,7 @@ SnapshotSources SnapshotSourcesOf(const TargetInfo& target);
 
 /// Adds its RunPart to `run.setup.parts`, if the plan asks for it.
 using SetUpPart = void(const LiveRun& run);
+SetUpPart SetUpMissingFaults;
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
@@ -38,16 +39,16 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
 inline constexpr SetUpPart* kParts[] = {
-    SetUpMachines,
+    SetUpMachines,    SetUpMissingFaults,
     SetUpRefusals,  // may replace the workload, which the parts below must see
     SetUpOnlineCheck, SetUpFaults,
     SetUpSequences,  // replaces the faults
-    SetUpFirstWrite,  SetUpSpareClients, SetUpAudit,
+    SetUpFirstWrite,  SetUpSpareClients,  SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,        SetUpLateAnswers,  SetUpLastLook, SetUpSnapshotWatch,
+    SetUpActions,     SetUpRelay,         SetUpLateAnswers,  SetUpLastLook, SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,  SetUpReplicaWatch, SetUpStorms,   SetUpResponses,
+    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch, SetUpStorms,   SetUpResponses,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

@@ -1,6 +1,8 @@
 // Writes a night for programs: junit.xml and summary.json.
 #include "harness/base/words.h"
+#include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/warnings.h"
 #include "reports/html.h"
 #include "reports/report.h"
 
@@ -26,8 +28,11 @@ JUnitCase CaseOf(const TestDigest& test) {
   for (const NightRun* run : test.runs) {
     result.seconds += run->first.seconds;
     if (run->status == RunStatus::kPassed) continue;
-    const std::string message =
+    std::string message =
         (run->ticket.empty() ? "" : run->ticket + ": ") + run->causes.at(0) + ": " + run->sentence;
+    const auto& all = run->first.anomalies;
+    const auto cause = std::ranges::find(all, run->causes[0], &SeenAnomaly::name);
+    if (cause != all.end() && !cause->bug.id.empty()) message += " " + WordsOfBug(cause->bug);
     if (result.message.empty() && test.StatusOf(*run) == worst) result.message = message;
     result.text += message + "\n  " + test.Command(*run) + "\n  " + EvidencePath(run->first) + "\n";
   }
@@ -57,8 +62,9 @@ std::string NightJUnit(const NightDigest& digest) {
   cases.reserve(digest.tests.size() + 1);
   std::map<std::string, std::string> changes;
   for (const TestChange& test : digest.changes) {
-    changes[test.test] = test.history + "\n";
-    if (!test.differences.empty()) changes[test.test] += "Changed " + test.differences + "\n";
+    std::string& text = changes[test.test];
+    if (text.empty() && !test.differences.empty()) text = "Changed " + test.differences + "\n";
+    text += test.finding + ": " + test.change + ". " + test.history + "\n";
   }
   for (const TestDigest& test : digest.tests) {
     cases.push_back(CaseOf(test));
@@ -67,6 +73,11 @@ std::string NightJUnit(const NightDigest& digest) {
   if (digest.incomplete || digest.faultless || !digest.night->problems.empty()) {
     cases.push_back(
         {"the night is complete", "error", digest.headline, Join(digest.night->problems, "\n"), 0});
+  }
+  if (!digest.gaps.headline.empty()) {
+    cases.push_back({"the night had all of its faults",
+                     digest.gaps.LacksRequired() ? "error" : "skipped", digest.gaps.lines.at(0),
+                     Join(digest.gaps.lines, "\n"), 0});
   }
   const std::string suite = EscapeXml("cleave." + digest.night->suite);
   std::map<std::string, size_t> counts;
@@ -77,6 +88,10 @@ std::string NightJUnit(const NightDigest& digest) {
     seconds += test.seconds;
     body += CaseXml(test, suite);
   }
+  std::vector<std::string> notes = digest.gaps.lines;
+  for (const NightWarning& warning : WarningsOfNight(digest))
+    notes.push_back("Warning: " + warning.test + ": " + Join(warning.lines, " "));
+  if (!notes.empty()) body += "    <system-out>" + EscapeXml(Join(notes, "\n")) + "</system-out>\n";
   const std::string totals = " name=\"" + suite + "\" tests=\"" + std::to_string(cases.size()) +
                              "\" failures=\"" + std::to_string(counts["failure"]) + "\" errors=\"" +
                              std::to_string(counts["error"]) + "\" time=\"" +
@@ -88,9 +103,11 @@ std::string NightJUnit(const NightDigest& digest) {
 
 std::string NightJson(const NightDigest& digest) {
   Json json = ToJson(*digest.night);
+  json.erase("commits");
   json["verdict"] = digest.verdict();
   json["exit_code"] = digest.exit_code;
   json["headline"] = digest.headline;
+  json["left_out"] = ToJson(digest.gaps);
   for (int i = 0; i <= static_cast<int>(RunStatus::kFailed); ++i) {
     const auto status = static_cast<RunStatus>(i);
     json["counts"][StatusName(status)] = digest.Count(status);
@@ -98,8 +115,11 @@ std::string NightJson(const NightDigest& digest) {
   json["counts"]["not-run"] = digest.not_run;
   if (!digest.against.empty()) json["changes"] = Json::array();
   for (const TestChange& test : digest.changes) {
-    json["changes"].push_back(
-        {{"change", test.change}, {"test", test.test}, {"before", test.before}, {"now", test.now}});
+    json["changes"].push_back({{"change", test.change},
+                               {"test", test.test},
+                               {"before", test.before},
+                               {"now", test.now},
+                               {"finding", test.finding}});
     if (!test.differences.empty()) json["changes"].back()["differences"] = test.differences;
     if (!test.history.empty()) json["changes"].back()["history"] = test.history;
   }
@@ -110,7 +130,10 @@ std::string NightJson(const NightDigest& digest) {
       if (ids.empty()) continue;
       findings.push_back(
           {{"id", ids[0]}, {"test", test.test->name}, {"runs", test.runs.size()}, {"known", ids}});
-      if (const PublishedBug* bug = group.Bug(test)) findings.back()["link"] = bug->link;
+      if (const PublishedBug* bug = group.Bug(test)) {
+        findings.back()["link"] = bug->link;
+        if (!bug->by_design.empty()) findings.back()["by_design"] = bug->by_design;
+      }
     }
   }
   for (const RunGroup& group : digest.groups) {

@@ -5,6 +5,7 @@
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/finding_table.h"
 #include "harness/suite/pages/folding.h"
+#include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/warnings.h"
 #include "reports/frame.h"
@@ -15,7 +16,7 @@ namespace cleave {
 namespace {
 
 constexpr size_t kMostOpenSeeds = 6;  // more are folded, and the fold says what they are
-constexpr size_t kMostInBanner = 3;   // failures
+constexpr size_t kMostInBanner = 6;   // findings
 
 std::string LinkTo(const std::string& address, const std::string& text) {
   return "<a href=\"" + Escape(address) + "\">" + Escape(text) + "</a>";
@@ -27,6 +28,16 @@ const char* StatusStyle(RunStatus status) {
   return status > RunStatus::kKnown ? "badge unknown" : "badge";
 }
 
+std::string BriefHtml(const FindingBrief& brief) {
+  std::string html = "<p class=\"why\"><b>" + Escape(brief.title) + "</b>";
+  if (const auto& [run, seen] = brief.example; run != nullptr) {
+    html +=
+        " " + LinkTo(seen != nullptr ? brief.example.Link() : EvidencePath(run->first), "Report");
+  }
+  for (const std::string& line : brief.lines) html += "<br>" + WithCode(line);
+  return html + "</p>";
+}
+
 std::string NightBanner(const NightDigest& digest) {
   const Night& night = *digest.night;
   std::string html = std::string("<div class=\"banner ") + digest.verdict() +
@@ -36,15 +47,20 @@ std::string NightBanner(const NightDigest& digest) {
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     html += "<p>" + Escape(builds) + "</p>";
   if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
-  html += FindingTableHtml(digest);
-  for (size_t i = 0; i < digest.groups.size() && i < kMostInBanner; ++i) {
-    const RunGroup& group = digest.groups[i];
-    if (group.status != RunStatus::kFailed || !group.finding.runs.empty()) continue;
-    html += "<p class=\"why\"><b>" + Escape(group.cause) +
-            "</b>: " + WithCode(Shorten(group.Sentence(*group.tests[0].runs[0]), 300)) + "</p>";
+  const bool one_search = night.tests.size() == 1 && night.tests[0].explore.budget > 0;
+  if (IsSearch(night) || (one_search && digest.against.empty())) {
+    html += FindingTableHtml(digest);
+  } else {
+    for (const FindingBrief& brief : BriefsOfNight(digest, kMostInBanner)) html += BriefHtml(brief);
   }
   for (const std::string& problem : night.problems) {
     html += "<p class=\"note\">" + Escape(problem) + "</p>";
+  }
+  std::vector<std::string> gaps = digest.gaps.lines;
+  for (std::string& line : gaps) line = Escape(line);
+  if (!gaps.empty()) {
+    html += std::string("<p class=\"") + (digest.gaps.headline.empty() ? "quiet" : "note") + "\">" +
+            Join(gaps, "<br>") + "</p>";
   }
   for (const auto& [run, test, lines] : WarningsOfNight(digest)) {
     html += "<p class=\"note\"><b>Warning:</b> " + Escape(test) + " " +
@@ -82,10 +98,11 @@ std::string ChangeTable(const NightDigest& digest) {
     const std::string differences =
         test.differences.empty() ? ""
                                  : "<div class=\"quiet\">" + Escape(test.differences) + "</div>";
-    rows.push_back({Span(style, test.change), Span("test-name", test.test), Escape(test.before),
-                    Escape(test.now), Escape(test.history) + differences});
+    rows.push_back({Span(style, test.change),
+                    Span("test-name", test.test) + "<br><b>" + Escape(test.finding) + "</b>",
+                    Escape(test.before), Escape(test.now), Escape(test.history) + differences});
   }
-  return TableOfTests({"Change", "Test", "Before", "Now", "What changed"}, rows, since);
+  return TableOfTests({"Change", "Test and finding", "Before", "Now", "History"}, rows, since);
 }
 
 /// A link to each run. Without a group, those that did not pass say so.
@@ -134,11 +151,14 @@ std::string AdviceHtml(const Night& night, const RunGroup& group, const TestDige
   if (ids.empty()) return covers;
   std::string html;
   if (const PublishedBug* bug = group.Bug(test)) {
-    html = "<p>It looks like a known bug: " + Escape(bug->title) + ". " + LinkIfAddress(bug->link) +
-           "</p>";
+    PublishedBug unlinked = *bug;
+    unlinked.link.clear();
+    html = "<p>" + WithCode(WordsOfBug(unlinked)) + LinkIfAddress(bug->link) + "</p>";
   }
-  return html + "<p class=\"quiet\">To accept it: <code>" +
-         Escape(KnownText(night, *test.test, ids)) + "</code></p>" + covers;
+  const std::string entry = "<code>" + Escape(KnownText(night, *test.test, ids)) + "</code></p>";
+  if (IsSearch(night)) return html + "<p class=\"quiet\">To accept it: " + entry + covers;
+  return html +
+         Fold("To accept it", "<p>Add this to the suite's <code>known</code>: " + entry + covers);
 }
 
 std::string FailingTests(const Night& night, const RunGroup& group,
@@ -148,7 +168,7 @@ std::string FailingTests(const Night& night, const RunGroup& group,
     const NightRun& run = *test.runs.front();
     html += "<div class=\"failing\">";
     if (!IsSearch(night)) html += "<h4>" + Escape(test.test->name) + "</h4>";
-    if (group.finding.runs.empty()) {  // The banner has the sentences of a search's findings.
+    if (group.finding.runs.empty() || !IsSearch(night)) {  // A search has them in its banner.
       html += "<p class=\"why\">" + WithCode(group.Sentence(run)) + " " +
               LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output") + "</p>";
     }

@@ -1,6 +1,7 @@
 // The outputs of a night. Their links are relative to its directory.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "harness/suite/results/digest.h"
@@ -22,5 +23,8 @@ inline constexpr char kIdsFile[] = "finding-ids.txt";
 std::string NightText(const NightDigest& digest, bool terminal = false);
 /// The end of a search on a screen: the verdict, and each finding once.
 std::string SearchScreen(const NightDigest& digest);
+/// The same for a suite. The page has the commands that repeat and accept a finding.
+std::string NightScreen(const NightDigest& digest,
+                        const std::function<std::string(const Sighting&)>& next_command);
 
 }  // namespace cleave

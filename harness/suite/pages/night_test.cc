@@ -1,8 +1,6 @@
 // Tests what the runs of a night add up to, and that all outputs say so.
 #include <gmock/gmock.h>
 
-#include <regex>
-
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/trend_grid.h"
 #include "harness/suite/results/changes.h"
@@ -14,73 +12,6 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
-
-/// The night of this day tests the commit "aaaaaaaa", whose kv.py has the hash "a".
-Night BuiltNight(const std::vector<std::string>& tests, int day, char build) {
-  Night night = SampleNight(tests);
-  night.started = "2026-11-0" + std::to_string(day) + "T01:17:00.000Z";
-  const std::string hash(1, build);
-  for (NightRun& run : night.runs) {
-    run.first.build = {"f", std::string(40, build), "Change " + hash, false, {{"kv.py", {hash}}}};
-  }
-  return night;
-}
-
-/// Compares each night with the one before it, through their files. Returns the last change.
-TestChange LastChange(std::vector<Night> nights) {
-  for (size_t i = 1; i < nights.size(); ++i) {
-    nights[i].past = PastAfter(nights[i - 1]);
-    nights[i].past = NightFromJson(ToJson(nights[i])).past;
-    for (NightRun& run : nights[i].runs) run = NightRunFromJson(ToJson(run));
-  }
-  return DigestNight(nights.back(), &nights[nights.size() - 2]).changes.at(0);
-}
-
-TEST(Night, AFailureNamesTheLastBuildThatPassedAndTheFirstThatFailed) {
-  std::vector nights = {BuiltNight({"pp"}, 1, 'a'), BuiltNight({"ff"}, 2, 'b')};
-  const std::string history =
-      "It has failed since build bbbbbbbb (Change b) of 2026-11-02 01:17 UTC. It last passed with "
-      "build aaaaaaaa (Change a) of 2026-11-01 01:17 UTC.";
-  EXPECT_EQ(LastChange(nights).differences, "build: aaaaaaaa → bbbbbbbb (kv.py)");
-  const NightDigest digest = DigestNight(nights[1], nights.data());
-  for (const auto render : {NightPage, NightJUnit, NightMarkdown, NightJson})
-    EXPECT_THAT(render(digest), HasSubstr(history));
-  nights.push_back(BuiltNight({"ff"}, 3, 'c'));
-  nights.push_back(BuiltNight({"ff"}, 4, 'd'));
-  EXPECT_EQ(LastChange(nights).change, "still failing");
-  EXPECT_EQ(LastChange(nights).history, history);
-}
-
-TEST(Night, TheSameBuildIsNeverFixed) {
-  std::vector nights = {BuiltNight({"ff"}, 1, 'a'), BuiltNight({"pp"}, 2, 'a')};
-  for (NightRun& run : nights[1].runs) run.first.build.commit = "eeeeeeee";  // of a README
-  EXPECT_EQ(LastChange(nights).change, "not seen");
-  EXPECT_THAT(LastChange(nights).history,
-              HasSubstr("The build is the same, so it is not fixed: 2 of 4 runs have failed"));
-  nights.push_back(BuiltNight({"pf"}, 3, 'a'));
-  EXPECT_THAT(LastChange(nights).history, HasSubstr("no build: 3 of 6 runs have failed"));
-  // Half of the old build's runs have passed too.
-  nights.push_back(BuiltNight({"pp"}, 4, 'b'));
-  EXPECT_EQ(LastChange(nights).change, "not seen");
-  nights.back() = BuiltNight({"pppp"}, 4, 'b');
-  EXPECT_EQ(LastChange(nights).change, "fixed");
-}
-
-TEST(Night, AFailureThatWasNeverFixedIsNotBlamedOnTheNextCommit) {
-  std::vector nights = {BuiltNight({"pfp"}, 1, 'a'), BuiltNight({"ppp"}, 2, 'b'),
-                        BuiltNight({"ppf"}, 3, 'c')};
-  EXPECT_EQ(LastChange(nights).history,
-            "It is flaky, so the results point to no build: 2 of 9 runs have failed, the first on "
-            "2026-11-01 01:17 UTC.");
-  nights[0] = BuiltNight({"fff"}, 1, 'a');
-  EXPECT_THAT(LastChange(nights).history, HasSubstr("It has failed since build cccccccc"));
-}
-
-TEST(Night, AnUnknownBuildIsNeverFixed) {
-  const TestChange change = LastChange({SampleNight({"ff"}), BuiltNight({"pp"}, 2, 'a')});
-  EXPECT_EQ(change.change, "not seen");
-  EXPECT_THAT(change.history, HasSubstr("not known"));
-}
 
 TEST(Night, ABuildIsTheSameInAnotherCheckoutAndUnderAnotherInterpreter) {
   const auto build = [](const std::string& folder, const char* python, const char* module) {
@@ -145,16 +76,6 @@ TEST(Night, ShardsShareAllRunsEvenly) {
     }
     EXPECT_EQ(all.size(), 11U);
   }
-}
-
-TEST(Night, ATestIsFixedOnlyIfItsRunsSaySo) {
-  const Night before = BuiltNight({"pp", "pp", "ff", "ff", "kk", "ff", "ff", "fp"}, 1, 'a');
-  const Night now = BuiltNight({"pp", "pf", "pp", "kg", "kg", "pe", "--", "pp"}, 2, 'b');
-  std::vector<std::string> changes;
-  for (const TestChange& test : DigestNight(now, &before).changes)
-    changes.push_back(test.test + " " + test.change);
-  EXPECT_THAT(changes, ElementsAre("t1 new", "t4 new", "t2 fixed", "t3 still failing",
-                                   "t7 not seen", "t5 not judged", "t6 not judged"));
 }
 
 TEST(Night, AChangeNamesTheArgumentsAndTheVersionThatDiffer) {
@@ -241,23 +162,6 @@ TEST(Trend, CountsOnlyRunsWithAVerdictAndSortsTheNights) {
   EXPECT_THAT(page, HasSubstr("last suite run 2 of 4 runs failed."));
   EXPECT_THAT(page, HasSubstr("t0: 2 of 4 runs failed, 50 % (15 % to 85 %)"));
   EXPECT_THAT(page, HasSubstr("href=\"last/runs/t0/1/report.html\""));
-}
-
-TEST(Trend, TheGridTellsARegressionAndItsFixFromAFlakyTest) {
-  const std::vector<std::pair<std::vector<std::string>, char>> results = {{{"ppp", "ppp"}, 'a'},
-                                                                          {{"fff", "pfp"}, 'b'},
-                                                                          {{"fff", "ppp"}, 'b'},
-                                                                          {{"ppp", "ppf"}, 'c'},
-                                                                          {{"ppp", "ppp"}, 'd'}};
-  std::vector<TrendNight> nights;
-  nights.reserve(results.size());
-  for (const auto& [tests, build] : results)
-    nights.push_back(TrendOf(BuiltNight(tests, static_cast<int>(nights.size()) + 1, build), ""));
-  const std::string page = std::regex_replace(TrendGrid(nights), std::regex("(<[^>]*>)+"), "|");
-  EXPECT_THAT(page, HasSubstr("|11-02 01:17|bbbbbbbb|Change b|"));
-  EXPECT_THAT(page, HasSubstr("|t0|Broke with bbbbbbbb (Change b).|Fixed with cccccccc (Change c)."
-                              "|6 of 15 runs failed.|✓ 3|✕ 3/3|✕ 3/3|✓ 3|✓ 3|"));
-  EXPECT_THAT(page, HasSubstr("|t1|Flaky: it both passes and fails.|2 of 15 runs failed."));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "harness/run/record/run_effort.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/finding_table.h"
+#include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/warnings.h"
 #include "reports/html.h"
@@ -79,8 +80,7 @@ std::string AdviceLines(const NightDigest& digest, const RunGroup& group, const 
   if (!covers.empty()) covers = before + escape(covers) + "\n";
   if (ids.empty()) return covers;
   std::string text;
-  if (const PublishedBug* bug = group.Bug(test))
-    text = before + escape("It looks like a known bug: " + bug->title + ". " + bug->link) + "\n";
+  if (const PublishedBug* bug = group.Bug(test)) text = before + escape(WordsOfBug(*bug)) + "\n";
   return text + before + escape("To accept it: " + KnownText(*digest.night, *test.test, ids)) +
          "\n" + covers;
 }
@@ -112,15 +112,21 @@ std::string DifferencesNote(const TestChange& test) {
 std::string ChangesMarkdown(const NightDigest& digest) {
   std::string text = "\n### Changes since " + Markdown(digest.against) + "\n\n";
   if (digest.changes.empty()) return text + "No test failed in either suite run.\n";
-  text += "| change | test | before | now |\n|---|---|---|---|\n";
+  text += "| change | test | before | now | finding |\n|---|---|---|---|---|\n";
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
     text += "| " + test.change + " | " + Markdown(test.test) + " | " + Markdown(test.before) +
-            " | " + Markdown(test.now + DifferencesNote(test)) + " |\n";
+            " | " + Markdown(test.now + DifferencesNote(test)) + " | " + Markdown(test.finding) +
+            " |\n";
   }
-  text += LeftOut(digest.changes.size(), kMostChanges, "test") + "\n";
-  for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
-    if (test.history.empty()) continue;
-    text += "- **" + Markdown(test.test) + "**: " + Markdown(test.history) + "\n";
+  return text + LeftOut(digest.changes.size(), kMostChanges, "change");
+}
+
+std::string FindingsMarkdown(const NightDigest& digest) {
+  if (IsSearch(*digest.night) && digest.against.empty()) return "";
+  std::string text;
+  for (const FindingBrief& brief : BriefsOfNight(digest, kMostGroups)) {
+    text += "\n- **" + Markdown(brief.title) + "**\n";
+    for (const std::string& line : brief.lines) text += "  - " + Markdown(line) + "\n";
   }
   return text;
 }
@@ -133,12 +139,14 @@ std::string NightMarkdown(const NightDigest& digest) {
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     text += "\n" + Markdown(builds) + "\n";
   if (!digest.calm_failure.empty()) text += "\n" + Markdown(digest.calm_failure) + "\n";
+  text += FindingsMarkdown(digest);
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {
     text += "\n> Warning: " + Markdown(warning.test) + "\n";
     for (const std::string& line : warning.lines) text += "> - " + Markdown(line) + "\n";
   }
+  for (const std::string& line : digest.gaps.lines) text += "\n" + Markdown(line) + "\n";
   text += CoverageLines(digest, "\n", Markdown);
   if (!digest.against.empty()) text += ChangesMarkdown(digest);
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
@@ -190,8 +198,7 @@ static std::string GroupText(const NightDigest& digest, const RunGroup& group) {
   return text + LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
 }
 
-/// The changes, the verdict, and all that qualifies it.
-static std::string VerdictText(const NightDigest& digest) {
+static std::string ChangesText(const NightDigest& digest) {
   std::string text;
   if (!digest.against.empty()) {
     text +=
@@ -200,12 +207,16 @@ static std::string VerdictText(const NightDigest& digest) {
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
     text += OneLine("  " + test.change + ": " + test.test + " (before: " + test.before +
                     "; now: " + test.now + DifferencesNote(test)) +
-            ")\n";
-    if (!test.history.empty()) text += "    " + OneLine(test.history) + "\n";
+            ")\n    " + OneLine(test.finding + ": " + test.history) + "\n";
   }
-  text += LeftOut(digest.changes.size(), kMostChanges, "test");
-  text += "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n";
+  return text + LeftOut(digest.changes.size(), kMostChanges, "change");
+}
+
+/// The verdict, then `findings`, and then all that qualifies the verdict.
+static std::string VerdictText(const NightDigest& digest, const std::string& findings = "") {
+  std::string text = "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n" + findings;
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
+  for (const std::string& line : digest.gaps.lines) text += "  " + OneLine(line) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {
     text += "  warning: " + OneLine(warning.test) + "\n";
     for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
@@ -220,7 +231,7 @@ std::string NightText(const NightDigest& digest, bool terminal) {
     text += GroupText(digest, group);
   }
   text += LeftOut(digest.groups.size(), kMostGroups, "group");
-  return text + VerdictText(digest) + FindingTableText(digest, terminal);
+  return text + ChangesText(digest) + VerdictText(digest) + FindingTableText(digest, terminal);
 }
 
 std::string SearchScreen(const NightDigest& digest) {
@@ -234,7 +245,27 @@ std::string SearchScreen(const NightDigest& digest) {
       others += GroupText(digest, group);
     }
   }
-  return others + VerdictText(digest) + FindingTableText(digest, /*terminal=*/true) + advice;
+  return others + ChangesText(digest) + VerdictText(digest) +
+         FindingTableText(digest, /*terminal=*/true) + advice;
+}
+
+std::string NightScreen(const NightDigest& digest,
+                        const std::function<std::string(const Sighting&)>& next_command) {
+  constexpr size_t kMostOnScreen = 8;
+  std::string others, findings;
+  for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
+    if (group.status != RunStatus::kFailed && group.status != RunStatus::kKnown)
+      others += GroupText(digest, group);
+  }
+  for (const FindingBrief& brief : BriefsOfNight(digest, kMostOnScreen)) {
+    findings += "  " + OneLine(brief.title) + "\n";
+    for (const std::string& line : brief.lines) findings += "    " + OneLine(line) + "\n";
+    const SeenAnomaly* const seen = brief.example.anomaly;
+    if (brief.fails && seen != nullptr && seen->bug.by_design.empty())
+      findings += "    Next: " + OneLine(next_command(brief.example)) + "\n";
+  }
+  findings += LeftOut(digest.findings.size(), kMostOnScreen, "finding");
+  return others + VerdictText(digest, findings);
 }
 
 }  // namespace cleave

@@ -42,15 +42,14 @@ TrendPoint Quartiles(const TestDigest& test, double RunAttempt::*figure) {
 }
 
 /// `folder` is that of the night's page, and ends with a slash unless it is empty.
-TrendTest TrendOfTest(const TestDigest& test, const Night& night,
+TrendTest TrendOfTest(const TestDigest& test, TestResult result,
                       const std::optional<std::string>& folder) {
   const RunStatus worst = test.worst();
   const auto run = std::ranges::find_if(
       test.runs, [&](const NightRun* one) { return test.StatusOf(*one) == worst; });
   std::string link = folder ? *folder + "index.html" : "";
   if (folder && run != test.runs.end()) link = *folder + RelativeLink(EvidencePath((*run)->first));
-  return {.result = ResultOfTest(test, night),
-          .accepted = worst != RunStatus::kFailed,
+  return {.result = std::move(result),
           .words = FailureWords(test),
           .link = link,
           .points = {FailureRate(test.failures(), test.decided()),
@@ -103,8 +102,8 @@ std::string TrendsByTest(const std::vector<TrendNight>& nights) {
   std::map<std::string, TestNight> sums;
   for (const TrendNight& night : nights) {
     for (const auto& [name, test] : night.tests) {
-      sums[name].failures += test.result.failures;
-      sums[name].decided += test.result.decided;
+      sums[name].failures += test.result.night.failures;
+      sums[name].decided += test.result.night.decided;
     }
   }
   std::vector<std::pair<std::string, TestNight>> tests(sums.begin(), sums.end());
@@ -142,12 +141,17 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
   TrendNight trend{night.suite, night.started, StartOf(night), link, digest.verdict()};
   trend.runs = night.runs.size();
   trend.builds = digest.Builds();
+  trend.commits = night.commits;
+  trend.gaps = digest.gaps.lines;
+  trend.past = night.past;
+  std::map<std::string, TestResult> results = ResultsOfTests(digest);
   std::optional<std::string> folder;
   if (!link.empty()) folder = link.substr(0, link.rfind('/') + 1);
   for (const TestDigest& test : digest.tests) {
     trend.failures += test.failures();
     trend.decided += test.decided();
-    trend.tests[test.test->name] = TrendOfTest(test, night, folder);
+    trend.tests[test.test->name] =
+        TrendOfTest(test, std::move(results.at(test.test->name)), folder);
   }
   return trend;
 }
@@ -160,18 +164,21 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   frame.title = "Trend of " + last.suite;
   frame.navigation =
       R"(<a href="#grid">Grid</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
+  std::string gaps;
+  for (const std::string& line : last.gaps) gaps += "<p class=\"why\">" + Escape(line) + "</p>";
   frame.body =
       "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) +
-      "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) + ".</h1></div>" +
-      kFilterOfTests + "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
+      "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) + ".</h1>" + gaps +
+      "</div>" + TrendFindings(nights) + kFilterOfTests +
+      "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
       "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
       "verdict. Times are medians over the runs of a suite run, with bars between the "
       "quartiles.</p>" +
       TrendsByTest(nights) + "</section><section id=\"nights\"><h2>Nights</h2>" +
       NightTable(nights) + "</section>";
-  frame.footer = "Written by <code>cleave trend</code>.";
+  frame.footer = "Written by Cleave.";
   return RenderFrame(frame);
 }
 

@@ -1,4 +1,4 @@
-// Many nights on one static page: a grid of tests and nights, and then the figures of each test.
+// Many nights on one static page: the findings, a grid of tests and nights, and each test's figures.
 #pragma once
 
 #include <array>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/suite/pages/trend_chart.h"
+#include "harness/suite/results/finding_history.h"
 #include "harness/suite/results/night.h"
 
 namespace cleave {
@@ -15,8 +16,7 @@ namespace cleave {
 TrendPoint FailureRate(size_t failures, size_t runs);
 
 struct TrendTest {
-  TestNight result;
-  bool accepted = false;             // all of its failures have a ticket
+  TestResult result;
   std::string words;                 // "2 of 3 failed: stale-read"
   std::string link;                  // to the report of its worst run; "" if the night has no pages
   std::array<TrendPoint, 6> points;  // failure rate, recovery time, p50, p99, RTO, RPO
@@ -28,6 +28,9 @@ struct TrendNight {
   size_t runs = 0, failures = 0, decided = 0;
   std::vector<TestedBuild> builds = {};
   std::map<std::string, TrendTest> tests = {};
+  CommitLog commits = {};
+  std::vector<std::string> gaps = {};  // see NightGaps::lines
+  PastOfTests past = {};
 };
 
 /// `link` is the address of the night's page; "" if it has none.

@@ -2,6 +2,7 @@
 #include "harness/suite/pages/trend_grid.h"
 
 #include <algorithm>
+#include <sstream>
 
 #include "harness/base/words.h"
 #include "harness/suite/pages/folding.h"
@@ -10,53 +11,39 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostColumns = 30, kMostEvents = 3;
+constexpr size_t kMostColumns = 30, kMostTrendFindings = 50;
 
 struct GridRow {
   std::string name;
   std::string cells = {};
-  std::vector<std::string> events = {};  // "Broke with 9c0d1e2."
-  size_t settled = 0;                    // how many of them are about failures that were fixed
-  TestPast past = {};
   size_t failures = 0, decided = 0;  // of the nights in the grid
   bool fails_now = false;
 };
 
-/// Adds the night to the row's past, and notes what it has changed.
-void NoteEvent(const TestNight& night, GridRow& row) {
-  const TestPast before = row.past;
-  row.past.Add(night);
-  const bool failed = !before.broke.start.empty(), fails = !row.past.broke.start.empty();
-  if (failed == fails) return;
-  const std::string when =
-      night.build.Name().empty() ? "on " + night.start : "with " + night.build.Title();
-  if (before.unfixed.failures == 0) row.settled = row.events.size();
-  if (row.past.flaky) {
-    row.events.resize(row.settled);  // A build may have been blamed for its first failure.
-    row.events.emplace_back("Flaky: it both passes and fails.");
-  } else if (fails) {
-    const bool rebuilt = !ChangedParts(before.same_build.build, night.build).empty();
-    row.events.push_back((rebuilt ? "Broke " : "Failed ") + when + ".");
-  } else {
-    row.events.push_back(before.IsFixedBy(night) ? "Fixed " + when + "."
-                                                 : "Not seen " + when + ", which may be luck.");
+std::string GridCell(const TrendTest& test, const TestedBuild& before) {
+  constexpr size_t kMostBadges = 3;
+  const TestNight& night = test.result.night;
+  const std::vector<std::string> parts = ChangedParts(before, night.build);
+  const std::string title = test.words + (parts.empty() ? "" : "\nChanged: " + Join(parts));
+  const auto badge = [&](const std::string& style, const std::string& text) {
+    return "<a class=\"badge " + style + "\"" +
+           (test.link.empty() ? "" : " href=\"" + Escape(test.link) + "\"") + " title=\"" +
+           Escape(title) + "\">" + Escape(text) + "</a>";
+  };
+  std::vector<std::string> badges;
+  for (const bool accepted : {false, true}) {
+    for (const auto& [stem, seen] : test.result.findings) {
+      if (seen.ticket.empty() == accepted || badges.size() == kMostBadges) continue;
+      badges.push_back(badge(
+          accepted ? "known" : "invalid",
+          "✕ " + Shorten(seen.name, 24) + " " + Grouped(seen.runs) + "/" + Grouped(night.decided)));
+    }
   }
-}
-
-std::string GridCell(const TrendTest& test, const TestPast& past) {
-  const TestNight& night = test.result;
-  const std::vector<std::string> parts = ChangedParts(past.same_build.build, night.build);
-  const char* style = night.failures == 0 ? (night.decided > 0 ? "valid" : "unknown")
-                      : test.accepted     ? "known"
-                                          : "invalid";
-  std::string text = night.failures > 0
-                         ? "✕ " + Grouped(night.failures) + "/" + Grouped(night.decided)
-                     : night.decided > 0 ? "✓ " + Grouped(night.decided)
-                                         : "?";
-  std::string title = test.words + (parts.empty() ? "" : "\nChanged: " + Join(parts));
-  const std::string address = test.link.empty() ? "" : " href=\"" + Escape(test.link) + "\"";
-  return std::string(parts.empty() ? "<td>" : "<td class=\"rebuilt\">") + "<a class=\"badge " +
-         style + "\"" + address + " title=\"" + Escape(title) + "\">" + text + "</a></td>";
+  if (badges.empty()) {
+    badges = {night.decided > 0 ? badge("valid", "✓ " + Grouped(night.decided))
+                                : badge("unknown", "?")};
+  }
+  return (parts.empty() ? "<td>" : "<td class=\"rebuilt\">") + Join(badges, "<br>") + "</td>";
 }
 
 std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first) {
@@ -66,27 +53,38 @@ std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first
   }
   std::vector<GridRow> rows;
   for (auto& [name, row] : by_name) {
-    for (size_t i = 0; i < nights.size(); ++i) {
-      const auto found = nights[i].tests.find(name);
-      if (found == nights[i].tests.end()) {
-        if (i >= first) row.cells += "<td></td>";
-        continue;
-      }
-      const TrendTest& test = found->second;
-      if (i >= first) {
-        row.cells += GridCell(test, row.past);
-        row.failures += test.result.failures;
-        row.decided += test.result.decided;
-      }
-      NoteEvent(test.result, row);
+    TestedBuild before;
+    for (const TrendNight& night : nights.subspan(first)) {
+      const auto found = night.tests.find(name);
+      row.cells += found == night.tests.end() ? "<td></td>" : GridCell(found->second, before);
+      if (found == night.tests.end() || found->second.result.night.decided == 0) continue;
+      const TestNight& result = found->second.result.night;
+      before = result.build;
+      row.failures += result.failures;
+      row.decided += result.decided;
+      row.fails_now = result.failures > 0;
     }
-    row.fails_now = !row.past.broke.start.empty();
     rows.push_back(std::move(row));
   }
   std::ranges::stable_sort(rows, std::greater(), [](const GridRow& row) {
     return std::pair(row.fails_now, row.failures);
   });
   return rows;
+}
+
+Row RowOfTrendFinding(const NightFinding& finding) {
+  const FindingNews& news = finding.news;
+  const char* const style = news.state == FindingState::kFixed     ? "badge valid"
+                            : news.runs > 0 && news.ticket.empty() ? "badge invalid"
+                                                                   : "badge";
+  const std::string ticket =
+      news.ticket.empty() ? ""
+                          : "<div class=\"quiet\">accepted by " + Escape(news.ticket) + "</div>";
+  std::string history;
+  std::istringstream lines(news.history);
+  for (std::string line; std::getline(lines, line);) history += "<div>" + Escape(line) + "</div>";
+  return {"<b>" + Escape(news.name) + "</b>", Span(style, StateName(news.state)) + ticket,
+          Escape(Shorten(Join(finding.tests), 200)), history};
 }
 
 std::string ColumnHeading(const TrendNight& night) {
@@ -106,11 +104,7 @@ std::string ColumnHeading(const TrendNight& night) {
 }
 
 std::string RowHtml(const GridRow& row) {
-  const size_t skipped = row.events.size() - std::min(row.events.size(), kMostEvents);
   std::string words;
-  for (const std::string& event : std::span(row.events).subspan(skipped)) {
-    if (row.failures > 0) words += Span("quiet", event);
-  }
   if (row.failures > 0) {
     words +=
         Span("quiet", Grouped(row.failures) + " of " + CountOf(row.decided, "run") + " failed.");
@@ -119,6 +113,31 @@ std::string RowHtml(const GridRow& row) {
 }
 
 }  // namespace
+
+std::string TrendFindings(std::span<const TrendNight> nights) {
+  PastOfTests past = nights.front().past;
+  std::vector<NightFinding> latest, fixed;
+  for (const TrendNight& night : nights) {
+    std::map<std::string, TestResult> results;
+    for (const auto& [name, test] : night.tests) results[name] = test.result;
+    for (const NightFinding& old : latest) {
+      if (old.news.state == FindingState::kFixed) fixed.insert(fixed.begin(), old);
+    }
+    latest = JoinNews(AddNight(results, night.commits, &past));
+  }
+  latest.insert(latest.end(), fixed.begin(), fixed.end());
+  if (latest.empty()) return "";
+  std::vector<Row> rows;
+  for (const NightFinding& finding : latest) {
+    if (rows.size() < kMostTrendFindings) rows.push_back(RowOfTrendFinding(finding));
+  }
+  const std::string more = rows.size() == latest.size()
+                               ? ""
+                               : "; " + Grouped(latest.size() - rows.size()) + " more are left out";
+  return "<section id=\"findings\"><h2>Findings</h2>" +
+         Table({"Finding", "State", "Tests", "History"}, rows, "After the last night" + more) +
+         "</section>";
+}
 
 std::string TrendGrid(std::span<const TrendNight> nights) {
   const size_t first = nights.size() - std::min(nights.size(), kMostColumns);
@@ -130,10 +149,9 @@ std::string TrendGrid(std::span<const TrendNight> nights) {
     for (const GridRow& row : rows) html += RowHtml(row);
     return html + "</tbody></table></div>";
   };
-  return "<p class=\"quiet\">✓ 3: all three runs passed. ✕ 1/3: one of three failed. Grey: a known "
-         "failure. ?: no verdict. A vertical line means that the tested code has changed. Times "
-         "are "
-         "in UTC.</p>" +
+  return "<p class=\"quiet\">✓ 3: all three runs passed. ✕ 1/3: one of three showed that finding. "
+         "Grey: it is accepted. ?: no verdict. A vertical line means that the tested files have "
+         "changed. Times are in UTC.</p>" +
          InParts(RowsOfGrid(nights, first), 50, table);
 }
 

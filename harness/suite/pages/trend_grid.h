@@ -1,4 +1,4 @@
-// The top of the trend: a row for each test, and a column for each night with its build.
+// The top of the trend: the findings, and a grid of tests and nights with their builds.
 #pragma once
 
 #include <span>
@@ -8,8 +8,10 @@
 
 namespace cleave {
 
-/// `nights` are in their order. The grid has the latest of them, and the words below a test's name
-/// follow all.
+// `nights` are in their order.
+/// A section with the latest state of each finding; "" if there was none.
+std::string TrendFindings(std::span<const TrendNight> nights);
+/// It has only the latest nights.
 std::string TrendGrid(std::span<const TrendNight> nights);
 
 }  // namespace cleave

@@ -4,41 +4,60 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/anomaly_context.h"
 
 namespace cleave {
 namespace {
-
-/// With `all`, also the anomalies beside the first of each run.
-std::set<std::string> FailureCauses(const TestDigest& test, bool all) {
-  std::set<std::string> causes;
-  for (const NightRun* run : test.runs) {
-    if (!test.Fails(*run)) continue;
-    causes.insert(run->causes.begin(), all ? run->causes.end() : run->causes.begin() + 1);
-  }
-  return causes;
-}
 
 /// Whether enough runs have a verdict that a lack of failures means something.
 bool IsClear(const TestDigest& test) {
   return test.decided() > 0 && (test.searched || test.decided() == test.runs.size());
 }
 
-std::string_view ChangeOf(const TestDigest& before, const TestDigest& now, bool fixed) {
-  if (now.failures() == 0) {
-    if (before.failures() == 0) return "";
-    if (!IsClear(now)) return "not judged";
-    return fixed ? "fixed" : "not seen";
+/// The stem of each finding of the run, with its first anomaly. A run may also fail without any.
+std::map<std::string, const SeenAnomaly*> FindingsOfRun(const TestDigest& test,
+                                                        const NightRun& run) {
+  std::map<std::string, const SeenAnomaly*> findings;
+  if (!test.Fails(run)) return findings;
+  for (const bool accepted : {false, true}) {
+    for (const SearchFinding& one : FindingsOfSearch({&run}, accepted)) {
+      const SeenAnomaly& seen = *one.all[0].anomaly;
+      findings.emplace(StemOfFinding(run, seen), &seen);
+    }
   }
-  // One defect shows as different anomalies from run to run, so one old anomaly is enough. But a
-  // test that was green by its tickets is new as soon as something else makes it red.
-  const std::set<std::string> old = FailureCauses(before, true), causes = FailureCauses(now, true);
-  const size_t shared =
-      std::count_if(causes.begin(), causes.end(),
-                    [&old](const std::string& cause) { return old.contains(cause); });
-  const bool turned_red = now.worst() == RunStatus::kFailed && before.worst() != RunStatus::kFailed;
-  return shared == 0 || (turned_red && shared < causes.size()) ? "new" : "still failing";
+  if (findings.empty()) findings.emplace(run.causes.at(0), nullptr);
+  return findings;
+}
+
+void AddToResult(const TestDigest& test, const NightRun& run, TestResult* result) {
+  const std::optional<Omissions>& left_out = run.first.left_out;
+  WholeRun whole;
+  if (left_out) whole.faults = left_out->struck;
+  for (const SeenAnomaly& seen : run.first.anomalies) whole.shows.insert(seen.kind);
+  for (const auto& [stem, anomaly] : FindingsOfRun(test, run)) {
+    whole.shows.insert(stem);
+    SeenFinding own = {stem, 1, {}, run.ticket};
+    if (anomaly != nullptr) {
+      const SeenAnomaly& speaker = SpeakerOf(run, *anomaly);
+      own = {speaker.kind, 1, {}, anomaly->ticket};
+      for (const std::string& fault : NamesOrNone(ContextOf(speaker.needs).faults))
+        own.faults.insert(RequestedFault(fault).fault);
+    }
+    const auto [place, fresh] = result->findings.try_emplace(stem, own);
+    if (fresh) continue;
+    SeenFinding& sum = place->second;
+    ++sum.runs;
+    std::erase_if(sum.faults,
+                  [&own](const std::string& fault) { return !own.faults.contains(fault); });
+    if (own.ticket.empty()) sum.ticket.clear();
+  }
+  const bool cut = test.Fails(run) && (!left_out || left_out->cut_short);
+  const bool decided = run.status != RunStatus::kError && run.status != RunStatus::kUndecided;
+  if (decided && !cut && (IsClear(test) || test.failures() > 0)) ++result->whole_runs[whole];
 }
 
 /// A test's options, each with its values: "--rate 100".
@@ -93,75 +112,80 @@ std::string DifferencesOf(const TestDigest& before, const TestDigest& now,
   return Join(parts, "; ");
 }
 
-/// Says which builds pass and fail. `past` does not have `tonight` yet.
-std::string HistoryOf(std::string_view change, const TestPast& past, const TestNight& tonight) {
-  if (change == "not judged") return "";
-  if (change == "fixed") {
-    return "It passes with " + tonight.Words() + ". It had failed since " + past.broke.Words() +
-           ".";
-  }
-  TestPast whole = past;
-  whole.Add(tonight);
-  const TestNight& sum = whole.unfixed.failures > 0 ? whole.unfixed : past.unfixed;
-  const std::string rate = Grouped(sum.failures) + " of " + CountOf(sum.decided, "run") +
-                           " have failed, the first on " + sum.start + ".";
-  if (change == "not seen") {
-    if (past.HasSameBuild(tonight)) return "The build is the same, so it is not fixed: " + rate;
-    const bool known = !ChangedParts(past.same_build.build, tonight.build).empty();
-    return (known ? "This may be luck: " : "The builds are not known, so this may be luck: ") +
-           rate;
-  }
-  const bool always = tonight.failures == tonight.decided && tonight.decided > 1;
-  if (whole.flaky && !always) return "It is flaky, so the results point to no build: " + rate;
-  return (whole.flaky ? "It was flaky before. " : "") +
-         ("It has failed since " + whole.broke.Words()) + "." +
-         (whole.passed.start.empty() ? "" : " It last passed with " + whole.passed.Words() + ".");
-}
-
 }  // namespace
 
 std::string FailureWords(const TestDigest& test) {
   if (test.decided() == 0) return test.runs.empty() ? "not run" : "no verdict";
-  const std::set<std::string> causes = FailureCauses(test, false);
+  std::set<std::string> causes;
+  for (const NightRun* run : test.runs) {
+    if (test.Fails(*run)) causes.insert(run->causes.at(0));
+  }
   return Grouped(test.failures()) + " of " + Grouped(test.decided()) + " failed" +
          (causes.empty() ? "" : ": " + Join({causes.begin(), causes.end()}));
 }
 
-TestNight ResultOfTest(const TestDigest& test, const Night& night) {
-  const bool judged = test.failures() > 0 || IsClear(test);
-  return {StartOf(night), test.Build(), test.failures(), judged ? test.decided() : 0};
+std::map<std::string, TestResult> ResultsOfTests(const NightDigest& digest) {
+  std::map<std::string, TestResult> results;
+  for (const TestDigest& test : digest.tests) {
+    const bool judged = test.failures() > 0 || IsClear(test);
+    TestResult& result = results[test.test->name];
+    result.night = {StartOf(*digest.night), test.Build(), test.failures(),
+                    judged ? test.decided() : 0};
+    result.arguments = test.test->arguments;
+    for (const NightRun* run : test.runs) AddToResult(test, *run, &result);
+  }
+  return results;
 }
 
-std::map<std::string, TestPast> PastAfter(const Night& night) {
-  std::map<std::string, TestPast> past;
-  for (const TestDigest& test : DigestNight(night).tests) {
-    const std::string& name = test.test->name;
-    if (night.past.contains(name)) past[name] = night.past.at(name);
-    past[name].Add(ResultOfTest(test, night));
-  }
+PastOfTests PastAfter(const Night& night) {
+  const std::map<std::string, TestResult> results = ResultsOfTests(DigestNight(night));
+  PastOfTests past = night.past;
+  AddNight(results, night.commits, &past);
   return past;
 }
 
-std::vector<TestChange> ChangesSince(const Night& earlier, const NightDigest& digest) {
+void AddFindings(const Night* earlier, NightDigest* digest) {
+  std::map<std::string, TestResult> results = ResultsOfTests(*digest);
+  const PastOfTests before = earlier != nullptr ? PastAfter(*earlier) : PastOfTests();
   std::map<std::string, std::pair<TestDigest, TestDigest>> pairs;
-  for (const TestDigest& test : DigestNight(earlier).tests) pairs[test.test->name].first = test;
-  for (const TestDigest& test : digest.tests) pairs[test.test->name].second = test;
-  std::map<std::string, TestPast> past = PastAfter(earlier);
-  std::vector<TestChange> changes;
-  for (const auto& [name, pair] : pairs) {
-    const auto& [before, now] = pair;
-    const TestNight tonight = ResultOfTest(now, *digest.night);
-    const std::string_view change = ChangeOf(before, now, past[name].IsFixedBy(tonight));
-    if (change.empty()) continue;
-    const std::string builds = DifferenceOfBuilds(past[name].same_build.build, tonight.build);
-    changes.push_back({std::string(change), name, FailureWords(before), FailureWords(now),
-                       DifferencesOf(before, now, builds), HistoryOf(change, past[name], tonight)});
+  if (earlier != nullptr) {
+    for (const TestDigest& test : DigestNight(*earlier).tests) {
+      pairs[test.test->name].first = test;
+      results.try_emplace(test.test->name);
+    }
   }
-  const std::vector<std::string> order = {"new", "fixed", "still failing", "not seen"};
-  std::ranges::stable_sort(changes, {}, [&order](const TestChange& test) {
-    return std::ranges::find(order, test.change) - order.begin();
-  });
-  return changes;
+  PastOfTests past = before;
+  std::vector<FindingNews> all = AddNight(results, digest->night->commits, &past);
+  digest->findings = JoinNews(all);
+  if (earlier == nullptr) return;
+  for (const TestDigest& test : digest->tests) pairs[test.test->name].second = test;
+  std::ranges::stable_sort(all, {}, &FindingNews::state);
+  for (const FindingNews& news : all) {
+    const auto& [old, now] = pairs.at(news.test);
+    const std::string builds = DifferenceOfBuilds(
+        before.contains(news.test) ? before.at(news.test).latest.build : TestedBuild(),
+        results.at(news.test).night.build);
+    digest->changes.push_back({StateName(news.state), news.test, FailureWords(old),
+                               FailureWords(now), DifferencesOf(old, now, builds),
+                               WithReplaced(news.history, '\n', ' '), news.name});
+  }
+}
+
+Sighting ExampleOf(const NightFinding& finding, const NightDigest& digest) {
+  Sighting example;
+  for (const TestDigest& test : digest.tests) {
+    if (test.test->name != finding.news.test) continue;
+    for (const NightRun* run : test.runs) {
+      const std::map<std::string, const SeenAnomaly*> own = FindingsOfRun(test, *run);
+      const auto seen = own.find(finding.news.stem);
+      if (seen == own.end()) continue;
+      const std::string& ticket = seen->second != nullptr ? seen->second->ticket : run->ticket;
+      if (ticket.empty() != finding.news.ticket.empty()) continue;
+      if (example.run == nullptr || run->explored.shrunk.contains("command"))
+        example = {run, seen->second};
+    }
+  }
+  return example;
 }
 
 }  // namespace cleave

@@ -1,4 +1,4 @@
-// Compares a night with the nights before it, test by test.
+// Compares a night with the nights before it.
 #pragma once
 
 #include <map>
@@ -11,13 +11,16 @@ namespace cleave {
 
 /// "2 of 3 failed: stale-read".
 std::string FailureWords(const TestDigest& test);
-/// It has no decided runs if none has failed, and too many lack a verdict.
-TestNight ResultOfTest(const TestDigest& test, const Night& night);
+/// The results of all tests of the digest, which needs only its night and its tests.
+std::map<std::string, TestResult> ResultsOfTests(const NightDigest& digest);
 
 /// What the next night knows of each test: the past of this night, and its own results.
-std::map<std::string, TestPast> PastAfter(const Night& night);
+PastOfTests PastAfter(const Night& night);
 
-/// The new failures come first.
-std::vector<TestChange> ChangesSince(const Night& earlier, const NightDigest& digest);
+/// Sets the digest's `findings`, and with an earlier night its `changes`.
+void AddFindings(const Night* earlier, NightDigest* digest);
+
+/// A run of tonight that shows the finding; the anomaly is nullptr if the run has none.
+Sighting ExampleOf(const NightFinding& finding, const NightDigest& digest);
 
 }  // namespace cleave

@@ -60,6 +60,11 @@ std::vector<TestDigest> DigestTests(const Night& night) {
       }
     }
     test.too_rare = IsTooRare(test, night);
+    // An entry of a suite must hold for the next seed, which draws other faults and selectors.
+    if (!IsSearch(night)) {
+      test.faults_of_ids = std::vector{test.test->fault};
+      std::erase(*test.faults_of_ids, "");
+    }
     const size_t begun = std::ranges::count_if(
         test.runs, [](const NightRun* run) { return RefusedChoiceOf(*run).empty(); });
     test.searched = test.test->explore.budget > 0 && 2 * test.decided() >= begun;
@@ -69,7 +74,7 @@ std::vector<TestDigest> DigestTests(const Night& night) {
 
 RunGroup GroupOfFinding(const TestDigest& test, const SearchFinding& finding) {
   RunGroup group = {RunStatus::kFailed, finding.sightings[0].anomaly->kind, "", {}, 0, finding};
-  group.tests.push_back({test.test, finding.runs, {}, test.too_rare});
+  group.tests.push_back({test.test, finding.runs, {}, test.too_rare, false, test.faults_of_ids});
   group.runs = finding.runs.size();
   group.severity = finding.severity;
   // The first run stands for the others.
@@ -85,7 +90,7 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
   for (const TestDigest& test : tests) {
     std::set<const NightRun*> grouped;
     if (test.test->explore.budget > 0) {
-      for (const SearchFinding& finding : FindingsOfSearch(test.runs)) {
+      for (const SearchFinding& finding : FindingsOfSearch(test.runs, false, test.faults_of_ids)) {
         groups.push_back(GroupOfFinding(test, finding));
         grouped.insert(finding.runs.begin(), finding.runs.end());
       }
@@ -103,7 +108,7 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
       if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
       RunGroup& group = groups[place->second];
       if (fresh || group.tests.back().test != test.test) {
-        group.tests.push_back({test.test, {}, {}, test.too_rare});
+        group.tests.push_back({test.test, {}, {}, test.too_rare, false, test.faults_of_ids});
       }
       group.tests.back().runs.push_back(run);
       ++group.runs;
@@ -137,17 +142,20 @@ std::string NightHeadline(const NightDigest& digest) {
       whole && digest.night->out_of_budget ? " did not fit into the budget" : " did not finish");
   if (parts.empty()) return "This shard has no runs.";
   return (whole && !digest.incomplete ? "" : "Incomplete: ") + Join(parts) + "." +
-         (digest.faultless ? " No fault took effect, so the search is vacuous." : "");
+         (digest.faultless ? " No fault took effect, so the search is vacuous." : "") +
+         digest.gaps.headline;
 }
 
 std::vector<SearchFinding> FindingsOfGroup(const RunGroup& group, const TestDigest& test) {
-  return group.finding.runs.empty() ? FindingsOfSearch(test.runs) : std::vector{group.finding};
+  return group.finding.runs.empty() ? FindingsOfSearch(test.runs, false, test.faults_of_ids)
+                                    : std::vector{group.finding};
 }
 
 int NightExitCode(const NightDigest& digest) {
   if (digest.Count(RunStatus::kFailed) > 0) return 1;
   if (digest.Count(RunStatus::kError) > 0 || !digest.night->problems.empty()) return 255;
-  return digest.Count(RunStatus::kUndecided) > 0 || digest.incomplete || digest.faultless ? 2 : 0;
+  const bool lacking = digest.incomplete || digest.faultless || digest.gaps.LacksRequired();
+  return digest.Count(RunStatus::kUndecided) > 0 || lacking ? 2 : 0;
 }
 
 }  // namespace
@@ -192,8 +200,8 @@ TestedBuild TestDigest::Build() const {
 
 std::string TestDigest::Command(const NightRun& run) const {
   const std::vector<std::string>& words = run.explored.words;
-  return test->command + (words.empty() ? "" : " " + CommandLine(words)) + " --seed " +
-         std::to_string(run.seed);
+  return test->command + (words.empty() ? "" : " " + CommandLine(words)) +
+         (run.keeps_going ? " --keep-going" : "") + " --seed " + std::to_string(run.seed);
 }
 
 std::vector<Sighting> RunGroup::Shown(const NightRun& run) const {
@@ -298,6 +306,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
     digest.not_run += test.not_run.size();
     digest.incomplete |= night.out_of_budget ? test.runs.empty() : !test.not_run.empty();
   }
+  digest.gaps = GapsOfNight(digest);
   digest.exit_code = NightExitCode(digest);
   digest.title = "Suite " + night.suite;
   if (night.tests.size() == 1 && night.tests[0].explore.budget > 0)
@@ -310,10 +319,8 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
     if (!IsSearch(night) || !digest.calm_failure.empty()) break;
     digest.calm_failure = CalmFailureWords(group.finding);
   }
-  if (earlier != nullptr) {
-    digest.against = StartOf(*earlier);
-    digest.changes = ChangesSince(*earlier, digest);
-  }
+  if (earlier != nullptr) digest.against = StartOf(*earlier);
+  AddFindings(earlier, &digest);
   return digest;
 }
 

@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/results/finding_history.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/results/night.h"
+#include "harness/suite/results/night_gaps.h"
 
 namespace cleave {
 
@@ -16,6 +18,7 @@ struct TestDigest {
   std::vector<uint64_t> not_run;
   bool too_rare = false;  // too few runs show the expected anomaly
   bool searched = false;  // it explores, and at least half of its runs are decided
+  FaultsOfId faults_of_ids = {};  // see FindingsOfSearch
 
   /// The status of a run, where a miss is a failure if the anomaly was too rare.
   RunStatus StatusOf(const NightRun& run) const;
@@ -56,13 +59,14 @@ struct RunGroup {
   }
 };
 
-/// A test that failed in this night or in the earlier one.
+/// A finding that a test has shown tonight, or that was still open after the earlier night.
 struct TestChange {
   std::string change;  // "new", "fixed", "still failing", "not seen" or "not judged"
   std::string test;
   std::string before, now;  // "2 of 3 failed: stale-read"
   std::string differences;  // "arguments: --rate 100 → --rate 200"; "": it is the same test
-  std::string history;      // "It has failed since build 9c0d1e2 …"
+  std::string history;      // "First seen on …"
+  std::string finding;      // "lost write"
 };
 
 /// Points into the night, which must outlive it.
@@ -75,10 +79,12 @@ struct NightDigest {
   bool incomplete = false;  // runs are missing, and the budget is no excuse
   bool faultless = false;   // a search was to inject faults, and none took effect
   int exit_code = 0;        // as of one run: 1 outranks 255, which outranks 2
+  NightGaps gaps;
   std::string title, headline;
   std::string calm_failure;  // CalmFailureWords of the worst such finding of `cleave explore`
   std::string against;  // when the earlier night started; "" without one
   std::vector<TestChange> changes;
+  std::vector<NightFinding> findings;
 
   size_t Count(RunStatus status) const;
   std::vector<TestedBuild> Builds() const;

@@ -74,8 +74,15 @@ std::string IdWithOneFeature(const Sighting& one, const std::set<std::string>& a
 }
 
 /// Several runs show better than one what a bug needs.
-FaultsOfId FaultsOfFinding(const SearchFinding& finding) {
+FaultsOfId FaultsOfFinding(const SearchFinding& finding, FaultsOfId fixed) {
   constexpr size_t kMostFaultsInId = 3;
+  if (fixed) {
+    for (const Sighting& one : finding.all) {
+      const std::set<std::string> before = FaultsBeforeSighting(one);
+      std::erase_if(*fixed, [&before](const std::string& name) { return !before.contains(name); });
+    }
+    return fixed;
+  }
   if (finding.runs.size() < 2) return std::nullopt;
   std::vector<std::string> common = finding.FaultsInCommon();
   if (common.empty() && finding.RunsWithoutFaults() == 0) return std::nullopt;
@@ -84,8 +91,9 @@ FaultsOfId FaultsOfFinding(const SearchFinding& finding) {
   return std::nullopt;
 }
 
-void AddIdsOfFinding(const std::set<std::string>& alone, SearchFinding* finding) {
-  const FaultsOfId faults = FaultsOfFinding(*finding);
+void AddIdsOfFinding(const std::set<std::string>& alone, const FaultsOfId& fixed,
+                     SearchFinding* finding) {
+  const FaultsOfId faults = FaultsOfFinding(*finding, fixed);
   for (const Sighting& one : finding->all) {
     const std::string own = FindingId(*one.run, *one.anomaly, faults);
     const std::string simplest = IdWithOneFeature(one, alone);
@@ -186,8 +194,8 @@ bool SearchFinding::ShrunkIn(const NightRun& run) const {
   });
 }
 
-std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs,
-                                            bool accepted) {
+std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs, bool accepted,
+                                            const FaultsOfId& fixed) {
   const std::vector<Sighting> blamed = BlamedIn(runs, accepted);
   std::set<std::string> alone;
   for (const auto& [run, seen] : blamed) {
@@ -211,7 +219,7 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
     };
     if (std::ranges::none_of(finding.sightings, same)) finding.sightings.push_back(one);
   }
-  for (SearchFinding& finding : findings) AddIdsOfFinding(alone, &finding);
+  for (SearchFinding& finding : findings) AddIdsOfFinding(alone, fixed, &finding);
   std::ranges::stable_sort(findings, {}, &SearchFinding::severity);
   return findings;
 }

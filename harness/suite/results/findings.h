@@ -45,9 +45,10 @@ struct SearchFinding {
 };
 
 /// The findings of those runs that have failed with an anomaly, the worst first. They are made of
-/// the anomalies without a ticket, or of those with one if `accepted`.
+/// the anomalies without a ticket, or of those with one if `accepted`. With `fixed`, their ids name
+/// no other faults than these.
 std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs,
-                                            bool accepted = false);
+                                            bool accepted = false, const FaultsOfId& fixed = {});
 
 /// Says that the store fails without any fault, and how a search can look beyond that. "" if a
 /// fault came before the finding in each of its runs.

@@ -7,6 +7,8 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "harness/base/json_at.h"
+
 namespace cleave {
 namespace {
 
@@ -117,12 +119,14 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
   if (!attempt.unchecked.empty()) json["unchecked"] = attempt.unchecked;
   if (!attempt.missing.empty()) json["missing"] = attempt.missing;
   if (!attempt.effort.is_null()) json["effort"] = attempt.effort;
+  if (attempt.left_out) json["left_out"] = ToJson(*attempt.left_out);
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
     if (!seen.log_line.empty()) anomalies.back()["log_line"] = seen.log_line;
     if (!seen.ticket.empty()) anomalies.back()["ticket"] = seen.ticket;
     if (!seen.bug.id.empty()) BugMembers(seen.bug, Into(anomalies.back()["bug"]));
+    if (!seen.bug.by_design.empty()) anomalies.back()["bug"]["by_design"] = seen.bug.by_design;
     if (!seen.needs.is_null()) anomalies.back()["needs"] = seen.needs;
     if (seen.number > 0) anomalies.back()["number"] = seen.number;
     if (!seen.features.empty()) anomalies.back()["needed-features"] = seen.features;
@@ -139,6 +143,7 @@ RunAttempt AttemptFromJson(const Json& json) {
   if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
   attempt.unchecked = json.value("unchecked", Json::array());
   attempt.effort = json.value("effort", Json());
+  attempt.left_out = OmissionsFromJson(At(json, "left_out"));
   attempt.missing = json.value("missing", "");
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
@@ -147,6 +152,7 @@ RunAttempt AttemptFromJson(const Json& json) {
     attempt.anomalies.back().number = seen.value("number", size_t{0});
     attempt.anomalies.back().ticket = seen.value("ticket", "");
     if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
+    attempt.anomalies.back().bug.by_design = TextAt(At(seen, "bug"), "by_design");
     attempt.anomalies.back().features = NeededFeaturesAt(seen, attempt.anomalies.back().kind);
   }
   // Nights are downloaded, and a merge writes to this path.
@@ -198,9 +204,14 @@ Json ToJson(const Night& night) {
   for (const NightTest& test : night.tests) {
     TestMembers(test, Into(tests.emplace_back()));
     if (test.explore.budget > 0) ExplorationMembers(test.explore, Into(tests.back()["explore"]));
+    if (!test.explore.impossible.empty())
+      tests.back()["explore"]["impossible"] = ToJson(test.explore.impossible);
+    if (!test.known.empty()) tests.back()["known"] = test.known;
+    if (!test.fault.empty()) tests.back()["fault"] = test.fault;
     if (!test.explore.shrinks) tests.back()["explore"]["shrinks"] = false;
     if (night.past.contains(test.name)) tests.back()["past"] = ToJson(night.past.at(test.name));
   }
+  if (!night.commits.empty()) json["commits"] = ToJson(night.commits);
   return json;
 }
 
@@ -208,6 +219,8 @@ Json ToJson(const NightRun& run) {
   Json json = {{"status", StatusName(run.status)}};
   RunMembers(run, Into(json));
   AddAttempt(run.first, json);
+  if (!run.known.empty()) json["known"] = run.known;
+  if (run.keeps_going) json["keep_going"] = true;
   if (run.alone) AddAttempt(*run.alone, json["alone"]);
   if (run.explored.spent > 0) ExploredMembers(run.explored, Into(json["explored"]));
   if (run.explored.spent > 0) json["explored"]["pace"] = run.explored.pace;
@@ -224,11 +237,16 @@ Night NightFromJson(const Json& json) {
   if (night.shard < 1 || night.shard > night.shards || night.shards > kMostShards) {
     throw std::runtime_error("there is no such shard");
   }
+  night.commits = CommitLogFromJson(At(json, "commits"));
   for (const Json& test : json.at("tests")) {
     TestMembers(night.tests.emplace_back(), OutOf(test));
     if (test.contains("past"))
       night.past[night.tests.back().name] = TestPastFromJson(test.at("past"));
+    if (test.contains("known")) test.at("known").get_to(night.tests.back().known);
+    night.tests.back().fault = TextAt(test, "fault");
     if (!test.contains("explore")) continue;
+    night.tests.back().explore.impossible =
+        MissingFaultsFromJson(At(test.at("explore"), "impossible"));
     ExplorationMembers(night.tests.back().explore, OutOf(test.at("explore")));
     night.tests.back().explore.shrinks = test.at("explore").value("shrinks", true);
   }
@@ -246,6 +264,8 @@ NightRun NightRunFromJson(const Json& json) {
     throw std::runtime_error("the run has not passed, but has no cause");
   }
   run.first = AttemptFromJson(json);
+  if (json.contains("known")) json.at("known").get_to(run.known);
+  run.keeps_going = At(json, "keep_going") == true;
   if (json.contains("alone")) run.alone = AttemptFromJson(json.at("alone"));
   if (!json.contains("explored")) return run;
   ExploredMembers(run.explored, OutOf(json.at("explored")));

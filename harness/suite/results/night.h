@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/suite/results/omissions.h"
 #include "harness/suite/results/test_past.h"
 
 namespace cleave {
@@ -18,6 +19,7 @@ struct PublishedBug {
   std::string id = {};  // "etcd-watch-misses-delete"; "": none
   std::string title = {};
   std::string link = {};  // a URL, or a page among Cleave's files
+  std::string by_design = {};  // how to test the real promise; "" unless the vendor documents it
 };
 
 struct SeenAnomaly {
@@ -32,6 +34,7 @@ struct SeenAnomaly {
   std::string explanation = {};  // only for the signatures of known bugs; a night does not store it
   Json needs = nullptr;          // see judge/needs.h; null for the runs of older releases
   size_t number = 0;  // among the anomalies of results.json, from 1; 0: the night did not store it
+  std::vector<std::string> broken = {};  // the levels that its check has refuted; not stored either
 };
 
 /// The "needed-features" of an anomaly in a night, or of its detail in results.json. Files of
@@ -58,6 +61,7 @@ struct RunAttempt {
   Json unchecked = Json::array();  // as in results.json
   std::string missing = {};        // as in test.json
   Json effort = nullptr;           // as in results.json
+  std::optional<Omissions> left_out = {};
 };
 
 /// What a run means for the night, from best to worst.
@@ -94,6 +98,7 @@ struct Exploration {
   /// Each "DIMENSION=VALUE", such as "workload=set", with the reason if it is left out.
   std::map<std::string, std::string> space = {};
   bool shrinks = true;  // false with --shrink-budget 0
+  std::vector<MissingFault> impossible = {};
 };
 
 struct NightRun {
@@ -107,6 +112,9 @@ struct NightRun {
   RunAttempt first;
   std::optional<RunAttempt> alone;  // the repetition after "did not recover" on a busy machine
   ExploredRun explored = {};
+  std::vector<std::string> known =
+      {};                    // those of NightTest::known that accept one of its anomalies
+  bool keeps_going = false;  // the suite has added --keep-going
 };
 
 struct NightTest {
@@ -117,6 +125,8 @@ struct NightTest {
   double at_least = 0;          // the share of runs that must show `expect`; one always must
   std::vector<uint64_t> seeds;  // of all shards
   Exploration explore = {};     // it counts its seeds up from the only one
+  std::vector<std::string> known = {};  // its entries of "known": "DB-12 (lost, stale)"
+  std::string fault = {};               // of --nemesis, if it names only one
 };
 
 inline constexpr uint32_t kMostShards = 10'000;
@@ -133,6 +143,7 @@ struct Night {
   std::vector<NightRun> runs;
   std::vector<std::string> problems;  // of the night as a whole, such as a missing shard
   std::map<std::string, TestPast> past = {};  // of each test, from the night of --against
+  CommitLog commits = {};
 };
 
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.

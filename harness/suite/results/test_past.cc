@@ -1,85 +1,80 @@
 // See test_past.h.
 #include "harness/suite/results/test_past.h"
 
-#include <cmath>
-
 #include "harness/base/json_at.h"
 
 namespace cleave {
 namespace {
 
-void PastMembers(auto& past, const auto& visit) {
-  visit("passed", past.passed);
-  visit("broke", past.broke);
-  visit("same_build", past.same_build);
-  visit("unfixed", past.unfixed);
+Json JsonOfTestNight(const TestNight& night) {
+  return {{"start", night.start},
+          {"build", ToJson(night.build)},
+          {"failures", night.failures},
+          {"decided", night.decided}};
+}
+
+TestNight TestNightFromJson(const Json& json) {
+  return {TextAt(json, "start"), TestedBuildFromJson(At(json, "build")), CountAt(json, "failures"),
+          CountAt(json, "decided")};
+}
+
+void FindingMembers(auto& finding, const auto& visit) {
+  visit("name", finding.name);
+  visit("faults", finding.faults);
+  visit("accepted", finding.accepted);
+  visit("flaky", finding.flaky);
+  visit("runs_before", finding.runs_before);
+  visit("earlier", finding.earlier);
+  visit("runs_after", finding.runs_after);
+  visit("fixed", finding.fixed);
 }
 
 }  // namespace
 
-std::string TestNight::Words() const {
-  return build.Name().empty() ? start : "build " + build.Title() + " of " + start;
-}
-
-void TestPast::Add(const TestNight& night) {
-  constexpr size_t kRunsToForgetFailure = 100;
-  if (night.decided == 0) return;
-  const bool same = HasSameBuild(night), fails = night.failures > 0, failed = !broke.start.empty();
-  const bool fixed = failed && !fails && IsFixedBy(night);
-  if (fails != failed) flaky = flaky || same || (fails && unfixed.failures > 0);
-  if (fails && unfixed.failures == 0)
-    unfixed = {night.start, night.build, 0, same ? same_build.decided : 0};
-  unfixed.failures += night.failures;
-  unfixed.decided += night.decided;
-  if (fixed || (!fails && unfixed.decided > kRunsToForgetFailure * unfixed.failures)) {
-    unfixed = {};
-    flaky = false;
-  }
-  if (!fails) passed = night;
-  if (fails != failed) broke = fails ? night : TestNight();
-
-  TestNight sum = night;
-  if (same) {
-    sum.start = same_build.start;
-    sum.build.Add(same_build.build);
-    sum.failures += same_build.failures;
-    sum.decided += same_build.decided;
-  }
-  same_build = std::move(sum);
-}
-
-bool TestPast::HasSameBuild(const TestNight& night) const {
-  return !same_build.build.parts.empty() && !night.build.parts.empty() &&
-         ChangedParts(same_build.build, night.build).empty();
-}
-
-bool TestPast::IsFixedBy(const TestNight& night) const {
-  constexpr double kMostLuck = 0.1;
-  if (unfixed.failures == 0 || ChangedParts(same_build.build, night.build).empty()) return false;
-  const double rate = static_cast<double>(unfixed.failures) / static_cast<double>(unfixed.decided);
-  return std::pow(1 - rate, night.decided) <= kMostLuck;
-}
-
 Json ToJson(const TestPast& past) {
-  Json json = {{"flaky", past.flaky}};
-  PastMembers(past, [&json](const char* name, const TestNight& night) {
-    if (night.start.empty()) return;
-    json[name] = {{"start", night.start},
-                  {"build", ToJson(night.build)},
-                  {"failures", night.failures},
-                  {"decided", night.decided}};
-  });
+  Json json = {{"flaky", false},
+               {"args", past.arguments},
+               {"same_build", JsonOfTestNight(past.latest)},
+               {"passed", JsonOfTestNight(past.whole)},
+               {"faults", past.whole_faults},
+               {"findings", Json::object()}};
+  for (const auto& [stem, finding] : past.findings) {
+    Json& stored = json["findings"][stem];
+    FindingMembers(finding,
+                   [&stored](const char* name, const auto& value) { stored[name] = value; });
+    stored["seen"] = JsonOfTestNight(finding.seen);
+    stored["last_build"] = ToJson(finding.last_build);
+    stored["began"] = ToJson(finding.began);
+    stored["ended"] = ToJson(finding.ended);
+    if (finding.fixed) continue;
+    // summary.json has always had these three keys, which speak of the whole test.
+    if (finding.flaky) json["flaky"] = true;
+    if (!json.contains("broke") || finding.seen.start < TextAt(json["broke"], "start")) {
+      json["broke"] = JsonOfTestNight(finding.seen);
+      json["unfixed"] = JsonOfTestNight(finding.seen);
+    }
+  }
   return json;
 }
 
 TestPast TestPastFromJson(const Json& json) {
-  TestPast past;
-  past.flaky = At(json, "flaky") == true;
-  PastMembers(past, [&json](const char* name, TestNight& night) {
-    const Json& stored = At(json, name);
-    night = {TextAt(stored, "start"), TestedBuildFromJson(At(stored, "build")),
-             CountAt(stored, "failures"), CountAt(stored, "decided")};
-  });
+  TestPast past = {TextAt(json, "args"), TestNightFromJson(At(json, "same_build")),
+                   TestNightFromJson(At(json, "passed"))};
+  if (!json.contains("findings")) {
+    past.failed_since = TestNightFromJson(At(json, "unfixed"));
+    return past;
+  }
+  json.at("faults").get_to(past.whole_faults);
+  for (const auto& one : json.at("findings").items()) {
+    const Json& stored = one.value();
+    FindingPast& finding = past.findings[one.key()];
+    FindingMembers(finding,
+                   [&stored](const char* name, auto& value) { stored.at(name).get_to(value); });
+    finding.seen = TestNightFromJson(stored.at("seen"));
+    finding.last_build = TestedBuildFromJson(stored.at("last_build"));
+    finding.began = BuildRangeFromJson(stored.at("began"));
+    finding.ended = BuildRangeFromJson(stored.at("ended"));
+  }
   return past;
 }
 

@@ -12,12 +12,6 @@ namespace {
 
 constexpr size_t kDigitsOfName = 8, kDigitsOfPart = 12, kMostParts = 100;
 
-/// Files outside the project may lie elsewhere on the next machine.
-std::string NameOfPart(const std::filesystem::path& file, const std::filesystem::path& project) {
-  const std::string inside = file.lexically_relative(project);
-  return inside.empty() || inside.starts_with("..") ? file.filename().string() : inside;
-}
-
 /// FNV-1a, which is the same in every build of Cleave.
 std::string SumOfHashes(const std::string& one, const std::string& other) {
   uint64_t sum = 0xcbf29ce484222325;
@@ -50,6 +44,15 @@ std::map<std::string, std::string> HashesByName(const Json& build, const std::st
 }
 
 }  // namespace
+
+std::string NameOfPart(const std::filesystem::path& file, const std::filesystem::path& project) {
+  const std::string inside = file.lexically_relative(project);
+  return inside.empty() || inside.starts_with("..") ? file.filename().string() : inside;
+}
+
+bool TestedBuild::Has(const std::string& name) const {
+  return parts.contains(name) || parts.contains(name.substr(0, name.find('/') + 1));
+}
 
 void TestedBuild::Add(const TestedBuild& other) {
   if (Name().empty()) {

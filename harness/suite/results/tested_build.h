@@ -2,6 +2,7 @@
 // merges and the loss of the runs' directories.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <set>
 #include <string>
@@ -21,6 +22,8 @@ struct TestedBuild {
 
   /// Adds the parts of another run. The first run names the build.
   void Add(const TestedBuild& other);
+  /// Whether this file is among its parts, or lies in a folder that is.
+  bool Has(const std::string& name) const;
   /// The short commit, or else the short fingerprint; "" if neither is known.
   std::string Name() const;
   /// The same, with the commit's subject: 9c0d1e2 (Skip the sync).
@@ -30,6 +33,9 @@ struct TestedBuild {
 /// The parts that both have seen, but never alike. Runs load different modules, and a search tries
 /// several releases, so a part that only one has seen is no evidence.
 std::vector<std::string> ChangedParts(const TestedBuild& before, const TestedBuild& now);
+
+/// `project` is the folder of the target file. A file outside it may lie elsewhere next time.
+std::string NameOfPart(const std::filesystem::path& file, const std::filesystem::path& project);
 
 /// Reads a run's test.json.
 TestedBuild BuildOfTest(const Json& test);

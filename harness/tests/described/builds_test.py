@@ -334,9 +334,53 @@ class SuiteBuilds(BuildCase):
             self.cleave(code, "suite", "merge", f"{night}-1", f"{night}-2", "--output", night,
                         *against)
         self.assertRegex((self.folder / "1/summary.md").read_text(),
-                         r"(?s)\(bin/kvd\).*since build \w{8} \(Make it broken\).*Make it fixed")
+                         r"changed the tested files: \w{8} Make it broken \(bin/kvd\)")
         self.assertRegex((self.folder / "2/summary.md").read_text(),
-                         r"(?s)\| fixed \|.*Make it improved.*since build \w{8} \(Make it broken")
+                         r"Not seen in 2 runs since .*Make it improved")
+
+    def test_a_history_names_the_commit_of_a_setting_and_survives_a_damaged_night(self):
+        git = self.git()
+        self.build("bin", '$(cat "${0%/*}/../settings")')
+        self.write("settings", "fixed")
+        self.suite(0, "--history", "nights")
+        (self.folder / "nights/9999").mkdir()
+        self.write("nights/9999/night.json.new", "")
+        for name, text in [("README", "a"), ("settings", "broken"), ("LICENSE", "b")]:
+            self.write(name, text)
+            subprocess.check_call([*git, "add", name])
+            subprocess.check_call([*git, "commit", "-qm", f"Write {name}"])
+        self.assertIn("leaving out a night", self.suite(1, "--history", "nights"))
+        for page in "trend.html", "latest/summary.md":
+            self.assertRegex((self.folder / "nights" / page).read_text(),
+                             r"\(3 commits\).*One commit changed the tested files: \w+ Write settings")
+        self.assertIn("2 nights", self.cleave(0, "trend", *(self.folder / "nights").iterdir()))
+        self.suite(254, "--history", "nights", "--output", "other")
+
+    def test_an_accepted_anomaly_does_not_end_its_run(self):
+        self.build("bin", "broken")
+        row = {"name": "kv", "args": ["kv.json", "--bin", "bin", *CALM, "--rate", "20"]}
+        self.write("nightly.json", {"tests": [row]})
+        self.suite(1, "--output", "out")
+        self.write("nightly.json", {"tests": [row], "known": [
+            {"anomaly": ["stale-read", "lost"], "ticket": "A"}, {"anomaly": "G2", "ticket": "B"}]})
+        said = self.suite(0, "--output", "out")
+        self.assertIn("no run needed it: B (G2).", said)
+        run = json.loads((self.folder / "out/summary.json").read_text())["runs"][0]
+        self.assertFalse(run["left_out"]["cut_short"])
+        self.assertGreaterEqual(run["ok"], 40)
+
+    def test_a_fault_that_the_machine_lacks_is_named_and_may_be_required(self):
+        self.write("nightly.json", {"tests": [{"name": "kv", "args": [
+            "kv.json", "--bin", "bin", "--nemesis", "crash", "--time-limit", "4s", "--rate", "20",
+            "--concurrency", "1"]}]})
+        hidden = ["unshare", "-Urm", "sh", "-c", 'mount --bind /dev/null /dev/fuse; exec "$@"', "-"]
+        for no_skip, status in ("", "valid"), ("1", "unknown"):
+            done = subprocess.run([*hidden, CLEAVE, "suite", "nightly.json", "--json"], text=True,
+                                  cwd=self.folder, capture_output=True,
+                                  env=os.environ | {"CLEAVE_NO_SKIP": no_skip})
+            result = json.loads(done.stdout)
+            self.assertEqual(result["status"], status, done.stderr)
+            self.assertIn("Left out: power-loss, because this machine lacks FUSE", result["message"])
 
     def test_changed_settings_or_another_commit_get_no_old_results(self):
         git = self.git()

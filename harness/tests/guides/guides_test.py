@@ -32,7 +32,7 @@ BY_CHANCE = [r"(  (?!stats)\S+: (?:valid|invalid|vacuous|unknown) \().*",
              r"(    \S+: ).*", r"()  (?:stale-read|lost): The .*", r"(  \S+: )[A-Z].*",
              r"()  \S+ operations met .*", r"(INVALID: )(?:A read |\d+ of \d+ written).*"]
 # These pages show what a screen shows. A terminal without a size gets the output of a pipe.
-ON_SCREEN = sys.argv[2:3] and Path(sys.argv[2]).name in ("README.md", "tutorial.md")
+ON_SCREEN = sys.argv[2:3] and Path(sys.argv[2]).name in ("README.md", "tutorial.md", "ci.md")
 
 
 def skip(reason):

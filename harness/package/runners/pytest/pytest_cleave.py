@@ -15,13 +15,14 @@ import os
 import shutil
 import subprocess
 import tempfile
+import warnings
 from typing import Any, Iterator
 
 import pytest
 
 # The option that keeps the files of each command apart from those of other tests.
 _FOLDER_OPTIONS = {"test": "--store", "explore": "--store", "replay": "--output",
-                   "check": "--directory"}
+                   "check": "--directory", "suite": "--output"}
 _CLEAN_UP_SECONDS = 30
 
 
@@ -52,7 +53,7 @@ class Cleave:
         self.disposable: list[str] = []
 
     def __call__(self, command: str, *arguments: object, expect: str = "valid") -> dict[str, Any]:
-        """Runs test, explore, replay or check, and returns the result of --json.
+        """Runs test, explore, suite, replay or check, and returns the result of --json.
 
         The test fails unless the status is `expect`. A test that fails for any reason keeps the
         files of its runs.
@@ -76,6 +77,8 @@ class Cleave:
             _skip(result["message"])
         if result["status"] != expect or (expect == "valid" and code != 0):
             pytest.fail(f"cleave exited with {code}: {result['message']}", pytrace=False)
+        if result.get("left_out", {}).get("impossible"):
+            warnings.warn(result["message"], stacklevel=2)
         self.disposable.append(folder)
         return result
 

@@ -21,11 +21,14 @@ import (
 type Result struct {
 	Status, Message, Report, Directory string
 	Anomalies                          []struct{ Name, Kind, Explanation string }
+	// LeftOut has the requested faults that this machine cannot inject.
+	LeftOut struct{ Impossible []struct{ Fault, Cause string } } `json:"left_out"`
 }
 
 // The option that keeps the files of each command apart from those of other tests.
 var folderOptions = map[string]string{
-	"test": "--store", "explore": "--store", "replay": "--output", "check": "--directory"}
+	"test": "--store", "explore": "--store", "replay": "--output", "check": "--directory",
+	"suite": "--output"}
 
 func skip(t testing.TB, reason string) {
 	t.Helper()
@@ -59,8 +62,8 @@ func Valid(t testing.TB, command string, arguments ...string) Result {
 	return result
 }
 
-// Run runs test, explore, replay or check. It skips the test if this machine cannot run it. The
-// files of the run are kept if the test fails. `go test` never caches a package that calls it.
+// Run runs test, explore, suite, replay or check. It skips the test if this machine cannot run it.
+// The files of the run are kept if the test fails. `go test` never caches a package that calls it.
 func Run(t testing.TB, command string, arguments ...string) Result {
 	t.Helper()
 	preventCaching(t)
@@ -103,6 +106,9 @@ func Run(t testing.TB, command string, arguments ...string) Result {
 		}
 		if result.Status == "unsupported" {
 			skip(t, result.Message)
+		}
+		if result.Status == "valid" && len(result.LeftOut.Impossible) > 0 {
+			t.Log(result.Message)
 		}
 		if result.Status != "valid" || err == nil && !results.More() {
 			return result

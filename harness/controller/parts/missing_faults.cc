@@ -1,0 +1,66 @@
+// Writes the faults that a run would have injected on another machine into test.json, as
+// "missing_faults". A fault that was named by itself is no such fault, because it refuses the run.
+#include "harness/controller/doctor/mechanisms.h"
+#include "harness/controller/parts/parts.h"
+#include "harness/controller/running/remote_plan.h"
+#include "harness/run/logins/secrets.h"
+#include "harness/run/record/record_part.h"
+#include "harness/run/request/run_place.h"
+#include "harness/suite/results/omissions.h"
+#include "nemesis/package.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+class MissingFaultsPart : public RecordPart {
+ public:
+  explicit MissingFaultsPart(std::vector<MissingFault> faults) : faults_(std::move(faults)) {}
+  void AddTo(Json* test) override { (*test)["missing_faults"] = ToJson(faults_); }
+
+ private:
+  std::vector<MissingFault> faults_;
+};
+
+std::string WhyFaultIsMissing(const LiveRun& run, const FaultInfo& fault) {
+  const Plan& plan = run.plan;
+  if (IsLocal(plan.options)) {
+    const std::string why = WhyImpossible(fault);
+    return why.empty() ? "" : LackOfMachine(why);
+  }
+  if (run.remote == nullptr) return "it needs the store's machines (--cluster)";
+  const auto refused = plan.way_back.refused.find(fault.name);
+  std::string why = refused != plan.way_back.refused.end() ? refused->second
+                                                           : WhyImpossibleOn(*run.remote, fault);
+  if (why.empty()) why = "it could harm the running store";
+  return Redact(why.substr(0, why.find('\n')));
+}
+
+}  // namespace
+
+void SetUpMissingFaults(const LiveRun& run) {
+  const TestOptions& options = run.plan.options;
+  std::vector<MissingFault> faults;
+  for (const std::string& name : ExpandPackages(options.packages, options.nodes)) {
+    const FaultInfo* const fault = FindFault(name);
+    if (fault == nullptr || std::ranges::count(options.nemesis, name) > 0) continue;
+    const std::string why = WhyFaultIsMissing(run, *fault);
+    if (!why.empty()) faults.push_back({name, why, MustNotSkip()});
+  }
+  // These take power losses as one of their means, and otherwise only kill.
+  const auto does_less = [](const std::string& word) {
+    const FaultInfo* const row = ResolveFault(word);
+    return row != nullptr &&
+           (row->Has(kSendsRequests) || (row->Has(kHasFallback) && !row->also_needs.empty()));
+  };
+  const FaultInfo& power = *FindFault("power-loss");
+  if (IsLocal(options) && std::ranges::any_of(options.nemesis, does_less) &&
+      std::ranges::count(faults, power.name, &MissingFault::fault) == 0) {
+    if (const std::string why = WhyFaultIsMissing(run, power); !why.empty())
+      faults.push_back({power.name, why});
+  }
+  if (faults.empty()) return;
+  run.setup.parts.push_back(std::make_shared<MissingFaultsPart>(std::move(faults)));
+}
+
+}  // namespace cleave

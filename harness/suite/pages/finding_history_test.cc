@@ -1,0 +1,197 @@
+// Plays nights one after the other, and tests what they say of each finding.
+#include <gmock/gmock.h>
+
+#include <bit>
+#include <regex>
+
+#include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/trend_grid.h"
+#include "harness/suite/results/changes.h"
+#include "harness/suite/results/sample_night_test.h"
+
+namespace cleave {
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+/// The commits a to f follow each other. Only b and e change kv.py.
+CommitLog SampleCommits() {
+  CommitLog log;
+  for (char commit = 'a'; commit <= 'f'; ++commit) {
+    log[std::string(kDigitsOfLoggedCommit, commit)] = {
+        std::string("Change ") + commit,
+        {std::string(kDigitsOfLoggedCommit, static_cast<char>(commit - 1))},
+        {commit == 'b' || commit == 'e' ? "kv.py" : "LICENSE"}};
+  }
+  return log;
+}
+
+/// A night for each pair of a commit and its tests, in the notation of SampleNight. Each is compared
+/// with the one before it, through their files. All runs go to their end, and have kills.
+std::vector<Night> Played(const std::vector<std::pair<char, std::vector<std::string>>>& days) {
+  std::vector<Night> nights;
+  for (const auto& [commit, tests] : days) {
+    Night night = SampleNight(tests);
+    night.started = "2026-11-0" + std::to_string(nights.size() + 1) + "T01:17:00.000Z";
+    night.commits = SampleCommits();
+    const std::string hash = commit < 'b' ? "1" : commit < 'e' ? "2" : "3";
+    for (NightRun& run : night.runs) {
+      run.first.build = {"f", std::string(40, commit), "", false, {{"kv.py", {hash}}}};
+      run.first.left_out = Omissions{.struck = {"kill"}};
+      run = NightRunFromJson(ToJson(run));
+    }
+    if (!nights.empty()) night.past = PastAfter(nights.back());
+    nights.push_back(NightFromJson(ToJson(night)));
+    nights.back().runs = night.runs;
+  }
+  return nights;
+}
+
+NightDigest LastDigest(const std::vector<Night>& nights) {
+  return DigestNight(nights.back(), &nights[nights.size() - 2]);
+}
+
+/// "t0 lost: new. First seen …"
+std::vector<std::string> LastChanges(const std::vector<Night>& nights) {
+  std::vector<std::string> changes;
+  for (const TestChange& one : LastDigest(nights).changes)
+    changes.push_back(one.test + " " + one.finding + ": " + one.change + ". " + one.history);
+  return changes;
+}
+
+TEST(FindingHistory, ANewFindingNamesTheRangeAndOnlyTheCommitsOfTestedFiles) {
+  const std::string history =
+      "First seen on 2026-11-02 01:17 UTC, in aaaaaaaa..dddddddd (3 commits), after 2 runs without "
+      "it. One commit changed the tested files: bbbbbbbb Change b (kv.py).";
+  const std::vector<Night> nights = Played({{'a', {"pp"}}, {'d', {"gg"}}});
+  EXPECT_THAT(LastChanges(nights), ElementsAre("t0 lost: new. " + history));
+  for (const auto render : {NightPage, NightJUnit, NightMarkdown, NightJson})
+    EXPECT_THAT(render(LastDigest(nights)), HasSubstr(history));
+  EXPECT_THAT(
+      LastChanges(Played({{'a', {"pp"}}, {'d', {"gg"}}, {'e', {"gg"}}, {'f', {"gg"}}})),
+      ElementsAre("t0 lost: still failing. " + history + " It has shown in 6 of 6 runs so far."));
+}
+
+TEST(FindingHistory, AShallowCheckoutGivesTheRangeAndBlamesNoCommit) {
+  std::vector<Night> nights = Played({{'a', {"p"}}, {'e', {"g"}}});
+  std::erase_if(nights[1].commits, [](const auto& one) { return one.first[0] != 'e'; });
+  EXPECT_THAT(LastChanges(nights),
+              ElementsAre(AllOf(HasSubstr("aaaaaaaa..eeeeeeee, after"),
+                                HasSubstr("Changed: kv.py."), Not(HasSubstr("Change e")))));
+}
+
+TEST(FindingHistory, AnotherBugIsNewAlthoughTheTestFailedBefore) {
+  EXPECT_THAT(LastChanges(Played({{'a', {"ggg"}}, {'b', {"fff"}}})),
+              ElementsAre(HasSubstr("stale-read: new"), HasSubstr("lost: fixed")));
+}
+
+TEST(FindingHistory, RunsThatStoppedEarlyShowNoFix) {
+  std::vector<Night> nights = Played({{'a', {"ggg"}}, {'b', {"fff"}}});
+  for (NightRun& run : nights[1].runs) run.first.left_out = Omissions{.cut_short = true};
+  EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("new"), HasSubstr("lost: not judged")));
+}
+
+TEST(FindingHistory, RunsWithoutTheFaultOfAFindingShowNoFix) {
+  std::vector<Night> nights = Played({{'a', {"ggg"}}, {'b', {"ppp"}}});
+  for (NightRun& run : nights[0].runs) {
+    run.first.anomalies = {{"lost", "lost write", "It is gone."}};
+    run.first.anomalies[0].needs = {{"faults", {"power-loss:all"}}};
+  }
+  EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("lost write: not judged")));
+}
+
+TEST(FindingHistory, OneFailureAndOnePassAreNoFixButLaterNightsAddUp) {
+  EXPECT_THAT(LastChanges(Played({{'a', {"f"}}, {'b', {"p"}}})),
+              ElementsAre(HasSubstr(
+                  "Not seen in 1 run since aaaaaaaa..bbbbbbbb (1 commit), which is too few")));
+  EXPECT_THAT(LastChanges(Played({{'a', {"ff"}}, {'b', {"pp"}}})),
+              ElementsAre(HasSubstr("not seen")));
+  EXPECT_THAT(LastChanges(Played({{'a', {"ff"}}, {'b', {"pp"}}, {'c', {"pp"}}})),
+              ElementsAre(HasSubstr("4 runs since aaaaaaaa..bbbbbbbb (1 commit), against 2 of 2")));
+  EXPECT_THAT(LastChanges(Played({{'a', {"fff"}}, {'b', {"ppp"}}, {'c', {"ppp"}}})), ElementsAre());
+}
+
+TEST(FindingHistory, TheTestsOfOneStoreShowAFixTogether) {
+  const std::vector<Night> nights = Played({{'a', {"gg", "gg"}}, {'b', {"pp", "pp"}}});
+  const std::vector<NightFinding> findings = LastDigest(nights).findings;
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].Title(true), "lost: fixed (t0, t1)");
+  EXPECT_EQ(LastDigest(Played({{'a', {"gggg", "pp"}}, {'b', {"pppp", "pg"}}})).changes[1].change,
+            "not seen");
+}
+
+TEST(FindingHistory, OnlyOneBuildThatPassesAndFailsIsFlaky) {
+  EXPECT_THAT(LastChanges(Played({{'b', {"pp"}}, {'b', {"pf"}}})), ElementsAre(HasSubstr("flaky")));
+  EXPECT_THAT(LastChanges(Played({{'b', {"pp"}}, {'c', {"ff"}}})),
+              ElementsAre(AllOf(HasSubstr("No file that the test is known to use"),
+                                Not(HasSubstr("flaky")))));
+  EXPECT_THAT(LastChanges(Played({{'b', {"ffff"}}, {'c', {"pppp"}}})),
+              ElementsAre(HasSubstr("No tested file has changed")));
+}
+
+TEST(FindingHistory, ARareFindingIsNotBlamedOnTheNextCommit) {
+  EXPECT_THAT(LastChanges(Played({{'a', {"ppp"}}, {'b', {"pfp"}}})),
+              ElementsAre(HasSubstr("so it may be older")));
+  EXPECT_THAT(LastChanges(Played({{'a', {"pfp"}}, {'b', {"ppp"}}, {'e', {"ppf"}}})),
+              ElementsAre("t0 stale-read: still failing. First seen on 2026-11-01 01:17 UTC, with "
+                          "build aaaaaaaa. It has shown in 2 of 9 runs so far."));
+}
+
+TEST(FindingHistory, AnUnknownBuildIsNeverFixed) {
+  const std::vector<Night> nights = {SampleNight({"ffff"}), Played({{'a', {"pppp"}}})[0]};
+  EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("The builds are not known")));
+}
+
+TEST(FindingHistory, ATestWithoutAVerdictOrWithoutItsTicketSaysSo) {
+  EXPECT_THAT(LastChanges(Played({{'a', {"kk", "ff", "ff"}}, {'b', {"kf", "pe"}}})),
+              ElementsAre(HasSubstr("t0 stale-read: new"), HasSubstr("t1 stale-read: not judged"),
+                          HasSubstr("t2 stale-read: not judged")));
+}
+
+TEST(FindingHistory, ThePastOfAnEarlierReleaseIsNoEvidenceForOneFinding) {
+  std::vector<Night> nights = Played({{'b', {"gg"}}, {'c', {"gg"}}});
+  nights[0].past["t0"] = TestPastFromJson(ParseJson(R"({"flaky": false,
+    "unfixed": {"start": "2026-10-30 01:17 UTC", "failures": 2, "decided": 2}})"));
+  EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("had already failed on 2026-10-30")));
+}
+
+TEST(FindingHistory, TheChanceOfASplitIsThatOfCountingAllPlacements) {
+  for (unsigned first = 1; first <= 5; ++first) {
+    for (unsigned other = 0; other <= 5; ++other) {
+      for (int failures = 1; std::cmp_less_equal(failures, first); ++failures) {
+        double all = 0, split = 0;
+        for (unsigned runs = 0; runs < 1U << (first + other); ++runs) {
+          all += std::popcount(runs) == failures;
+          split += std::popcount(runs) == failures && runs < 1U << first;
+        }
+        EXPECT_NEAR(ChanceOfSplit(failures, first, other), split / all, 1e-12);
+      }
+    }
+  }
+}
+
+TEST(FindingHistory, TheTrendHasEachFindingWithItsStateAndNamesItInTheGrid) {
+  std::vector<TrendNight> trend;
+  for (const Night& night :
+       Played({{'a', {"ppp"}}, {'c', {"ggg"}}, {'e', {"ppp"}}, {'f', {"pfp"}}}))
+    trend.push_back(TrendOf(night, ""));
+  const std::string page =
+      std::regex_replace(TrendFindings(trend) + TrendGrid(trend), std::regex("(<[^>]*>)+"), "|");
+  EXPECT_THAT(page, AllOf(HasSubstr("|lost|fixed|t0|First seen"),
+                          HasSubstr("|Not seen in 3 runs since cccccccc..eeeeeeee")));
+  EXPECT_THAT(page, HasSubstr("|stale-read|new|t0 1 of 3|"));
+  EXPECT_THAT(page, HasSubstr("|✓ 3|✕ lost 3/3|✓ 3|✕ stale-read 1/3|"));
+}
+
+TEST(FindingHistory, OneBugOfTwoTestsHasOneEntryOnTheScreen) {
+  const std::vector<Night> nights = Played({{'a', {"pp", "pp"}}, {'d', {"gg", "gg"}}});
+  const std::string screen = NightScreen(LastDigest(nights), [](const Sighting&) { return "x"; });
+  EXPECT_THAT(screen, HasSubstr("INVALID: 4 runs failed.\n  lost: new (t0 2 of 2, t1 2 of 2)\n"));
+  EXPECT_EQ(std::ranges::count(screen, '\n'), 5);
+}
+
+}  // namespace
+}  // namespace cleave
