@@ -63,14 +63,16 @@ std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, co
 /// Another failure of the run may speak for an accepted anomaly, so each is also taken alone.
 std::vector<std::string> EntriesNeeded(const Expectation& expectation, const NightRun& run) {
   std::vector<std::string> needed;
-  NightRun alone = run;
   for (const KnownFailure& entry : expectation.known) {
     Expectation only;
     only.known = {entry};
     const auto accepts = [&](const SeenAnomaly& seen) {
+      if (!seen.ticket.empty())
+        return expectation.known.size() == 1 || !TicketOf(seen, only, run).empty();
+      if (&SpeakerOf(run, seen) == &seen) return false;
+      NightRun alone = run;
       alone.first.anomalies = {seen};
-      return !TicketOf(seen, only, run).empty() ||
-             !TicketOf(alone.first.anomalies[0], only, alone).empty();
+      return !TicketOf(alone.first.anomalies[0], only, alone).empty();
     };
     if (std::ranges::any_of(run.first.anomalies, accepts)) needed.push_back(entry.Words());
   }

@@ -65,7 +65,8 @@ TEST(SearchFindings, AnomaliesOfOneFamilyAreTwoFindingsUnlessOneExplainsTheOther
 
 TEST(SearchFindings, AnIdNamesTheFaultsThatItsRunsHaveInCommon) {
   const auto ids = [](const std::vector<std::string>& one, const std::vector<std::string>& other) {
-    const Night night = SearchThatSaw({{After("stale read", one)}, {After("stale read", other)}});
+    Night night = SearchThatSaw({{After("stale read", one)}, {After("stale read", other)}});
+    night.suite = "explore-t0";
     return DigestNight(night).groups.at(0).finding.ids;
   };
   EXPECT_THAT(ids({"compact", "kill:one"}, {"kill:one", "pause"}),

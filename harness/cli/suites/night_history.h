@@ -1,5 +1,5 @@
-// A folder with one night in each subfolder, as --history keeps it. An earlier night is only a help,
-// so a damaged one gives a warning, and never keeps tonight's tests from running.
+// A folder with one night in each subfolder, as --history keeps it. An earlier night is only a
+// help, so a damaged one gives a warning, and never keeps tonight's tests from running.
 #pragma once
 
 #include <filesystem>

@@ -1,5 +1,5 @@
-// Decides whether the store's code has changed under its servers. That excuses a failure, so a write
-// counts only if a server may have met other code than the run began with.
+// Decides whether the store's code has changed under its servers. That excuses a failure, so a
+// write counts only if a server may have met other code than the run began with.
 #pragma once
 
 #include <cstdint>

@@ -29,8 +29,8 @@ CommitLog SampleCommits() {
   return log;
 }
 
-/// A night for each pair of a commit and its tests, in the notation of SampleNight. Each is compared
-/// with the one before it, through their files. All runs go to their end, and have kills.
+/// A night for each pair of a commit and its tests, in the notation of SampleNight. Each is
+/// compared with the one before it, through their files. All runs go to their end.
 std::vector<Night> Played(const std::vector<std::pair<char, std::vector<std::string>>>& days) {
   std::vector<Night> nights;
   for (const auto& [commit, tests] : days) {

@@ -1,4 +1,4 @@
-// Many nights on one static page: the findings, a grid of tests and nights, and each test's figures.
+// Many nights on one static page: the findings, a grid of tests and nights, and figures.
 #pragma once
 
 #include <array>

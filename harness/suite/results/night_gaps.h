@@ -1,4 +1,4 @@
-// What the runs of a night have left out together, so that a green night claims no more than it saw.
+// What the runs of a night have left out together, so that it claims no more than it saw.
 #pragma once
 
 #include <string>

@@ -372,7 +372,7 @@ class SuiteBuilds(BuildCase):
     def test_a_fault_that_the_machine_lacks_is_named_and_may_be_required(self):
         self.write("nightly.json", {"tests": [{"name": "kv", "args": [
             "kv.json", "--bin", "bin", "--nemesis", "crash", "--time-limit", "4s", "--rate", "20",
-            "--concurrency", "1"]}]})
+            "--concurrency", "1", "--no-audit"]}]})
         hidden = ["unshare", "-Urm", "sh", "-c", 'mount --bind /dev/null /dev/fuse; exec "$@"', "-"]
         for no_skip, status in ("", "valid"), ("1", "unknown"):
             done = subprocess.run([*hidden, CLEAVE, "suite", "nightly.json", "--json"], text=True,

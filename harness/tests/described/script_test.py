@@ -145,8 +145,8 @@ class Files(Scripted):
         self.write("store.json", scripted(f"grep -q x_ notes; {serve}"))
         self.write("suite.json", {"tests": [
             {"name": "kv", "args": "store.json --nemesis none --ops 40 --op-timeout 30s"}]})
-        self.cleave(0, "suite", "suite.json", "--output", "night")
-        self.assertIn("may test an old build", (self.folder / "night/summary.md").read_text())
+        self.cleave(0, "suite", "suite.json", "--output", "store/night")
+        self.assertIn("may test an old build", (self.folder / "store/night/summary.md").read_text())
 
     def test_what_cannot_work_with_a_script_is_refused(self):
         for words, file in [
