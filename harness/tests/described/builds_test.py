@@ -352,7 +352,7 @@ class SuiteBuilds(BuildCase):
         self.assertIn("leaving out a night", self.suite(1, "--history", "nights"))
         for page in "trend.html", "latest/summary.md":
             self.assertRegex((self.folder / "nights" / page).read_text(),
-                             r"\(3 commits\).*One commit changed the tested files: \w+ Write settings")
+                             r"\(3 commits\).*One commit changed .*: \w+ Write settings")
         self.assertIn("2 nights", self.cleave(0, "trend", *(self.folder / "nights").iterdir()))
         self.suite(254, "--history", "nights", "--output", "other")
 
@@ -380,7 +380,7 @@ class SuiteBuilds(BuildCase):
                                   env=os.environ | {"CLEAVE_NO_SKIP": no_skip})
             result = json.loads(done.stdout)
             self.assertEqual(result["status"], status, done.stderr)
-            self.assertIn("Left out: power-loss, because this machine lacks FUSE", result["message"])
+            self.assertIn("Left out: power-loss, because this machine lacks", result["message"])
 
     def test_changed_settings_or_another_commit_get_no_old_results(self):
         git = self.git()

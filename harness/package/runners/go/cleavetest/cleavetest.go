@@ -22,7 +22,9 @@ type Result struct {
 	Status, Message, Report, Directory string
 	Anomalies                          []struct{ Name, Kind, Explanation string }
 	// LeftOut has the requested faults that this machine cannot inject.
-	LeftOut struct{ Impossible []struct{ Fault, Cause string } } `json:"left_out"`
+	LeftOut struct {
+		Impossible []struct{ Fault, Cause string }
+	} `json:"left_out"`
 }
 
 // The option that keeps the files of each command apart from those of other tests.
