@@ -169,8 +169,9 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   frame.body =
       "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) +
-      "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) + ".</h1>" + gaps +
-      "</div>" + TrendFindings(nights) + kFilterOfTests +
+      "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) +
+      (last.verdict == "valid" && last.failures > 0 ? ", and each failure is accepted" : "") +
+      ".</h1>" + gaps + "</div>" + TrendFindings(nights) + kFilterOfTests +
       "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
       "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
