@@ -60,6 +60,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"automatic-keys"},
     {"changed-files"},
     {"convergence"},
+    {"damaged-nodes"},
     {"data"},
     {"environment"},
     {"functions"},

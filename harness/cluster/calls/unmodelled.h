@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <sys/syscall.h>
 
+#include <ctime>
 #include <filesystem>
 #include <mutex>
 #include <set>
@@ -29,13 +30,16 @@ class UnmodelledLog {
   explicit UnmodelledLog(const std::filesystem::path& directory)
       : directory_(Checked(open(directory.c_str(), O_PATH | O_CLOEXEC), directory)) {}
 
-  /// Appends a line at the first use of the call.
+  /// Appends a line at the first use of the call. Its "time" has nanoseconds since 1970.
   void Note(const UnmodelledCall& use) {
     const std::lock_guard lock(mutex_);
     if (!noted_.insert(use.call).second) return;
+    timespec now = {};
+    syscall(SYS_clock_gettime, CLOCK_REALTIME, &now, 0, 0, 0, kPassMark);
+    const std::string time = std::to_string(now.tv_sec * 1'000'000'000 + now.tv_nsec);
     const std::string line = std::string(R"({"version":1,"call":")") + use.call +
                              R"(","effect":")" + use.effect + R"(","excuses":)" +
-                             (use.excuses ? "true" : "false") + "}\n";
+                             (use.excuses ? "true" : "false") + R"(,"time":)" + time + "}\n";
     if (!Append(kUnmodelledFile, line)) noted_.erase(use.call);
   }
 

@@ -28,6 +28,11 @@ class Doubts : public testing::Test {
     test_.options.workload = workload;
     run_.Write("nodes/n1/private-files.json", R"({"beside-old-files": ["log"]})");
   }
+  void UseUnmodelledCallAt(const std::string& node, int64_t ms) {
+    test_.origin = 1;
+    const Json use = {{"call", "a"}, {"effect", "b"}, {"excuses", true}, {"time", ms * 1'000'000}};
+    run_.Write("nodes/" + node + "/unmodelled.jsonl", DumpJson(use));
+  }
   void UseUnmodelledCall() const {
     run_.Write("nodes/n1/unmodelled.jsonl", R"({"call": "a", "effect": "b", "excuses": true})");
   }
@@ -69,6 +74,47 @@ TEST_F(Doubts, AnUnmodelledCallExcusesNoCrashOfAnotherNode) {
   UseUnmodelledCall();
   EXPECT_EQ(Left({Found("stale-read"), Found("crashed")}), "unknown stale-read crashed");
   EXPECT_EQ(Left({Found("crashed", {}, "n2")}), "invalid crashed");
+}
+
+TEST_F(Doubts, AnUnmodelledCallExcusesOnlyWhatWasProvenAfterIt) {
+  history_ = "p0@n1: w1 ok | p0@n1: r=nil | +1000ms | p0@n1: r=nil";
+  UseUnmodelledCallAt("n1", 500);
+  EXPECT_EQ(Left({Found("stale-read", {0, 1})}), "invalid stale-read");
+  EXPECT_EQ(Left({Found("stale-read", {0, 2})}), "unknown stale-read");
+}
+
+TEST_F(Doubts, ACallAtTheLastStopExcusesOnlyACrash) {
+  history_ = R"(p0@n1: w1 ok | +1000ms | nemesis: info phase {"phase":"done","stop-ms":100})";
+  UseUnmodelledCallAt("n1", 950);
+  EXPECT_EQ(Left({Found("did-not-recover")}), "invalid did-not-recover");
+  EXPECT_EQ(Left({Found("crashed")}), "unknown crashed");
+}
+
+TEST_F(Doubts, AnUnmodelledCallExcusesTheAnswersOfOtherNodesOnlyIfItsNodeHasLed) {
+  history_ = "p0@n1: w1 ok | p1@n2: r=nil";
+  UseUnmodelledCallAt("n3", 0);
+  EXPECT_EQ(Left({Found("stale-read", {0, 1})}), "invalid stale-read");
+  EXPECT_EQ(Left({Found("did-not-recover")}), "unknown did-not-recover");
+  history_.insert(0, R"(nemesis: info leader {"node":"n3"} | )");
+  EXPECT_EQ(Left({Found("stale-read", {0, 1})}), "unknown stale-read");
+}
+
+TEST(DamagedNodes, AreListedUnlessAFinalReadShowsTheirOwnData) {
+  const auto unchecked = [](const std::string& reads) {
+    const TestRecord test;
+    const RecordedRun run = {"",
+                             ParseNotation(R"(nemesis: info leader {"node":"n1"}
+        nemesis: info start-damage {} | nemesis: info stop-damage {"evidence":{"lasting":["n2"]}}
+        nemesis: info phase {"phase":"final"} | p0@n1: r=1 | )" +
+                                           reads),
+                             test, Json()};
+    const auto result = JudgeDamagedNodes({run, test, Judges(), Judgement()});
+    return result ? result->unchecked.at(0).subject : "";
+  };
+  EXPECT_EQ(unchecked("p1@n3: r=1"), "the data of n2");
+  EXPECT_EQ(unchecked("p1@n2: r=1"), "the data of n2");
+  EXPECT_EQ(unchecked(R"(p1@n2: r=1 | nemesis: info answered-by {"node":"n2"})"), "");
+  EXPECT_EQ(unchecked(R"(nemesis: info handover {"node":"n1"} | p1@n2: r=1)"), "");
 }
 
 TEST_F(Doubts, TwoOfThemCanCoverOneResult) {

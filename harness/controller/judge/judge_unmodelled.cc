@@ -9,17 +9,23 @@
 #include "harness/base/words.h"
 #include "harness/cluster/calls/unmodelled.h"
 #include "harness/controller/judge/run_checks.h"
-#include "harness/run/record/severity.h"
+#include "harness/run/request/run_place.h"
 
 namespace cleave {
 namespace {
 
 struct UnmodelledUses {
   std::map<std::string, std::set<std::string>> nodes;  // by the call with its effect
-  std::set<std::string> harmed;  // nodes with a call that may break a correct store
+  std::map<std::string, int64_t> harmed;  // when each node first used a call that may break it
 };
 
-UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
+/// Older runs have no times, and another machine has another clock.
+int64_t TimeOfUse(const Json& use, const TestRecord& test) {
+  if (!use.contains("time") || test.origin == 0 || !IsLocal(test.options)) return kNoTime;
+  return use.at("time").get<int64_t>() - test.origin;
+}
+
+UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory, const TestRecord& test) {
   UnmodelledUses uses;
   std::error_code no_nodes;
   for (const auto& node : std::filesystem::directory_iterator(run_directory / "nodes", no_nodes)) {
@@ -29,7 +35,11 @@ UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
       try {
         const Json use = ParseJson(line);
         text = use.at("call").get<std::string>() + ": " + use.at("effect").get<std::string>();
-        if (use.at("excuses").get<bool>()) uses.harmed.insert(node.path().filename());
+        if (use.at("excuses").get<bool>()) {
+          const int64_t time = TimeOfUse(use, test);
+          int64_t& first = uses.harmed.try_emplace(node.path().filename(), time).first->second;
+          first = std::min(first, time);
+        }
       } catch (const std::exception&) {
         text = std::string("a call whose line in ") + kUnmodelledFile + " cannot be read";
       }
@@ -42,7 +52,7 @@ UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory) {
 }  // namespace
 
 std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts) {
-  const UnmodelledUses uses = ReadUnmodelled(facts.run.directory);
+  const UnmodelledUses uses = ReadUnmodelled(facts.run.directory, facts.test);
   if (uses.nodes.empty()) return {};
   CheckResult model;
   for (const auto& [text, nodes] : uses.nodes) {
@@ -51,12 +61,13 @@ std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts) {
     model.reason += names + ": " + text;
     model.unchecked.push_back({CheckEnding::kDoesNotApply, "a call on " + names, text});
   }
-  if (uses.harmed.empty() || WorstOf(facts.earlier.results) != Verdict::kInvalid) return model;
-  const auto covers = [uses](const CheckResult&, const Anomaly& anomaly) {
-    return SeverityOf(anomaly.name) != Severity::kCrash ||
-           uses.harmed.contains(TextAt(anomaly.detail, "node"));
+  if (uses.harmed.empty()) return model;
+  const Doubt doubt = {model.reason, [](auto&, auto&) { return true; }, uses.harmed};
+  const auto is_doubted = [&](CheckResult copy) {
+    return ApplyDoubt(doubt, facts.run.history, &copy);
   };
-  facts.doubts->push_back({model.reason, covers});
+  if (std::ranges::none_of(facts.earlier.results, is_doubted)) return model;
+  facts.doubts->push_back(doubt);
   model.verdict = Verdict::kUnknown;
   return model;
 }

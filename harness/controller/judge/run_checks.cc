@@ -79,6 +79,7 @@ constexpr RunCheck kRunChecks[] = {
     {"durability", SummarizeDurability},
     {"log-stalls", SummarizeLogStalls},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
+    {"damaged-nodes", JudgeDamagedNodes, HeadlineOfRefusals},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
     {"lag", JudgeLag, NameOfFirstAnomaly},
     {"schedule", JudgeSchedule},
@@ -99,22 +100,6 @@ constexpr RunCheck kRunChecks[] = {
 };
 static_assert(std::ranges::all_of(kRunChecks, IsDeclaredCheck),
               "a check needs a row in harness/history/checks.h");
-
-/// A result stays invalid while one anomaly is uncovered, and then shows only the uncovered ones.
-void ApplyDoubt(const Doubt& doubt, CheckResult* result) {
-  const auto covered = [&](const Anomaly& anomaly) { return doubt.covers(*result, anomaly); };
-  std::vector<Anomaly>& anomalies = result->anomalies;
-  if (result->verdict != Verdict::kInvalid) return;
-  if (anomalies.empty() ? covered({}) : std::ranges::all_of(anomalies, covered)) {
-    result->verdict = Verdict::kUnknown;
-    result->reason += "; the store may not be to blame: " + doubt.cause;
-    for (Anomaly& one : anomalies) {
-      one.explanation.insert(0, "The store may not be to blame (" + doubt.cause + "). ");
-    }
-  } else if (std::erase_if(anomalies, covered) > 0) {
-    result->reason += "; some anomalies are in doubt, and are not shown: " + doubt.cause;
-  }
-}
 
 /// The one place where results become the verdict of a run.
 Verdict VerdictOfRun(const TestRecord& test, const std::vector<CheckResult>& results) {
@@ -145,7 +130,7 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
     if (result->checker.empty()) result->checker = check.name;
     if (check.amend != nullptr) check.amend(facts, *result, judgement);
     for (const Doubt& doubt : std::exchange(doubts, {})) {
-      for (CheckResult& earlier : results) ApplyDoubt(doubt, &earlier);
+      for (CheckResult& earlier : results) ApplyDoubt(doubt, run.history, &earlier);
     }
     const bool leads = CheckNamed(check.name).Has(CheckInfo::kLeads);
     results.insert(leads ? results.begin() : results.end(), std::move(*result));

@@ -2,11 +2,11 @@
 // function and a row in run_checks.cc.
 #pragma once
 
-#include <functional>
 #include <optional>
 #include <string>
 
 #include "checkers/checker.h"
+#include "harness/controller/judge/doubt.h"
 #include "harness/controller/judge/judge.h"
 #include "harness/history/history.h"
 #include "harness/history/verdict.h"
@@ -14,12 +14,6 @@
 namespace cleave {
 
 class KeysOnDisks;
-
-/// A reason why the store may not be to blame for some anomalies of the earlier results.
-struct Doubt {
-  std::string cause;
-  std::function<bool(const CheckResult& result, const Anomaly& anomaly)> covers;
-};
 
 /// What a check may look at.
 struct RunFacts {
@@ -104,6 +98,8 @@ std::optional<CheckResult> SummarizeStops(const RunFacts& facts);
 
 /// Has a result if a node has used such calls. It doubts the anomalies that they can cause.
 std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts);
+/// Lists the nodes that have run on with a damaged file, and whose data nothing has read.
+std::optional<CheckResult> JudgeDamagedNodes(const RunFacts& facts);
 /// Has a result if a node had copies for a view, or has met old files or old data.
 std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts);
 /// Has a result if the run has failed after the store's code had changed. It doubts all anomalies.

@@ -1,6 +1,9 @@
 // See audit.h.
 #include "harness/run/audit/audit.h"
 
+#include <algorithm>
+#include <map>
+
 #include "harness/run/audit/audit_record.h"
 #include "harness/run/audit/audit_steps.h"
 
@@ -14,16 +17,31 @@ bool HasFailedOtherwise(const TestOutcome& outcome, bool unless_unready = false)
          !recovery.unwritable.empty() || !recovery.untested.empty();
 }
 
-/// Why an audit could blame a correct store; "" if it cannot.
+/// The nodes whose data a fault may have damaged for good, each with that fault.
+std::map<std::string, std::string> DamagedNodes(const TestSetup& setup) {
+  std::map<std::string, std::string> damaged;
+  if (setup.nemesis == nullptr) return damaged;
+  for (const auto& node : setup.cluster.nodes()) {
+    for (const Excuse& excuse : setup.nemesis->ExcusesOf(node->name())) {
+      if (excuse.worst == ExitKind::kMemoryError) damaged[node->name()] = excuse.fault;
+    }
+  }
+  return damaged;
+}
+
+/// Why the store is not at rest, so that any audit could blame a correct one; "" if it is. A server
+/// that runs on with a damaged file leaves its fault unhealed, but that node is the one to look at.
 std::string WhyNoAudit(const TestSetup& setup, const LastPhase& phase, const Recovery& recovery) {
   if (phase.recovery.limit == 0) return "--recovery-time is 0";
-  if (!recovery.excuses.empty()) return recovery.excuses.front();
+  const auto damaged = DamagedNodes(setup);
+  for (const std::string& excuse : recovery.excuses) {
+    const auto names_it = [&excuse](const auto& node) {
+      return excuse.starts_with(node.second + " ");
+    };
+    if (std::ranges::none_of(damaged, names_it)) return excuse;
+  }
   for (const auto& node : setup.cluster.nodes()) {
     if (!node->Running()) return node->name() + " does not run";
-    if (setup.nemesis == nullptr || setup.options.audit) continue;
-    for (const Excuse& excuse : setup.nemesis->ExcusesOf(node->name())) {
-      if (excuse.worst == ExitKind::kMemoryError) return excuse.fault + " may have damaged data";
-    }
   }
   return "";
 }
@@ -40,18 +58,32 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
   // ready must not hide what the others have done.
   const bool shrinking = !setup_.options.requests.empty();
   if (HasFailedOtherwise(*outcome, shrinking) || *phase.recovery.give_up) co_return;
-  const std::string why_not = WhyNoAudit(setup_, phase, outcome->recovery);
+  std::string why_not = WhyNoAudit(setup_, phase, outcome->recovery);
+  const auto stop = [&] { return HasFailedOtherwise(*outcome) || *phase.recovery.give_up; };
+  const LeaderTour tour = {setup_, phase, plan_.handover, stop};
+  const auto damaged = DamagedNodes(setup_);
+  // A correct store may keep a damaged copy that it never serves, so only --audit compares files.
+  // But clients must get the right answers from every node that can lead.
+  if (why_not.empty() && !damaged.empty() && !setup_.options.audit) {
+    why_not = damaged.begin()->second + " may have damaged data";
+    touring_ = plan_.reads_replicas && !phase.recovery.unhealed.empty() &&
+               2 * damaged.size() < setup_.cluster.nodes().size();
+  }
   if (why_not.empty()) {
     steps_ = StepsOfAudit(plan_, setup_, memory_, phase, outcome->interrupted);
     working_ = true;
     co_await steps_->Look();
-    const auto stop = [&] { return HasFailedOtherwise(*outcome) || *phase.recovery.give_up; };
-    const LeaderTour tour = {setup_, phase, plan_.handover, stop};
     touring_ = plan_.reads_replicas;
     if (touring_) co_await ReadEveryReplica(tour, steps_->record());
     touring_ = false;
     working_ = false;
     outcome->audit = steps_->Record();
+  } else if (touring_) {
+    AuditRecord record;
+    co_await ReadEveryReplica(tour, &record);
+    touring_ = false;
+    record.Judged(false);
+    outcome->audit = record.json();
   } else if (plan_.dump || setup_.options.audit) {
     AuditRecord record;
     record.NotOffered("the stored data", why_not);
