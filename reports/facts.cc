@@ -50,7 +50,7 @@ std::string Quoted(const std::string& word) {
 std::string Describe(const FaultSpan& fault) {
   const Json& place = EvidenceOfPlace(fault);
   if (!place.is_null()) return TextAt(place, "place");
-  std::string text = fault.fault;
+  std::string text = fault.fault + (IsOfAudit(fault) ? " by the audit" : "");
   if (fault.injected.contains("how") && fault.healed) {
     const std::string node = TextAt(At(fault.removed, "evidence"), "restarted");
     return text + (node.empty() ? ", which never struck" : ", which only restarted " + node);
@@ -93,6 +93,7 @@ static void AddFaultsOfAudit(const History& history, std::vector<FaultSpan>* fau
       span.fault = TextAt(value, "fault");
       span.nodes = {TextAt(value, "node")};
       span.asked = span.begun = {event.position, event.time};
+      span.parameters = {{kHandoverMark, true}};
       span.injected = value;
     } else if (span.begun) {
       span.stopped = span.healed = {event.position, event.time};
@@ -126,6 +127,8 @@ std::vector<FaultSpan> FaultsAsStruck(const History& history) {
   AddFaultsOfAudit(history, &faults);
   return faults;
 }
+
+bool IsOfAudit(const FaultSpan& fault) { return fault.parameters.contains(kHandoverMark); }
 
 bool NeverStruck(const FaultSpan& fault) {
   return fault.refused ||

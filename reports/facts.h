@@ -24,6 +24,9 @@ std::string WithoutBackticks(std::string text);
 /// FaultSpans, in which a fault at a system call begins when it struck, not when its trap was set.
 /// A power loss begins when the disk lost its data.
 std::vector<FaultSpan> FaultsAsStruck(const History& history);
+/// Whether Cleave has injected it only to read another replica. Such a fault comes after the load,
+/// so it is never named as a cause.
+bool IsOfAudit(const FaultSpan& fault);
 /// Whether the fault was refused, or its trap was never sprung. Pictures leave such a fault out.
 bool NeverStruck(const FaultSpan& fault);
 /// Whether the servers of the fault's nodes were down until it healed.

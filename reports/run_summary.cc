@@ -168,14 +168,23 @@ std::string ConsequenceOf(const ReportInput& input, const StoredResults& results
   return BrokenLevel(check, promise);
 }
 
-/// "270 of 340 written keys were lost, for example after a partition."
-std::string HeadlineOfLoss(uint64_t count, const Json& detail) {
-  const uint64_t keys = CountAt(detail, "written-keys");
-  const std::string what = keys > 0 ? Grouped(count) + " of " + CountOf(keys, "written key")
-                                    : CountOf(count, "acknowledged write");
+/// "270 of 340 written keys were lost, for example after a partition." It speaks of the whole store
+/// and of all keys only if the final reads have covered them.
+std::string HeadlineOfLoss(uint64_t count, const Json& detail, bool diverged) {
+  const uint64_t keys = CountAt(detail, "written-keys"), read = CountAt(detail, "read-keys");
+  std::string text = keys == 0   ? CountOf(count, "acknowledged write")
+                     : read == 0 ? Grouped(count) + " of " + CountOf(keys, "written key")
+                                 : Grouped(count) + " of " + CountOf(read, "key") +
+                                       " in a sample of the " + Grouped(keys) + " written ones";
+  std::vector<std::string> nodes;
+  for (const Json& node : ListAt(detail, "nodes")) {
+    if (node.is_string()) nodes.push_back(node);
+  }
+  text += count == 1 ? " was " : " were ";
+  text += nodes.empty() ? "lost" : "missing on " + JoinWithAnd(nodes);
+  if (diverged) return "The replicas have diverged: " + text + ".";
   const std::string when = TextAt(At(detail, "story"), "when");
-  return what + (count == 1 ? " was lost" : " were lost") +
-         (when.empty() ? "" : (count == 1 ? " " : ", for example ") + when) + ".";
+  return text + (when.empty() ? "" : (count == 1 ? " " : ", for example ") + when) + ".";
 }
 
 void SummarizeViolation(const ReportInput& input, const StoredResults& results,
@@ -189,7 +198,9 @@ void SummarizeViolation(const ReportInput& input, const StoredResults& results,
   summary->headline = TextAt(At(detail, "story"), "brief", happened);
   // The reason of an older release is all that tells whether it has counted keys or writes.
   if (info.Has(CheckInfo::kReadsBack) && detail.contains("written-keys")) {
-    summary->headline = HeadlineOfLoss(check.anomaly_count, detail);
+    const bool diverged = AnomalyNamed(TextAt(first.anomaly, "name")).Has(AnomalyInfo::kDivergence);
+    summary->headline = HeadlineOfLoss(check.anomaly_count, detail, diverged);
+    if (diverged) summary->consequence = "A node that lacks acknowledged writes has served reads.";
     summary->example = happened;
   } else if (info.Has(CheckInfo::kComparesRows) && !check.reason.empty()) {
     summary->headline = AsSentence(Shorten(check.reason, 400));

@@ -129,6 +129,7 @@ CheckResult MeasureLag(const History& history, std::string_view type, int64_t li
   if (faults.size() > 1)
     result.reason += "; after " + slowest.second + ": " + LagWords(slowest.first);
 
+  if (limit > 0) result.data["limit-ms"] = static_cast<double>(limit) / 1e6;
   if (limit > 0 && worst.age > limit) {
     const bool deletes = history.operations()[worst.write].function == kDelete;
     const std::string words = "A read" + OnNode(history, worst.read) + " still missed a " +

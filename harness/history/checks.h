@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "harness/history/anomalies.h"
+
 namespace cleave {
 
 struct CheckInfo {
@@ -25,6 +27,7 @@ struct CheckInfo {
     kAlwaysShown = 1 << 10,   // a screen has its reason, also if it has passed
     kLimitsAll = 1 << 11,     // its notes and its warning limit what any verdict means
     kHasFailovers = 1 << 12,  // its data has the table of failovers
+    kMeasures = 1 << 13,      // without a "limit-ms" in its data it passes whatever it measures
   };
 
   std::string_view name;
@@ -41,7 +44,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"linearizable", CheckInfo::kPerKey},
     {"migration", CheckInfo::kComparesRows},
     {"stats", CheckInfo::kCountsOnly | CheckInfo::kFigures},
-    {"availability", CheckInfo::kCountsOnly | CheckInfo::kFigures},
+    {"availability", CheckInfo::kCountsOnly | CheckInfo::kFigures | CheckInfo::kMeasures},
     {"vacuous", CheckInfo::kCountsOnly | CheckInfo::kVacuity},
 
     // Checks of a run.
@@ -51,8 +54,8 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"audit", CheckInfo::kCitesHints, "failed the audit of its data"},
     {"read-back", CheckInfo::kReadsBack, "lost writes that it had acknowledged"},
     {"whole-values", CheckInfo::kLeads},
-    {"durability", CheckInfo::kFigures | CheckInfo::kAlwaysShown},
-    {"lag", CheckInfo::kFigures | CheckInfo::kAlwaysShown},
+    {"durability", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
+    {"lag", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
     {"failovers", CheckInfo::kHasFailovers},
     {"responses", CheckInfo::kLimitsAll},
     {"servers", CheckInfo::kLimitsAll},
@@ -90,6 +93,11 @@ constexpr CheckInfo CheckNamed(std::string_view name) {
     if (row.name == name) return row;
   }
   return {};
+}
+
+/// A write that the final reads miss comes first, even if only one replica lacks it.
+inline Severity SeverityOf(std::string_view check, std::string_view anomaly) {
+  return CheckNamed(check).Has(CheckInfo::kReadsBack) ? Severity::kLostData : SeverityOf(anomaly);
 }
 
 }  // namespace cleave

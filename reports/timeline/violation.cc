@@ -77,7 +77,7 @@ void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes
     first->what += ", the last write of this object";
   }
   const auto later = [&](const FaultSpan& fault) {
-    return !NeverStruck(fault) && clock.At(fault.asked) > first->moment;
+    return !NeverStruck(fault) && !IsOfAudit(fault) && clock.At(fault.asked) > first->moment;
   };
   const size_t faults = std::ranges::count_if(FaultsAsStruck(history), later);
   first->what += faults == 0 ? ". The" : ". After " + CountOf(faults, "later fault") + ", the";
@@ -112,7 +112,7 @@ void ChooseFaultsBefore(const History& history, const Clock& clock,
   for (size_t i = 0; i < faults.size(); ++i) {
     const int64_t begin = clock.At(faults[i].asked);
     const int64_t end = faults[i].healed ? clock.At(faults[i].healed) : clock.end();
-    if (NeverStruck(faults[i]) || begin > first->moment) continue;
+    if (NeverStruck(faults[i]) || IsOfAudit(faults[i]) || begin > first->moment) continue;
     int64_t distance = INT64_MAX;
     for (const int64_t moment : moments) {
       distance = std::min(distance, std::max({int64_t{0}, begin - moment, moment - end}));
@@ -201,7 +201,8 @@ std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint
   }
   std::vector<FaultSpan> faults = FaultsAsStruck(history);
   std::erase_if(faults, [&](const FaultSpan& fault) {
-    return NeverStruck(fault) || fault.asked.position > last || fault.last() < first;
+    return NeverStruck(fault) || IsOfAudit(fault) || fault.asked.position > last ||
+           fault.last() < first;
   });
   return faults;
 }
@@ -215,7 +216,7 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   std::vector<std::pair<bool, Severity>> ranks;
   for (const StoredCheck& check : StoredResults(input.results).checks) {
     for (const CitedAnomaly& one : check.anomalies) {
-      ranks.emplace_back(check.verdict != "invalid", SeverityOf(one.name));
+      ranks.emplace_back(check.verdict != "invalid", SeverityOf(check.name, one.name));
     }
   }
   first.number = std::ranges::min_element(ranks) - ranks.begin();
@@ -232,7 +233,7 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   if (check.Has(CheckInfo::kRecovery) && cited.empty() && crash != anomalies.end()) {
     events = AccusedEvents(history, *crash->anomaly);
   }
-  if (info.Has(AnomalyInfo::kDivergence)) {
+  if (info.Has(AnomalyInfo::kDivergence) && check.Has(CheckInfo::kCitesHints)) {
     DateByLastWrite(history, cited, &first);
   } else if (info.Has(AnomalyInfo::kStandstill) && !info.Has(AnomalyInfo::kStaysDown)) {
     const Json& detail = At(first.anomaly, "detail");

@@ -27,7 +27,7 @@ std::string DescribeBriefly(const History& history, uint32_t operation, const Js
 /// The operations that the anomaly's sentence blames; none if it only says that some conflict.
 std::vector<uint32_t> BlamedOperations(const History& history, const Json& detail);
 
-/// Those that struck between the first call and the last return of the operations.
+/// The faults of the test that struck between the first call and the last return of the operations.
 std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint32_t> operations);
 
 /// The worst anomaly of the invalid checks, with which the terminal begins too.

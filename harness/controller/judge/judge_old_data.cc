@@ -8,6 +8,7 @@
 #include "harness/controller/judge/run_checks.h"
 #include "harness/controller/plan/plan_files.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/checks.h"
 #include "harness/history/faults/fault_spans.h"
 #include "workloads/own/workload_file.h"
 #include "workloads/registry.h"
@@ -110,6 +111,7 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
     // Old data may differ between the nodes, but it removes nothing and stops no server.
     const auto covers = [keys, &history](const CheckResult& check, const Anomaly& anomaly) {
       const AnomalyInfo info = AnomalyNamed(anomaly.name);
+      if (CheckNamed(check.checker).Has(CheckInfo::kReadsBack)) return false;
       if (info.Has(AnomalyInfo::kByOldData)) return true;
       if (info.Has(AnomalyInfo::kGone) || info.severity > Severity::kWrongData) return false;
       if (anomaly.operations.empty()) return check.judged_data || check.anomalies.empty();

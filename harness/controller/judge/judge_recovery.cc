@@ -1,6 +1,7 @@
 // Judges whether every node served again once all faults had been healed.
 #include <algorithm>
 
+#include "checkers/run/loss_claim.h"
 #include "harness/base/words.h"
 #include "harness/controller/judge/run_checks.h"
 #include "harness/history/verdict_words.h"
@@ -105,6 +106,12 @@ std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
     recovery.unwritable = RefusedAfterFaults(facts.run.history);
     if (!recovery.unwritable.empty()) recovery.waited = facts.test.options.recovery_time;
     if (recovery.untested.empty()) recovery.untested = WhyRequestsProveNothing(facts.run.history);
+  }
+  // A storm writes more keys than the workload knows of.
+  if (recovery.keys > 0) {
+    const KeysReadBack keys = CountKeysReadBack(facts.run.history);
+    const auto unread = static_cast<int64_t>(keys.read > 0 ? keys.written - keys.read : 0);
+    recovery.keys = std::max(recovery.keys, recovery.keys_read + unread);
   }
   BlameStuckChange(facts, &recovery);
   CheckResult result = JudgeRecovery(recovery, !facts.test.error.empty());

@@ -11,6 +11,7 @@
 #include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/fault_spans.h"
+#include "harness/run/record/replica_marks.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
 #include "workloads/agreement.h"
 #include "workloads/own/api/requests.h"
@@ -64,10 +65,11 @@ std::optional<CheckResult> JudgeTornValues(const RunFacts& facts) {
 
 std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
   if (facts.run.workload) return {};  // A user's workload may remove keys on purpose.
-  std::optional<CheckResult> lost = FindLostKeys(facts.run.history);
+  const FinalReplicas replicas = FinalReplicasOf(facts.run.history, facts.test.options.nodes);
+  std::optional<CheckResult> lost = FindLostKeys(facts.run.history, replicas);
   // Other anomalies, such as lost updates, would show up again under this name.
   if (lost || WorstOf(facts.earlier.results) == Verdict::kInvalid) return lost;
-  return FindLostLastWrites(facts.run.history);
+  return FindLostLastWrites(facts.run.history, replicas);
 }
 
 std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts) {

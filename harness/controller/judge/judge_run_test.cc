@@ -72,6 +72,17 @@ TEST(LostKeys, AKeyThatMayHaveBeenDeletedIsNotLost) {
   EXPECT_EQ(verdict("fail"), Verdict::kInvalid);
 }
 
+TEST(FinalReadsOfRun, AreASampleIfTheHistoryHasKeysThatTheWorkloadDidNotCount) {
+  TestRecord test;
+  test.recovery.waited = 0;
+  test.recovery.keys = test.recovery.keys_read = 1;
+  const RecordedRun run = {"", ParseNotation(R"(p0: a.w1 ok | p0: b.w1 ok | p0: c.w1 ok
+      nemesis: info phase {"phase":"final"} | p0: a.r=1 | p0: d.w1 ok)"),
+                           test, Json()};
+  EXPECT_THAT(JudgeRecoveryOfRun({run, test, Judges(), Judgement()}).value_or(CheckResult()).reason,
+              testing::HasSubstr("a sample of all ages, 1 of 3 keys"));
+}
+
 TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
   for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
     TestRecord test;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <utility>
 
 #include "harness/history/verdict_words.h"
 
@@ -101,6 +102,13 @@ std::optional<CheckResult> KeysOnDisks::Durability() const {
   if (usual == 0)
     result.reason += "; Cleave first saw it in `" + StepsOf(typical_write)->front().file + "`";
   result.data = {{"usually", usual}, {"least", counts.front().first}, {"writes", counts.size()}};
+  const auto few = std::ranges::count_if(
+      counts, [this](const auto& write) { return std::cmp_less_equal(2 * write.first, nodes_); });
+  if (few > 0) {
+    result.data["warning"] = "no majority of the nodes had synced " + Grouped(few) + " of " +
+                             CountOf(counts.size(), "observed write") +
+                             " at the acknowledgement, so a power loss may take them";
+  }
   return result;
 }
 

@@ -8,6 +8,7 @@
 #include "harness/base/json_at.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/history/anomalies.h"
+#include "reports/facts.h"
 
 namespace cleave {
 namespace {
@@ -92,8 +93,9 @@ std::optional<WriteFate> MissOfAnomaly(const History& history, const Anomaly& an
 
 bool FaultStartsOrEnds(const std::vector<FaultSpan>& faults, Position from, Position to) {
   return std::ranges::any_of(faults, [&](const FaultSpan& fault) {
-    return !fault.refused && ((fault.asked.position < to && fault.begun.position > from) ||
-                              (fault.stopped.position < to && fault.healed.position > from));
+    return !fault.refused && !IsOfAudit(fault) &&
+           ((fault.asked.position < to && fault.begun.position > from) ||
+            (fault.stopped.position < to && fault.healed.position > from));
   });
 }
 

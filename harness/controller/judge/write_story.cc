@@ -110,7 +110,7 @@ class WriteStory {
     for (const FaultSpan& fault : run_.faults) {
       if (!fault.healed || fault.healed.time <= since || fault.healed.time > read) continue;
       since = fault.healed.time;
-      what = "the last fault had ended";
+      what = IsOfAudit(fault) ? "a fault of the audit had ended" : "the last fault had ended";
     }
     return {read - since, Duration(std::max<int64_t>(read - since, 0)) + " after " + what};
   }
@@ -187,7 +187,7 @@ class WriteStory {
     std::map<std::string, size_t> counts;
     size_t all = 0;
     for (const FaultSpan& fault : run_.faults) {
-      if (!Overlaps(fault, LastSignOfWrite(), miss)) continue;
+      if (IsOfAudit(fault) || !Overlaps(fault, LastSignOfWrite(), miss)) continue;
       ++counts[fault.fault];
       ++all;
     }
@@ -211,7 +211,7 @@ class WriteStory {
     const Times read = history_.times()[fate_.miss];
     return std::ranges::any_of(run_.faults, [&](const FaultSpan& fault) {
       if (fault.fault != "partition" || !fault.begun || fault.begun.time > read.call) return false;
-      if (fault.stopped && fault.stopped.time < read.ret) return false;
+      if (IsOfAudit(fault) || (fault.stopped && fault.stopped.time < read.ret)) return false;
       const Json& groups = ListAt(fault.injected, "groups");
       return !groups.empty() && std::ranges::none_of(groups, [&](const Json& group) {
         return std::count(group.begin(), group.end(), Json(one)) > 0 &&
@@ -342,14 +342,15 @@ class WriteStory {
     std::set<std::string> kinds;
     for (const FaultSpan& fault : run_.faults) {
       if (!Overlaps(fault, write_.call, end)) continue;
-      const bool first =
-          Overlaps(fault, LastSignOfWrite(), end) && kinds.insert(fault.fault).second;
+      const bool first = !IsOfAudit(fault) && Overlaps(fault, LastSignOfWrite(), end) &&
+                         kinds.insert(fault.fault).second;
       steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
                         first || Overlaps(fault, read, end)});
       if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
       const std::string restart =
           EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
-      steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + " ended" + restart});
+      const char* const ended = IsOfAudit(fault) ? " by the audit ended" : " ended";
+      steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + ended + restart});
     }
     const std::string old_leader = NamedLeaderAt(write_.call);
     const int64_t horizon = EndOfLeaders();

@@ -127,6 +127,17 @@ TEST(KeysOnDisks, ALogSaysNothingOfAJournalThatHidesTheKeys) {
   EXPECT_THAT(DurabilityOfSteps({{'w', "log"}}), testing::ContainsRegex("0 of 1 node.*in `log`"));
 }
 
+TEST(KeysOnDisks, WarnOfWritesThatNoMajorityHadSynced) {
+  const auto warns = [](char step) {
+    return DisksWithSteps({{step, "wal"}})
+        .Durability()
+        .value_or(CheckResult())
+        .data.contains("warning");
+  };
+  EXPECT_TRUE(warns('w'));
+  EXPECT_FALSE(warns('s'));
+}
+
 TEST(KeysOnDisks, ANodeCountsOnceHoweverManyFilesItSyncs) {
   EXPECT_THAT(DurabilityOfSteps({{'s', "wal"}, {'s', "table"}, {'o', "term"}}),
               testing::HasSubstr("usually 1 of 1 node"));

@@ -63,7 +63,7 @@ TEST_F(RunScreen, ALossHasItsSizeAndItsDecidingSteps) {
   const std::string screen = ScreenOf(std::string(kCutOffLeader) + R"(
       p0@n1: k1.w1 ok | p0@n1: k2.w2 ok | nemesis: info leader {"node":"n2"} | p1@n2: k3.w3 ok
       nemesis: info stop-partition {} | +6000ms | nemesis: info phase {"phase":"final"}
-      p1@n2: k1.r=nil | p1@n2: k2.r=nil | p1@n2: k3.r=3)");
+      p1@n2: k1.r=nil | p1@n2: k2.r=nil | p1@n2: k3.r=3 | p2@n1: k1.r=nil | p3@n3: k1.r=nil)");
   const std::string headline =
       "2 of 3 written keys were lost, for example after a partition, when n2 had replaced the "
       "leader n1.";
@@ -79,8 +79,46 @@ TEST_F(RunScreen, ALossNamesALeaderThatWasSeenOnlyAtTheEnd) {
   EXPECT_THAT(ScreenOf(std::string(kCutOffLeader) + R"(p0@n1: k1.w1 ok
       nemesis: info stop-partition {} | +6000ms | nemesis: info phase {"phase":"final"}
       p1@n2: k1.r=nil | nemesis: info leader {"node":"n2"})"),
-              StartsWith("INVALID: 1 of 1 written key was lost after a partition, and n2 replaced "
-                         "the leader n1.\n"));
+              StartsWith("INVALID: 1 of 1 written key was missing on n2 after a partition, and n2 "
+                         "replaced the leader n1.\n"));
+}
+
+constexpr char kTwoWrittenKeys[] = R"(p0@n1: k1.w1 ok | p0@n1: k2.w2 ok | +6000ms
+    nemesis: info phase {"phase":"final"}
+)";
+constexpr char kAuditKillsN1[] = R"(nemesis: info handover {"node":"n1","fault":"kill"}
+)";
+constexpr char kAuditRestartsN1[] = R"(
+    nemesis: info handover-ended {"node":"n1","fault":"kill"})";
+
+TEST_F(RunScreen, OneReplicaThatLacksAWriteHasDiverged) {
+  const std::string screen =
+      ScreenOf(std::string(kTwoWrittenKeys) + "p0@n1: k1.r=1 | p0@n1: k2.r=2\n" + kAuditKillsN1 +
+               "p1@n2: k1.r=nil | p1@n2: k2.r=2 | nemesis: info settled {} | p1@n2: k1.r=nil" +
+               kAuditRestartsN1);
+  EXPECT_THAT(screen, StartsWith("INVALID: The replicas have diverged: 1 of 2 written keys was "
+                                 "missing on n2.\n  diverged: n2 lacks key \"k1\", unlike n1.\n"));
+  EXPECT_THAT(screen + banner_, Not(ContainsRegex("lost|kill")));
+}
+
+TEST_F(RunScreen, TheAuditsFaultsAreMarkedAndAreNoCause) {
+  const std::string screen = ScreenOf(std::string(kTwoWrittenKeys) + kAuditKillsN1 +
+                                      "p1@n2: k1.r=nil | p1@n2: k2.r=2" + kAuditRestartsN1);
+  EXPECT_THAT(screen, StartsWith("INVALID: 1 of 2 written keys was missing on n2.\n"));
+  EXPECT_THAT(screen, HasSubstr("kill by the audit: n1"));
+}
+
+TEST_F(RunScreen, ALossSaysThatOneNodeAndASampleOfTheKeysWereRead) {
+  EXPECT_THAT(ScreenOf(std::string(kTwoWrittenKeys) + "p1@n2: k1.r=nil"),
+              StartsWith("INVALID: 1 of 1 key in a sample of the 2 written ones was missing on "
+                         "n2.\n  lost: n2 lacks key \"k1\", and no other node was read."));
+}
+
+TEST(PipedVerdict, CallsAMeasurementValidOnlyIfItHadALimit) {
+  Judgement judgement;
+  judgement.results = {{"durability", Verdict::kValid, "a", {}, 0, {}},
+                       {"lag", Verdict::kValid, "b", {}, 0, {{"limit-ms", 5}}}};
+  EXPECT_EQ(Summary(judgement, History()), "VALID\n  durability: measured (a)\n  lag: valid (b)\n");
 }
 
 TEST_F(RunScreen, AStaleReadNamesTheOldLeaderOnlyIfItWasOne) {

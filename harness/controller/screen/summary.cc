@@ -181,8 +181,12 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
                           bool on_screen) {
   const CheckInfo info = CheckNamed(result.checker);
   const bool skipped = result.ending() == CheckEnding::kDoesNotApply;
-  std::string text =
-      "  " + result.checker + ": " + (skipped ? "skipped" : VerdictName(result.verdict));
+  const bool measured = result.verdict == Verdict::kValid && info.Has(CheckInfo::kMeasures) &&
+                        !result.data.contains("limit-ms");
+  const char* const word = skipped    ? "skipped"
+                           : measured ? "measured"
+                                      : VerdictName(result.verdict);
+  std::string text = "  " + result.checker + ": " + word;
   // An environment's error quotes logs below its first line. results.json has them.
   const std::string more = on_screen ? TextAt(result.data, "reason-continued") : "";
   if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + more + ")";

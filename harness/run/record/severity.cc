@@ -3,12 +3,15 @@
 
 #include <algorithm>
 
+#include "harness/history/checks.h"
+
 namespace cleave {
 namespace {
 
 Severity SeverityOfCheck(const CheckResult& result) {
   Severity worst = result.anomalies.empty() ? Severity::kWrongData : Severity::kCrash;
-  for (const Anomaly& anomaly : result.anomalies) worst = std::min(worst, SeverityOf(anomaly.name));
+  for (const Anomaly& anomaly : result.anomalies)
+    worst = std::min(worst, SeverityOf(result.checker, anomaly.name));
   return worst;
 }
 

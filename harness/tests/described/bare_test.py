@@ -91,7 +91,8 @@ class Replicas(BareCase):
         probe = {"url": LINES, "send": "ROLE", "expect": "^leader$"}
         for store in (self.in_turns("refuse"), self.in_turns("forward"),
                       self.in_turns("forward", leader=probe)):
-            self.assertIn("The store lost key", self.strike(1, store, "pause", {"nodes": ["n2"]}))
+            self.assertRegex(self.strike(1, store, "pause", {"nodes": ["n2"]}),
+                             "diverged: n3 lacks key .*, unlike n[12]")
 
     def test_a_node_without_a_client_gets_the_final_reads(self) -> None:
         said = self.run_store(1, self.in_turns("answer"), *CALM, "--concurrency", "2")

@@ -1,0 +1,28 @@
+// The reads and writes of keys in the operations of registers and transactions.
+#pragma once
+
+#include "harness/history/history.h"
+
+namespace cleave {
+
+/// Calls `visit(key, writes, value)` for each access of an ok operation.
+template <class Visit>
+void EachKeyAccess(const History& history, const Operation& op, const Visit& visit) {
+  const ValueTable& values = history.values();
+  if (op.outcome != Outcome::kOk) return;
+  if (op.key != kNoKey && op.function == kRead) visit(history.keys()[op.key], false, op.output);
+  if (op.key != kNoKey && op.function == kWrite) visit(history.keys()[op.key], true, op.input);
+  if (op.function != kTxn || !values.IsList(op.output)) return;
+  for (const ValueId micro : values.Elements(op.output)) {
+    if (!values.IsList(micro) || values.Elements(micro).size() != 3) continue;
+    const auto parts = values.Elements(micro);
+    if (values.kind(parts[0]) != ValueKind::kString) continue;
+    visit(parts[1], values.AsText(parts[0]) != "r", parts[2]);
+  }
+}
+
+inline bool ShowsNoValue(const ValueTable& values, ValueId value) {
+  return value == kNull || (values.IsList(value) && values.Elements(value).empty());
+}
+
+}  // namespace cleave

@@ -1,0 +1,170 @@
+// See loss_claim.h.
+#include "checkers/run/loss_claim.h"
+
+#include <algorithm>
+#include <set>
+#include <unordered_map>
+#include <unordered_set>
+
+#include "checkers/run/key_accesses.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/fault_spans.h"
+#include "harness/history/settled_reads.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+struct FinalSight {
+  uint32_t read;
+  ValueId value;
+};
+
+/// What the final reads show of one missing write.
+struct ReplicasOfKey {
+  std::set<std::string> lacking;    // empty: the history names no nodes
+  std::optional<FinalSight> other;  // the last read of a replica that showed something else
+  bool diverged = false;            // the audit has gone from that replica to one that lacks it
+};
+
+bool AreSameSight(const ValueTable& values, ValueId one, ValueId other) {
+  if (ShowsNoValue(values, one) && ShowsNoValue(values, other)) return true;
+  if (!values.IsList(one) || !values.IsList(other)) return one == other;
+  return std::ranges::equal(values.Elements(one), values.Elements(other));
+}
+
+/// `sights` are the final reads of the key, in their order.
+ReplicasOfKey ReplicasOfSights(const History& history, const FinalReplicas& replicas,
+                               const std::vector<FinalSight>& sights) {
+  const auto call = [&](const FinalSight& sight) { return history.operations()[sight.read].call; };
+  const auto misses = [&](const FinalSight& sight) {
+    return AreSameSight(history.values(), sight.value, sights.back().value);
+  };
+  std::map<std::string, FinalSight> last;
+  for (const FinalSight& sight : sights) {
+    const std::string& node = replicas.NodeOf(history, sight.read);
+    if (!node.empty()) last[node] = sight;
+  }
+  // The audit stops at a miss, before it has confirmed who led. It has asked the leader first.
+  const auto first_miss = std::find_if_not(sights.rbegin(), sights.rend(), misses).base();
+  const bool unconfirmed = replicas.NodeOf(history, sights.back().read).empty();
+  if (unconfirmed && replicas.HandoverBetween(0, call(*first_miss)))
+    last[history.node_names()[history.nodes()[first_miss->read]]] = sights.back();
+  last.erase("");
+  ReplicasOfKey found;
+  for (const auto& [node, sight] : last) {
+    if (misses(sight)) {
+      found.lacking.insert(node);
+    } else if (!found.other || found.other->read < sight.read) {
+      found.other = sight;
+    }
+  }
+  // Without a handover, a deposed leader may have shown a write that it has dropped since.
+  found.diverged = found.other && !found.lacking.empty() &&
+                   replicas.HandoverBetween(call(*found.other), call(sights.back()));
+  return found;
+}
+
+std::vector<ReplicasOfKey> ReplicasOfWrites(const History& history, const FinalReplicas& replicas,
+                                            const std::vector<MissingWrite>& missing) {
+  std::unordered_map<ValueId, std::vector<FinalSight>> sights;
+  for (const MissingWrite& one : missing) sights[one.key];
+  const auto ops = history.operations();
+  const auto begin = std::ranges::upper_bound(ops, FinalPhase(history), {}, &Operation::call);
+  for (auto i = static_cast<uint32_t>(begin - ops.begin()); i < ops.size(); ++i) {
+    EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
+      if (!writes && sights.contains(key)) sights[key].push_back({i, value});
+    });
+  }
+  std::vector<ReplicasOfKey> all;
+  all.reserve(missing.size());
+  for (const MissingWrite& one : missing) {
+    const std::vector<FinalSight>& own = sights[one.key];
+    all.push_back(own.empty() ? ReplicasOfKey() : ReplicasOfSights(history, replicas, own));
+  }
+  return all;
+}
+
+bool IsPartOfStore(const std::set<std::string>& nodes, const FinalReplicas& replicas) {
+  return !nodes.empty() && nodes.size() < replicas.nodes;
+}
+
+std::string ExplainMissingWrite(const History& history, const FinalReplicas& replicas,
+                                const MissingWrite& missing, const ReplicasOfKey& seen,
+                                LossForm form) {
+  constexpr const char* kEndings[] = {"without it", "with an older value", "in a state without it"};
+  constexpr const char* kWrites[] = {"a write to it", "the write", "it"};
+  const ValueTable& values = history.values();
+  std::string what = "key " + values.ToShortText(missing.key);
+  if (form != LossForm::kAbsent)
+    what = "the write of " + values.ToShortText(missing.value) + " to " + what;
+  const std::string nodes = Join({seen.lacking.begin(), seen.lacking.end()});
+  const std::string other = seen.other ? replicas.NodeOf(history, seen.other->read) : "";
+  const bool part = seen.diverged || IsPartOfStore(seen.lacking, replicas);
+  std::string text = part ? nodes + (seen.lacking.size() == 1 ? " lacks " : " lack ") + what
+                          : "The store lost " + what;
+  if (seen.diverged) text += ", unlike " + other;
+  if (part && !seen.other) text += ", and no other node was read";
+  text += ".\n" + (part                          ? nodes
+                   : SettledReads(history).any() ? "Every node that still answered"
+                                                 : "Every node");
+  text += std::string(" ended ") + kEndings[static_cast<size_t>(form)] + ", the last read " +
+          HowLongAfter(history, missing.write, missing.read) + " " +
+          kWrites[static_cast<size_t>(form)] + " was acknowledged.";
+  if (seen.other) {
+    text += " Before that, the last read on " + other + " had returned " +
+            values.ToShortText(seen.other->value) + ".";
+  } else if (seen.lacking.size() > 1 && !replicas.leader.empty() && replicas.handovers.empty()) {
+    text += " The followers may have passed these reads on to their leader.";
+  }
+  return text;
+}
+
+}  // namespace
+
+KeysReadBack CountKeysReadBack(const History& history) {
+  const Position final_phase = FinalPhase(history);
+  std::unordered_set<ValueId> unread;
+  KeysReadBack keys;
+  for (const Operation& op : history.operations()) {
+    EachKeyAccess(history, op, [&](ValueId key, bool writes, ValueId) {
+      if (op.call < final_phase && writes) keys.written += unread.insert(key).second ? 1 : 0;
+      if (op.call > final_phase && !writes) keys.read += unread.erase(key);
+    });
+  }
+  return keys;
+}
+
+std::optional<CheckResult> ClaimOfLoss(const History& history, const FinalReplicas& replicas,
+                                       const std::vector<MissingWrite>& missing, LossForm form) {
+  if (missing.empty()) return std::nullopt;
+  const std::vector<ReplicasOfKey> seen = ReplicasOfWrites(history, replicas, missing);
+  const bool diverged = std::ranges::all_of(seen, &ReplicasOfKey::diverged);
+  const size_t first = std::ranges::find(seen, diverged, &ReplicasOfKey::diverged) - seen.begin();
+  uint64_t count = 0;
+  std::set<std::string> lacking;
+  for (const ReplicasOfKey& one : seen) {
+    if (one.diverged != diverged) continue;
+    ++count;
+    lacking.insert(one.lacking.begin(), one.lacking.end());
+  }
+  Anomaly anomaly;
+  anomaly.name = diverged ? "diverged" : "lost";
+  anomaly.explanation = ExplainMissingWrite(history, replicas, missing[first], seen[first], form);
+  anomaly.operations = {missing[first].write, missing[first].read};
+  if (const auto& other = seen[first].other; other && diverged) {
+    anomaly.operations.insert(anomaly.operations.begin() + 1, other->read);
+    anomaly.detail["former-name"] = "lost";  // An id that a user has accepted keeps working.
+  }
+  // If "written-keys" is 0, the count is of writes.
+  const KeysReadBack keys = form == LossForm::kAbsent ? CountKeysReadBack(history) : KeysReadBack();
+  anomaly.detail["written-keys"] = keys.written;
+  if (keys.read < keys.written) anomaly.detail["read-keys"] = keys.read;
+  if (diverged || IsPartOfStore(lacking, replicas)) anomaly.detail["nodes"] = lacking;
+  const char* const among = form == LossForm::kAbsent ? " of the keys with acknowledged writes"
+                                                      : " of the acknowledged writes";
+  const std::string reason = anomaly.name + ": " + Grouped(count) + among;
+  return CheckResult{"read-back", Verdict::kInvalid, reason, {std::move(anomaly)}, count, nullptr};
+}
+
+}  // namespace cleave
