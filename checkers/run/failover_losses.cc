@@ -88,9 +88,14 @@ std::optional<std::vector<ElementAccess>> LostElementWrites(
 class LossSearch {
  public:
   LossSearch(const History& history, const Leaders& leaders, const std::vector<Failover>& all,
-             const std::vector<ElementAccess>& writes, const std::vector<ElementAccess>& reads)
+             const std::vector<ElementAccess>& writes, const std::vector<ElementAccess>& reads,
+             const std::vector<ElementAccess>& lost)
       : history_(history), leaders_(leaders), all_(all) {
-    for (const ElementAccess& write : writes) written_[{write.key, write.value}] = write.op;
+    for (const ElementAccess& write : writes) {
+      written_[{write.key, write.value}] = write.op;
+      if (!std::ranges::binary_search(lost, write.op, {}, &ElementAccess::op))
+        kept_[history.nodes()[write.op]].push_back(history.times()[write.op].call);
+    }
     for (const ElementAccess& read : reads) {
       const int64_t time = history.times()[read.op].ret;
       const size_t next = time < all[0].begin ? 0 : FailoverAt(all, time) + 1;
@@ -102,12 +107,13 @@ class LossSearch {
   size_t Culprit(const ElementAccess& write) {
     const int64_t time = history_.times()[write.op].ret;
     size_t index = FailoverAt(all_, time);
+    if (const auto deposed = EarlierDeposition(index, write.op)) return *deposed;
     if (time >= all_[index].begin && !AtRisk(index, write.op)) ++index;
     // Without the leaders, the history does not show that the last failover was over.
     if (!leaders_.recorded()) return std::min(index, all_.size() - 1);
     if (index == all_.size() || GoneBefore(index, write)) return all_.size();
     while (index + 1 < all_.size() && Survived(index, write)) ++index;
-    return index;
+    return IsOfNextFailover(index, write) ? index + 1 : index;
   }
 
  private:
@@ -148,6 +154,33 @@ class LossSearch {
     return server != failover.to && !failover.old_gone && call < back.value_or(failover.healed);
   }
 
+  /// A deposed leader may acknowledge writes until it learns of its successor, whichever faults
+  /// come meanwhile. Returns the failover before `index` that has deposed the node of this write. A
+  /// write that the node has kept since then shows that it follows again.
+  std::optional<size_t> EarlierDeposition(size_t index, uint32_t op) {
+    const std::string& server = history_.node_names()[history_.nodes()[op]];
+    const int64_t call = history_.times()[op].call;
+    if (server.empty() || all_[index].to == server) return std::nullopt;
+    while (index-- > 0 && all_[index].to != server) {
+      const Failover& failover = all_[index];
+      if (failover.to.empty() || failover.from != server) continue;
+      const std::vector<int64_t>& kept = kept_[history_.nodes()[op]];
+      const auto next = std::ranges::upper_bound(kept, failover.changed);
+      const bool follows = next != kept.end() && *next < call;
+      if (follows || leaders_.Rejoined(server, failover.changed, call)) break;
+      return index;
+    }
+    return std::nullopt;
+  }
+
+  /// A new leader is seen late, so its failover may be filed under the fault after the true cause.
+  bool IsOfNextFailover(size_t index, const ElementAccess& write) {
+    if (!all_[index].to.empty() || index + 1 == all_.size()) return false;
+    const Failover& next = all_[index + 1];
+    return !next.to.empty() && !next.isolated && !GoneBefore(index + 1, write) &&
+           next.from == history_.node_names()[history_.nodes()[write.op]];
+  }
+
   /// A read that is merely stale would lack the later writes too.
   bool GoneBefore(size_t index, const ElementAccess& write) {
     const LastRead* last = ReadBefore(index, write.key);
@@ -166,6 +199,7 @@ class LossSearch {
   const std::vector<Failover>& all_;
   std::map<std::pair<uint32_t, ValueId>, uint32_t> written_;    // by key and element
   std::map<std::pair<size_t, uint32_t>, LastRead> last_reads_;  // by failover and key
+  std::map<uint16_t, std::vector<int64_t>> kept_;  // by node, the calls of the writes that survived
 };
 
 void CountLoss(int64_t time, Failover* failover) {
@@ -184,7 +218,7 @@ void AddLosses(const History& history, const Leaders& leaders, std::vector<Failo
   if (!lost) return;
   for (Failover& failover : *all) failover.lost = 0;
   if (lost->empty()) return;
-  LossSearch search(history, leaders, *all, writes, reads);
+  LossSearch search(history, leaders, *all, writes, reads, *lost);
   Failover rest = {.cause = "no failover", .isolated = false, .unexplained = true};
   for (const ElementAccess& write : *lost) {
     const size_t index = search.Culprit(write);

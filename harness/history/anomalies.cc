@@ -32,7 +32,7 @@ constexpr AnomalyInfo kRows[] = {
     {"max-lag"},
 
     // Replicas and the audit.
-    {"diverged", kDivergence | kMayConverge | kByOldData | kByLostWrite | kFollowsAny, kLoses},
+    {"diverged", kDivergence | kMissing | kByOldData | kFollowsAny, kLoses},
     {"stuck-replica", kDivergence | kFollowsAny, kLoses},
     {"changed-by-restart", kByLostWrite | kFollowsAny, kLoses},
     {"backup-differs"},

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "harness/base/hangup.h"
+#include "harness/base/json_at.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/faults/heal_faults.h"
@@ -146,6 +147,7 @@ void RunningTest::Mark(const std::string& what, Json value) {
   event.type = EventType::kInfo;
   event.f = what;
   event.value = value;
+  if (what == "leader") named_leader_ = TextAt(value, "node", named_leader_);
   try {
     runner_.Mark(what, std::move(value));
   } catch (const std::exception& e) {
@@ -304,10 +306,12 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const LastPhase last{phase, workload, runner_, *setup_.clients, places_, calls_, missed_};
   const std::map<std::string, std::string> unready = recovery.missing;
   co_await ChooseReplicas(last, view_.survey());
+  // The last fault may have ended before its failover was seen, and the final reads can take long.
+  if (!named_leader_.empty()) co_await NoteLastLeader(/*only_new=*/true);
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);
   if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
   if (phase.limit > 0 && !outcome_.interrupted) co_await AwaitMissedWrites(last, last.nodes);
-  if (!violation_.empty() || missed_.first_miss() > 0) co_await NoteLastLeader();
+  if (!violation_.empty() || missed_.first_miss() > 0) co_await NoteLastLeader(/*only_new=*/false);
   co_await AtRest(last, RunPart::kBeforeLastWrites);
   if (held_) co_return;
   // Writes are worth the wait only if the run can still pass.
@@ -317,10 +321,10 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   co_await AtRest(last, RunPart::kAfterLastWrites);
 }
 
-asio::awaitable<void> RunningTest::NoteLastLeader() {
+asio::awaitable<void> RunningTest::NoteLastLeader(bool only_new) {
   if (hurry_ || view_.guesses() || !view_.HasLeader() || setup_.options.nodes == 1) co_return;
   const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
-  if (leader.node == nullptr) co_return;
+  if (leader.node == nullptr || (only_new && leader.node->name() == named_leader_)) co_return;
   Json mark;
   mark["node"] = leader.node->name();
   setup_.mark("leader", std::move(mark));

@@ -80,7 +80,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   asio::awaitable<void> AfterHeal();
   asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase);
   /// A run that has stopped at a violation may not have seen the failover that caused it.
-  asio::awaitable<void> NoteLastLeader();
+  asio::awaitable<void> NoteLastLeader(bool only_new);
   asio::awaitable<void> BeforeStop();
   asio::awaitable<void> StopNodes();
   /// Whoever judges the run again must know what its history does not show.
@@ -118,6 +118,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   Progress progress_;
   StartNotice start_notice_;
   TestOutcome outcome_;
+  std::string named_leader_;  // the last one that the history has
   std::string violation_;  // the first one, whichever check has found it
   bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false, held_ = false;
   bool stopping_ = false;

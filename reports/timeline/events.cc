@@ -83,8 +83,10 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     }
   }
   const std::vector<LeaderNamed> leaders = LeadersNamed(history);
+  const int64_t end_of_watch = EndOfLeaderWatch(history);
   for (size_t i = 0; i + 1 < leaders.size(); ++i) {
     const auto& [time, node] = leaders[i];
+    if (node.empty() && time == end_of_watch) continue;
     lines.push_back({time, LineKind::kLeader, node,
                      node.empty() ? "the store names no leader" : "the store names it as leader"});
   }
@@ -126,20 +128,30 @@ std::vector<TimedLine> RoundsBefore(const ReportInput& input, int64_t moment, si
   return {rounds.begin(), rounds.end()};
 }
 
+int64_t EndOfLeaderWatch(const History& history) {
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase") continue;
+    if (TextAt(history.values().ToJson(event.value), "phase") == "heal")
+      return Clock(history).At({event.position, event.time});
+  }
+  return INT64_MAX;
+}
+
 std::vector<LeaderNamed> LeadersNamed(const History& history) {
   const Clock clock(history);
   std::vector<LeaderNamed> leaders;
-  int64_t end = clock.end();
+  const int64_t end = EndOfLeaderWatch(history);
   for (const FaultEvent& event : history.faults()) {
-    const std::string& name = history.FunctionName(event.function);
-    if (name != "leader" && name != "phase") continue;
-    const Json value = history.values().ToJson(event.value);
+    if (history.FunctionName(event.function) != "leader") continue;
+    const std::string node = TextAt(history.values().ToJson(event.value), "node");
     const int64_t time = clock.At({event.position, event.time});
-    if (TextAt(value, "phase") == "heal") end = time;
-    if (name == "leader" && (!leaders.empty() || At(value, "node").is_string()))
-      leaders.push_back({time, TextAt(value, "node")});
+    if (leaders.empty() && node.empty()) continue;
+    if (!leaders.empty() && leaders.back().time < end && end < time) leaders.push_back({end, ""});
+    leaders.push_back({time, node});
   }
-  if (!leaders.empty()) leaders.push_back({std::max(end, leaders.back().time), ""});
+  if (leaders.empty()) return leaders;
+  const int64_t last = leaders.back().time;
+  leaders.push_back({std::max(last, last <= end ? std::min(end, clock.end()) : clock.end()), ""});
   return leaders;
 }
 

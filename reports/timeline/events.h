@@ -20,7 +20,10 @@ struct LeaderNamed {
   int64_t time = 0;
   std::string node;
 };
-/// Empty if the store never named a leader. The last entry ends the time in which Cleave asked.
+/// After this time, Cleave asks for the leader only around the final reads. INT64_MAX: never.
+int64_t EndOfLeaderWatch(const History& history);
+/// Empty if the store never named a leader. An entry without a node ends each time in which Cleave
+/// asked, so a leader that was seen late does not lengthen the term of the one before it.
 std::vector<LeaderNamed> LeadersNamed(const History& history);
 
 /// The last rounds of a storm that began before this moment.

@@ -60,6 +60,31 @@ TEST(LossLimit, ALossWithoutAFailoverIsNotAccepted) {
   EXPECT_EQ(VerdictOnLoss("100", "1000ms", "n1"), Verdict::kInvalid);
 }
 
+/// n2 replaces n1, which acknowledges the lost element 4 during a later partition.
+Verdict VerdictOnLateLoss(const std::string& meanwhile, const std::string& kept) {
+  TestOptions options;
+  options.max_rpo = "1h";
+  return ResultOfLines(
+             {R"(nemesis: info leader {"node":"n1"} | p0@n1: a1 ok
+      nemesis: invoke start-pause {} | nemesis: info start-pause {"nodes":["n1"]} | +2000ms
+      nemesis: info leader {"node":"n2"} | p1@n2: a2 ok
+      nemesis: invoke stop-pause {} | nemesis: info stop-pause {})",
+              meanwhile,
+              R"(nemesis: invoke start-partition {} | nemesis: info start-partition {} | p0@n1: a4 ok
+      nemesis: invoke stop-partition {} | nemesis: info stop-partition {} | p1@n2: a5 ok
+      nemesis: info phase {"phase":"heal"} | nemesis: info phase {"phase":"final"})",
+              "p1@n2: r=" + kept},
+             options)
+      .verdict;
+}
+
+TEST(LossLimit, TheWritesOfADeposedLeaderBelongToItsFailoverUntilItFollows) {
+  EXPECT_EQ(VerdictOnLateLoss("+10ms", "[1,2,5]"), Verdict::kValid);
+  EXPECT_EQ(VerdictOnLateLoss("p0@n1: a3 ok", "[1,2,3,5]"), Verdict::kInvalid);
+  EXPECT_EQ(VerdictOnLateLoss(R"(nemesis: info rejoined {"node":"n1"})", "[1,2,5]"),
+            Verdict::kInvalid);
+}
+
 TEST(DowntimeLimit, NeedsAFaultButNoChangeOfLeader) {
   const std::vector<std::string> restart = {"p0@n1: a1 ok",
                                             "nemesis: invoke start-kill {}",

@@ -10,6 +10,7 @@
 #include "harness/controller/judge/judge_steps.h"
 #include "harness/controller/judge/judge_storm.h"
 #include "harness/controller/judge/keys_on_disks.h"
+#include "harness/controller/judge/last_write.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/rule_check.h"
@@ -121,7 +122,10 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
   const RunFacts facts = {run, test, judges, *judgement, disks, &doubts};
   std::vector<CheckResult>& results = judgement->results;
   for (CheckResult& result : results) {
-    for (Anomaly& anomaly : result.anomalies) ExplainByOtherKey(run.history, &anomaly);
+    for (Anomaly& anomaly : result.anomalies) {
+      ExplainByOtherKey(run.history, &anomaly);
+      CiteLastWrite(run.history, &anomaly);
+    }
   }
   for (const RunCheck& check : kRunChecks) {
     if (check.needs_record && !run.test) continue;

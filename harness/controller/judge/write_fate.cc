@@ -49,13 +49,35 @@ std::optional<uint32_t> ReadThatMissed(const History& history, const Anomaly& an
   return std::nullopt;
 }
 
+/// Whether a node that had only fallen behind could have given this read, which misses `newer`. It
+/// could if it has never shown the newer value, or if a fault may have led it to an old leader.
+bool MayBeBehind(const History& history, const std::vector<FaultSpan>& faults, uint32_t read,
+                 uint32_t newer) {
+  const auto ops = history.operations();
+  const Position final_phase = FinalPhase(history);
+  bool knew = history.nodes()[newer] == history.nodes()[read], stays = false;
+  for (uint32_t i = newer; i < ops.size(); ++i) {
+    const Operation& op = ops[i];
+    if (op.key != ops[read].key || op.function != kRead || op.outcome != Outcome::kOk) continue;
+    stays = op.call > final_phase && op.output == ops[read].output;
+    knew = knew || (history.nodes()[i] == history.nodes()[read] && op.ret < ops[read].call &&
+                    op.output == ValueStoredBy(history, ops[newer]));
+  }
+  const auto overlaps = [&](const FaultSpan& fault) {
+    return !fault.refused && fault.asked.position < ops[read].ret && fault.last() > ops[newer].call;
+  };
+  return !stays && (!knew || std::ranges::any_of(faults, overlaps));
+}
+
 /// A client or a relay that retries may apply one write twice. Then its value is read, replaced
-/// while the write is still open, and read again by `read`. The other value never comes back.
-std::optional<WriteFate> WriteUndoneByRepeat(const History& history, uint32_t read) {
+/// while the write is still open, and read again by `read`. No replaced value ever comes back.
+std::optional<WriteFate> WriteUndoneByRepeat(const History& history,
+                                             const std::vector<FaultSpan>& faults, uint32_t read) {
   const auto ops = history.operations();
   const Operation& again = ops[read];
   if (again.function != kRead || again.outcome != Outcome::kOk) return std::nullopt;
   std::optional<uint32_t> source, sight, undone;
+  std::set<ValueId> replaced;
   for (uint32_t i = 0; i < ops.size(); ++i) {
     const Operation& op = ops[i];
     if (op.key != again.key || op.outcome == Outcome::kFail) continue;
@@ -63,24 +85,27 @@ std::optional<WriteFate> WriteUndoneByRepeat(const History& history, uint32_t re
     if (stored == again.output) {
       if (op.call < again.ret) source = i;
     } else if (stored != kNoValue) {
-      if (sight && op.call > ops[*sight].ret && op.ret < again.call) undone = i;
+      if (!sight || op.call < ops[*sight].ret || op.ret > again.call) continue;
+      undone = i;
+      replaced.insert(stored);
     } else if (op.function == kRead && op.outcome == Outcome::kOk) {
       if (!sight && op.output == again.output) sight = i;
-      if (undone && op.call > again.ret && op.output == ValueStoredBy(history, ops[*undone]))
-        return std::nullopt;
+      if (op.call > again.ret && replaced.contains(op.output)) return std::nullopt;
     }
   }
   // A cas would fail the second time.
   if (!source || !sight || !undone || ops[*source].function != kWrite) return std::nullopt;
   if (history.times()[*source].ret < history.times()[*undone].call) return std::nullopt;
-  return WriteFate{.write = *undone, .miss = read, .repeat = WriteFate::Repeat{*source, *sight}};
+  const WriteFate::Repeat repeat = {*source, *sight, MayBeBehind(history, faults, read, *undone)};
+  return WriteFate{.write = *undone, .miss = read, .repeat = repeat};
 }
 
 /// Has only the write, the read that missed it, and the repeat.
-std::optional<WriteFate> MissOfAnomaly(const History& history, const Anomaly& anomaly) {
+std::optional<WriteFate> MissOfAnomaly(const History& history, const Anomaly& anomaly,
+                                       const std::vector<FaultSpan>& faults) {
   if (AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStale | AnomalyInfo::kGone)) {
     for (const uint32_t read : anomaly.operations) {
-      if (auto fate = WriteUndoneByRepeat(history, read)) return fate;
+      if (auto fate = WriteUndoneByRepeat(history, faults, read)) return fate;
     }
   }
   const std::optional<uint32_t> miss = ReadThatMissed(history, anomaly);
@@ -103,7 +128,7 @@ bool FaultStartsOrEnds(const std::vector<FaultSpan>& faults, Position from, Posi
 
 std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly,
                                            const std::vector<FaultSpan>& faults) {
-  const std::optional<WriteFate> missed = MissOfAnomaly(history, anomaly);
+  const std::optional<WriteFate> missed = MissOfAnomaly(history, anomaly, faults);
   if (!missed) return std::nullopt;
   WriteFate fate = *missed;
   fate.last_miss = fate.miss;

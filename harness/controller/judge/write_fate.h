@@ -23,6 +23,7 @@ struct WriteFate {
   /// An earlier write that was still open, and whose value was read before and after this one.
   struct Repeat {
     uint32_t write, first_sight;
+    bool or_behind = false;  // a read that was merely behind fits as well
   };
 
   Kind kind = kUntold;

@@ -47,6 +47,7 @@ struct StorySources {
   const KeysOnDisks& disks;
   std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history);
   std::vector<FaultSpan> faults = FaultsAsStruck(history);
+  int64_t end_of_watch = EndOfLeaderWatch(history);
 };
 
 class WriteStory {
@@ -144,6 +145,10 @@ class WriteStory {
   std::string Headline(bool lost) const {
     if (fate_.repeat) {
       const Times open = history_.times()[fate_.repeat->write];
+      if (fate_.repeat->or_behind) {
+        return "The read was behind, or else the write of " + ValueOf(fate_.miss) +
+               " took effect again while it was open for " + Duration(open.ret - open.call) + ".";
+      }
       return "The write of " + ValueOf(fate_.miss) +
              " seems to have happened twice, as after a retry. It was open for " +
              Duration(open.ret - open.call) + ".";
@@ -162,7 +167,7 @@ class WriteStory {
     return node;
   }
 
-  /// Cleave asks for the leader only once after the main phase, and that is after the final reads.
+  /// After the main phase, Cleave may see a new leader only after the final reads.
   int64_t EndOfLeaders() const {
     const bool final_read = history_.operations()[fate_.miss].call > FinalPhase(history_);
     return final_read ? INT64_MAX : history_.times()[fate_.miss].ret;
@@ -224,7 +229,8 @@ class WriteStory {
   std::string MissInBrief() const {
     const int64_t read = history_.times()[fate_.miss].call;
     const std::string reader = NodeOf(fate_.miss), writer = NodeOf(fate_.write);
-    if (fate_.repeat || !Acknowledged() || write_.ret > read || reader.empty() || writer.empty())
+    const bool repeated = fate_.repeat && !fate_.repeat->or_behind;
+    if (repeated || !Acknowledged() || write_.ret > read || reader.empty() || writer.empty())
       return "";
     const bool replaced = reader != writer && NamedLeaderAt(read) == writer;
     std::string former;
@@ -357,8 +363,11 @@ class WriteStory {
     bool changed = false;
     for (const LeaderInStory& leader : run_.leaders) {
       if (leader.node.empty() || leader.time <= write_.call || leader.time > horizon) continue;
-      const char* const words =
-          leader.guessed ? " seemed to lead (a guess)." : " was seen to lead.";
+      std::string words = leader.guessed ? " seemed to lead (a guess)." : " was seen to lead.";
+      if (leader.time > run_.end_of_watch && leader.node != NamedLeaderAt(leader.time - 1)) {
+        words +=
+            " It may have led for up to " + Duration(leader.time - run_.end_of_watch) + " by then.";
+      }
       const bool decides = leader.node != old_leader && !std::exchange(changed, true);
       steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
     }

@@ -85,6 +85,25 @@ TEST(WriteStories, SayThatAnOpenWriteSeemsToHaveHappenedTwice) {
   }
 }
 
+TEST(WriteStories, TellOfAReadThatWasBehindIfThatFitsAsWellAsARepeat) {
+  const std::string open = "p0@n1: w1 | p1@n2: r=1 | ";
+  const std::string pause = R"(nemesis: info start-pause {"nodes":["n1"]} | )";
+  const std::string rest = "p1@n2: w2 ok | p0: ok | p2@n1: r=1 | p1@n2: w3 ok | p2@n1: r=3";
+  for (const std::string& history :
+       {open + rest, open + pause + "p1@n2: w2 ok | p1@n2: r=1 | p0: ok"}) {
+    EXPECT_THAT(
+        StoryOfStaleRead(history),
+        testing::HasSubstr("The read was behind, or else the write of 1 took effect again"));
+  }
+}
+
+TEST(WriteStories, DoNotDateAChangeOfLeaderByALateQuestion) {
+  EXPECT_THAT(StoryOfStaleRead(std::string(R"(nemesis: info leader {"node":"n1"} | p0@n1: w1 ok
+      nemesis: info phase {"phase":"heal"} | +9000ms | nemesis: info leader {"node":"n2"})") +
+                               kBeforeFinalReads + "p1@n2: r=nil"),
+              testing::HasSubstr("n2 was seen to lead. It may have led for up to 9"));
+}
+
 TEST(WriteStories, SeeNoRepeatIfTheWriteWasOverOrTheNewerValueComesBack) {
   for (const char* history : {"p0: w1 ok | p1: r=1 | p1: w2 ok | p1: r=1",
                               "p0: w1 | p1: r=1 | p1: w2 ok | p0: ok | p1: r=1 | p1: r=2"}) {
