@@ -18,7 +18,9 @@ std::optional<CheckResult> JudgeDamagedNodes(const RunFacts& facts) {
       if (node.is_string()) unread.insert(node.get<std::string>());
     }
   }
-  if (unread.empty() || At(facts.test.audit, "judged_data") == true) return std::nullopt;
+  const Json& audit = facts.test.audit;
+  const bool compared = At(audit, "judged_data") == true || !ListAt(audit, "findings").empty();
+  if (unread.empty() || compared) return std::nullopt;
   const FinalReplicas replicas = FinalReplicasOf(history, facts.test.options.nodes);
   const auto ops = history.operations();
   const Position final_phase = FinalPhase(history);

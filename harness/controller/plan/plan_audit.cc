@@ -44,6 +44,7 @@ AuditPlan::Handover HandoverOfRun(const TestOptions& options,
     cuts = cuts || row.strikes == Strikes::kLinks || row.Has(kForcesElections);
     pauses = pauses || (row.strikes == Strikes::kNodes && row.Has(kSilencesNodes));
     kills = kills || row.Has(StrikesAtPoints(row) ? kEndsServers : kKillsServers);
+    kills = kills || row.excuses == Excuses::kItsNodes;  // It kills the nodes that it damages.
   }
   if (cuts && allowed("partition")) return kPartition;
   if (pauses && allowed("pause")) return kPause;

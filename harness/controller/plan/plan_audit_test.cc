@@ -17,6 +17,7 @@ TEST(Handover, IsTheGentlestKindOfFaultThatTheRunHas) {
   EXPECT_EQ(HandoverAmong({"kill", "pause", "storm:chase"}), AuditPlan::Handover::kPartition);
   EXPECT_EQ(HandoverAmong({"kill", "pause:one"}), AuditPlan::Handover::kPause);
   EXPECT_EQ(HandoverAmong({"crash-point"}), AuditPlan::Handover::kKill);
+  EXPECT_EQ(HandoverAmong({"damage"}), AuditPlan::Handover::kKill);
   EXPECT_EQ(HandoverAmong({"disk-full"}), AuditPlan::Handover::kShutdown);
   EXPECT_EQ(HandoverAmong({"clock", "delay"}), AuditPlan::Handover::kNone);
 }
