@@ -64,17 +64,17 @@ TEST(LossLimit, ALossWithoutAFailoverIsNotAccepted) {
 Verdict VerdictOnLateLoss(const std::string& meanwhile, const std::string& kept) {
   TestOptions options;
   options.max_rpo = "1h";
-  return ResultOfLines(
-             {R"(nemesis: info leader {"node":"n1"} | p0@n1: a1 ok
+  return ResultOfLines({R"(nemesis: info leader {"node":"n1"} | p0@n1: a1 ok
       nemesis: invoke start-pause {} | nemesis: info start-pause {"nodes":["n1"]} | +2000ms
       nemesis: info leader {"node":"n2"} | p1@n2: a2 ok
       nemesis: invoke stop-pause {} | nemesis: info stop-pause {})",
-              meanwhile,
-              R"(nemesis: invoke start-partition {} | nemesis: info start-partition {} | p0@n1: a4 ok
-      nemesis: invoke stop-partition {} | nemesis: info stop-partition {} | p1@n2: a5 ok
+                        meanwhile,
+                        R"(nemesis: invoke start-partition {} | nemesis: info start-partition {}
+      p0@n1: a4 ok | nemesis: invoke stop-partition {} | nemesis: info stop-partition {}
+      p1@n2: a5 ok
       nemesis: info phase {"phase":"heal"} | nemesis: info phase {"phase":"final"})",
-              "p1@n2: r=" + kept},
-             options)
+                        "p1@n2: r=" + kept},
+                       options)
       .verdict;
 }
 

@@ -54,7 +54,8 @@ TEST_F(RunScreen, AValidRunNamesItsFaultsAndWhatItHasNotTried) {
                                  "  Tested: raft 1.2, workload register, 3 nodes, 1 s, seed 1.\n"
                                  "  2 operations met a partition.\n"));
   for (const std::string& text : {screen, banner_}) {
-    EXPECT_THAT(text, HasSubstr("the faults kill, pause, power-loss, disk-errors, clock"));
+    EXPECT_THAT(text,
+                HasSubstr("the faults kill, pause, shutdown, power-loss, disk-errors, clock"));
     EXPECT_THAT(text, Not(HasSubstr("passed checks")));
   }
 }

@@ -6,7 +6,6 @@
 #include "harness/base/json_at.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/replica_marks.h"
 
 namespace cleave {
 namespace {
@@ -38,8 +37,8 @@ void ForEachAccessOf(const History& history, const Operation& op, const Take& ta
   }
 }
 
-void CountWritesReadBack(const History& history, RunEffort* effort) {
-  const FinalReplicas replicas = FinalReplicasOf(history, static_cast<int>(effort->nodes));
+void CountWritesReadBack(const History& history, const std::map<Position, std::string>& answered_by,
+                         RunEffort* effort) {
   const Position final = FinalPhase(history);
   const auto ops = history.operations();
   // Each node has a bit. It has returned keys with values, and with their elements.
@@ -47,7 +46,8 @@ void CountWritesReadBack(const History& history, RunEffort* effort) {
   std::map<std::pair<ValueId, ValueId>, uint64_t> returned;
   uint64_t all = 0;
   const auto bit_of = [&](size_t i) -> uint64_t {
-    const std::string& node = replicas.NodeOf(history, i);
+    const auto mark = answered_by.upper_bound(ops[i].call);
+    const std::string node = mark == answered_by.end() ? OnNode(history, i) : mark->second;
     return node.empty() ? 0 : nodes.try_emplace(node, 1ULL << nodes.size() % 64).first->second;
   };
   // It goes backwards, so that the final reads come before the writes.
@@ -92,9 +92,13 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
   RunEffort effort = {.nodes = static_cast<uint64_t>(nodes)};
   bool counted = false;
   std::string leader;
+  std::map<Position, std::string> answered_by;
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
     if (event.value == kNoValue) continue;
+    if (name == kAnsweredByMark) {
+      answered_by[event.position] = TextAt(history.values().ToJson(event.value), "node");
+    }
     if (name != "phase" && name != "leader" && name != kGuessedLeaderMark) continue;
     const Json value = history.values().ToJson(event.value);
     counted = counted || value.contains("restarts");
@@ -105,7 +109,7 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
     leader = node;
   }
   if (!counted) return std::nullopt;
-  CountWritesReadBack(history, &effort);
+  CountWritesReadBack(history, answered_by, &effort);
   return effort;
 }
 
