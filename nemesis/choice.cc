@@ -5,9 +5,27 @@
 #include <numeric>
 
 #include "harness/base/words.h"
+#include "harness/run/live/store_view.h"
 
 namespace cleave {
 namespace {
+
+/// As many nodes from the front of `order` as leave each group its majority, and at least one.
+std::vector<int> MinorityOfEachGroup(const FaultContext& context, const std::vector<int>& order) {
+  const StoreShape shape = ShapeOfStore(context);
+  std::vector<int> taken;
+  NodeSet away;
+  for (const int node : order) {
+    const auto added = away.insert(context.cluster.nodes()[node]->name()).first;
+    if (shape.LosesMajority(away) == nullptr) {
+      taken.push_back(node);
+    } else {
+      away.erase(added);
+    }
+  }
+  if (taken.empty()) taken.push_back(order.front());
+  return taken;
+}
 
 std::string ShapeOf(const Json& parameters) {
   for (const char* member : {"shape", "which"}) {
@@ -21,14 +39,20 @@ std::string ShapeOf(const Json& parameters) {
 
 }  // namespace
 
-int LargestMinority(int nodes) { return std::max(1, (nodes - 1) / 2); }
+int LargestMinority(int nodes) { return std::max(1, MinorityOf(nodes)); }
+
+bool FitsEachGroup(const StoreShape& shape, const NodeSet& nodes) {
+  return std::ranges::all_of(shape.groups, [&nodes](const ReplicaGroup& group) {
+    return group.Among(nodes) <= LargestMinority(group.size());
+  });
+}
 
 int NodesTaken(std::string_view shape, int nodes) {
   if (shape.ends_with(kOneWay)) shape.remove_suffix(kOneWay.size());
   if (shape.ends_with(kStrictShape)) shape.remove_suffix(kStrictShape.size());
   if (shape == "one" || shape == "leader" || shape == "single-link") return 1;
   if (shape == "halves") return nodes / 2;
-  if (shape == "majority") return nodes / 2 + 1;
+  if (shape == "majority") return MajorityOf(nodes);
   if (shape == "all" || shape == kForGood) return nodes;
   return LargestMinority(nodes);
 }
@@ -76,6 +100,25 @@ std::vector<int> ShuffledNodes(FaultContext& context, int first) {
   return order;
 }
 
+StoreShape ShapeOfStore(const FaultContext& context) {
+  if (context.view != nullptr) return context.view->groups().shape();
+  NodeSet nodes;
+  for (const auto& node : context.cluster.nodes().first(context.StoreNodes())) {
+    nodes.insert(node->name());
+  }
+  return StoreShape::OneGroup(std::move(nodes));
+}
+
+ReplicaGroup GroupInTurn(const FaultContext& context) {
+  return context.view != nullptr ? context.view->groups().turn() : ShapeOfStore(context).groups[0];
+}
+
+void KeepGroupInTurn(const FaultContext& context, std::vector<int>* nodes) {
+  const NodeSet members = GroupInTurn(context).members;
+  const auto all = context.cluster.nodes();
+  std::erase_if(*nodes, [&](int node) { return !members.contains(all[node]->name()); });
+}
+
 asio::awaitable<int> LeaderIndex(FaultContext& context) {
   const std::optional<std::string> leader = co_await context.Leader();
   if (!leader) co_return -1;
@@ -103,6 +146,7 @@ asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters) {
                      "\": one, minority, majority, all or leader");
   }
   parameters.erase("which");
+  const bool of_group = shape == "leader" || shape == "majority";
   int leader = -1;
   if (shape == "leader") {
     leader = co_await LeaderIndex(context);
@@ -116,7 +160,12 @@ asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters) {
       return !LiveProcesses(*context.cluster.nodes()[node]).empty();
     });
   }
-  order.resize(NodesTaken(shape, static_cast<int>(order.size())));
+  if (of_group && leader < 0) KeepGroupInTurn(context, &order);
+  if (shape == "minority") {
+    order = MinorityOfEachGroup(context, order);
+  } else {
+    order.resize(NodesTaken(shape, static_cast<int>(order.size())));
+  }
   std::sort(order.begin(), order.end());
   parameters["nodes"] = NodeNames(context.cluster, order);
   co_return parameters;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/history/store_shape.h"
 #include "harness/run/fault.h"
 
 namespace cleave {
@@ -32,7 +33,14 @@ std::vector<int> NodesFromJson(const Cluster& cluster, const Json& names, std::s
 /// 0 … n-1 in random order, with `first` at the front unless it is negative.
 std::vector<int> ShuffledNodes(FaultContext& context, int first = -1);
 
-/// The index of the leader, or -1 if the target does not know it.
+/// The store's shape as far as it is known now. Outside a test, all nodes are one group.
+StoreShape ShapeOfStore(const FaultContext& context);
+/// The replica group whose turn it is: see ShapeWatch.
+ReplicaGroup GroupInTurn(const FaultContext& context);
+/// Removes the nodes that are no members of that group.
+void KeepGroupInTurn(const FaultContext& context, std::vector<int>* nodes);
+
+/// The index of that group's leader, or -1 if it is unknown.
 asio::awaitable<int> LeaderIndex(FaultContext& context);
 
 /// The shapes of faults that affect whole nodes: "one", "minority", "majority", "all", "leader".
@@ -46,6 +54,9 @@ inline constexpr std::string_view kOneWay = "-one-way";
 /// The most nodes that can be missing while a majority is left; 1 if there are only one or two.
 int LargestMinority(int nodes);
 
+/// Whether the nodes are at most the LargestMinority of each group.
+bool FitsEachGroup(const StoreShape& shape, const NodeSet& nodes);
+
 /// How many nodes a fault of this shape takes away from the others, at most. Shapes such as
 /// "bridge" leave a majority, but no node of it may be missing. They count as the largest minority,
 /// and so does an unknown shape.
@@ -53,6 +64,7 @@ int NodesTaken(std::string_view shape, int nodes);
 
 /// Chooses "nodes" according to "shape" (or its synonym "which"), and prefers nodes on which
 /// something runs. If the leader is unknown, "leader" becomes "one", with "instead-of": "leader".
+/// "majority" is that of the group in turn, and "minority" leaves each group its majority.
 /// If "nodes" is given, it stays. Throws FaultError.
 asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters);
 

@@ -55,6 +55,7 @@ asio::awaitable<void> RequireMajorityLeft(FaultContext& context, Json parameters
   const auto end = std::chrono::steady_clock::now() + patience;
   const auto struck = parameters.at("nodes").get<std::set<std::string>>();
   const int most = LargestMinority(context.StoreNodes());
+  const StoreShape shape = ShapeOfStore(context);
   FirstNodes store(context.cluster, context.StoreNodes());
   const bool one_round = true;
   for (;;) {
@@ -64,7 +65,10 @@ asio::awaitable<void> RequireMajorityLeft(FaultContext& context, Json parameters
     for (const Node* node : down) {
       if (!struck.contains(node->name())) others.push_back(node->name());
     }
-    if (std::ssize(others) + std::ssize(struck) <= most) co_return;
+    NodeSet away = struck;
+    away.insert(others.begin(), others.end());
+    const bool left = shape.grouped() ? FitsEachGroup(shape, away) : std::ssize(away) <= most;
+    if (left) co_return;
     if (std::chrono::steady_clock::now() < end) continue;
     throw FaultError("left out to keep a majority" +
                      (others.empty() ? "" : ", while " + Join(others) + " did not serve"));

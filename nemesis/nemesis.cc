@@ -7,6 +7,7 @@
 #include "harness/run/sleep.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
+#include "nemesis/group_turns.h"
 #include "nemesis/majority.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/schedules/cues.h"
@@ -173,9 +174,12 @@ Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
 }
 
 asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
+  const bool follows_up = cues_ != nullptr && !HealOps().empty();
+  const bool named = co_await GiveGroupItsTurn(context_, *state.row, follows_up, &parameters);
   if (!for_audit_) parameters = co_await names_.PutNodes(context_, std::move(parameters));
   if (state.row->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
+  NameGroupInTurn(context_, *state.row, named, &parameters);
   if (std::ranges::count(keep_majority_, state.info->name) > 0) {
     // While another fault is active, waiting would only hold up its end.
     const std::chrono::seconds patience(HealOps().empty() ? 5 : 0);

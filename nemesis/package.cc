@@ -83,8 +83,12 @@ bool MayStartNext(const Stream& stream, const std::vector<Stream>& streams) {
 class Package : public Generator {
  public:
   /// `most`: how many nodes the faults may take away together.
-  Package(int64_t interval, int most, std::vector<Stream> streams, const ActionBoard* actions)
-      : interval_(interval), most_(most), streams_(std::move(streams)), actions_(actions) {}
+  Package(int64_t interval, std::function<int()> most, std::vector<Stream> streams,
+          const ActionBoard* actions)
+      : interval_(interval),
+        most_(std::move(most)),
+        streams_(std::move(streams)),
+        actions_(actions) {}
 
   Step Next(const Context& context, const GeneratorPtr& self) const override {
     Step blocked;
@@ -94,7 +98,7 @@ class Package : public Generator {
     // one from ever starting.
     Stream* starts =
         FirstDue(streams, [&](const Stream& s) { return !s.Free() && MayStartNext(s, streams); });
-    int64_t start = starts != nullptr ? EarliestStart(*starts, streams, most_) : INT64_MAX;
+    int64_t start = starts != nullptr ? EarliestStart(*starts, streams, most_()) : INT64_MAX;
     Stream* beside =
         FirstDue(streams, [&](const Stream& s) { return s.Free() && MayStartNext(s, streams); });
     if (beside != nullptr && beside->due < start) {
@@ -146,7 +150,7 @@ class Package : public Generator {
   }
 
   int64_t interval_;
-  int most_;
+  std::function<int()> most_;
   std::vector<Stream> streams_;
   const ActionBoard* actions_;
 };
@@ -376,7 +380,8 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
                               uint64_t seed, const std::string& overlap,
                               const std::vector<NodeRole>& roles, const ActionBoard* actions,
                               const PointBook* points,
-                              const std::vector<std::string>& minority_shapes) {
+                              const std::vector<std::string>& minority_shapes,
+                              const std::function<int()>& tolerated) {
   if (faults.empty()) return nullptr;
   const auto problem = ValidateNemesis(faults, nodes, roles);
   CHECK(!problem) << *problem;
@@ -385,6 +390,9 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
   if (actions != nullptr) declared = actions->actions;
   const std::vector<Stream> streams =
       MakeStreams(faults, nodes, overlap, seed, roles, declared, minority_shapes);
+  const auto most = [nodes, tolerated] {
+    return std::clamp(tolerated ? tolerated() : nodes, 1, LargestMinority(nodes));
+  };
   return gen::Nemesis(FromStart([=](int64_t now) {
     std::vector<Stream> started = streams;
     for (Stream& stream : started) {
@@ -393,7 +401,7 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
       stream.ChooseShape();
       if (StrikesAtPoints(*stream.row) && !stream.row->Has(kInBackground)) stream.points = points;
     }
-    return std::make_shared<Package>(interval, LargestMinority(nodes), std::move(started), actions);
+    return std::make_shared<Package>(interval, most, std::move(started), actions);
   }));
 }
 

@@ -55,12 +55,14 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
 /// is "none", it starts without regard to the faults. `actions` must outlive the generator.
 /// So must `points`. With it, a fault at points stops once it has struck, and starts again at once.
 /// The faults in `minority_shapes` never choose a shape beyond a minority, unless it is named.
+/// `tolerated` says how many nodes each replica group can do without, which may be less.
 GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes, int64_t interval,
                               uint64_t seed, const std::string& overlap = "minority",
                               const std::vector<NodeRole>& roles = {},
                               const ActionBoard* actions = nullptr,
                               const PointBook* points = nullptr,
-                              const std::vector<std::string>& minority_shapes = {});
+                              const std::vector<std::string>& minority_shapes = {},
+                              const std::function<int()>& tolerated = nullptr);
 
 /// The parameters from which NemesisGenerator chooses when it starts this one of `faults`.
 std::vector<Json> ShapesOfStarts(const std::string& fault, const std::vector<std::string>& faults,

@@ -57,6 +57,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"durability", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
     {"lag", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
     {"failovers", CheckInfo::kHasFailovers},
+    {"groups", CheckInfo::kAlwaysShown},
     {"responses", CheckInfo::kLimitsAll},
     {"servers", CheckInfo::kLimitsAll},
     {"fault-model", CheckInfo::kUnfair},

@@ -16,6 +16,7 @@
 #include "harness/init/learn/deletes.h"
 #include "harness/init/learn/experiment.h"
 #include "harness/init/learn/first_options.h"
+#include "harness/init/learn/groups.h"
 #include "harness/init/learn/observed.h"
 #include "harness/init/learn/offers.h"
 #include "harness/init/learn/roles.h"
@@ -244,7 +245,22 @@ class DraftRehearsals {
       last = Try(*draft);
     }
     if (last.Fits()) NoteWhoServes(&last, draft);
+    if (last.Fits()) LookForGroups(draft);
     return last;
+  }
+
+  /// Three nodes are nearly always one group. A run with disk faults still learns if they are not.
+  void LookForGroups(Draft* draft) {
+    constexpr size_t kFewestNodes = 4;
+    if (layout_.nodes.size() < kFewestNodes || !stores_data_ || !commands_.client.empty()) return;
+    std::cout << "Starting it again, to see which nodes get each key." << std::endl;
+    const auto learn = [draft](const RehearsedStore& stage) { return LearnGroups(stage, draft); };
+    try {
+      Rehearse(PlanOf(*draft), NextFolder(), learn, {.disks = true});
+    } catch (const std::runtime_error& error) {
+      draft->Note(std::string("Cleave could not look for replica groups: ") + error.what());
+    }
+    PrintNotes(draft);
   }
 
   /// Returns the trial if it has not shown what the responses mean.

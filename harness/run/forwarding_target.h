@@ -58,6 +58,7 @@ class ForwardingTarget : public Target {
   }
   const MembershipRules* membership_rules() const override { return inner_->membership_rules(); }
   ReplicaProbe* replica_probe() override { return inner_->replica_probe(); }
+  GroupTeller* group_teller() override { return inner_->group_teller(); }
   const FactTeller* fact_teller() const override { return inner_->fact_teller(); }
   const ResponseKeeper* response_keeper() const override { return inner_->response_keeper(); }
   const DescribedStore* described_store() const override { return inner_->described_store(); }

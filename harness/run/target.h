@@ -21,6 +21,7 @@ namespace cleave {
 
 class DescribedStore;
 class FactTeller;
+class GroupTeller;
 class MembershipRules;
 class ReplicaProbe;
 class ResponseKeeper;
@@ -169,7 +170,8 @@ class Target {
   virtual bool AfterClients() { return false; }
   /// Which of TargetInfo::steps goes on now; "" for none.
   virtual std::string Step() const { return ""; }
-  /// The name of the leader, if the target has one and knows it.
+  /// The name of the leader, if the target has one and knows it. A store with several replica
+  /// groups tells their leaders through group_teller.
   virtual asio::awaitable<std::optional<std::string>> Leader() = 0;
   /// The nodes that lack entries which the others have dropped, so that only a snapshot helps them.
   /// Nodes that do not answer are left out. Only called if TargetInfo::knows_snapshots.
@@ -211,6 +213,7 @@ class Target {
   /// them here, because a cast does not see through a wrapper.
   virtual const MembershipRules* membership_rules() const { return nullptr; }
   virtual ReplicaProbe* replica_probe() { return nullptr; }
+  virtual GroupTeller* group_teller() { return nullptr; }
   virtual const FactTeller* fact_teller() const { return nullptr; }
   virtual const ResponseKeeper* response_keeper() const { return nullptr; }
   virtual const DescribedStore* described_store() const { return nullptr; }

@@ -12,7 +12,7 @@
 namespace cleave {
 
 /// What is known of the store's leader before a run. A target file declares it with the keys
-/// "leader", "facts", "leader_only", "consensus_terms" and "storm".
+/// "leader", "groups", "facts", "leader_only", "consensus_terms" and "storm".
 struct Leadership {
   /// From whom Target::Leader has its answer.
   enum Source : uint8_t {
@@ -26,6 +26,7 @@ struct Leadership {
   std::optional<bool> serves_alone = std::nullopt;  // whether followers refuse all requests
   bool consensus_terms = false;                     // each term that the probe gives has one leader
   bool elected = false;                             // the nodes choose it by themselves
+  bool none = false;                                // the store has no leader, so none is guessed
 
   /// false: the store has no leader, or does not say.
   bool Declared() const {

@@ -323,6 +323,7 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
 
 asio::awaitable<void> RunningTest::NoteLastLeader(bool only_new) {
   if (hurry_ || view_.guesses() || !view_.HasLeader() || setup_.options.nodes == 1) co_return;
+  if (view_.groups().shape().grouped()) co_return;
   const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
   if (leader.node == nullptr || (only_new && leader.node->name() == named_leader_)) co_return;
   Json mark;

@@ -38,6 +38,10 @@ class ActionFault : public Fault {
       const int leader = co_await LeaderIndex(context);
       parameters[leader < 0 ? "instead-of" : "shape"] = on;
       if (leader < 0) parameters["shape"] = "one";
+      // A node without the group's data is no follower.
+      std::vector<int> members = nodes;
+      KeepGroupInTurn(context, &members);
+      if (members.size() > 1) nodes = members;
       if (on == "leader" || nodes.size() > 1) std::erase(nodes, leader);
       if (on == "leader" && leader >= 0) nodes.insert(nodes.begin(), leader);
     }

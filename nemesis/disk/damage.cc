@@ -1,7 +1,7 @@
 // damage: kills a node and damages one of its files; healing starts the server on what is left. If
 // the server refuses that, it gets the file back as it was. The evidence compares the file with a
-// copy from before. Invariant: unless a strike goes "beyond-quorum", only a minority of the nodes
-// is ever damaged during a run, so that the others have a good copy of all data.
+// copy from before. Invariant: unless a strike goes "beyond-quorum", only a minority of each
+// replica group is ever damaged during a run, so that the others have a good copy of all data.
 #include <algorithm>
 #include <set>
 
@@ -113,19 +113,25 @@ class Damage : public KillFirst {
     const int n = static_cast<int>(context.cluster.nodes().size());
     const Json beyond = parameters->value(std::string(kBeyondQuorum), Json(false));
     if (!beyond.is_boolean()) throw FaultError("\"beyond-quorum\" must be true or false");
-    const size_t most = beyond == true ? n : n == 1 ? 0 : LargestMinority(n);
+    const StoreShape shape = ShapeOfStore(context);
     const auto allowed = [&](std::set<std::string> nodes) {
       nodes.insert(damaged_.begin(), damaged_.end());
-      return nodes.size() <= std::max(most, damaged_.size());
+      const auto loses_only_copy = [&nodes](const ReplicaGroup& group) {
+        return group.Among(nodes) == group.size();
+      };
+      return beyond == true || nodes.size() == damaged_.size() ||
+             (FitsEachGroup(shape, nodes) && std::ranges::none_of(shape.groups, loses_only_copy));
     };
-    if (n == 1 && most == 0) {
+    if (n == 1 && beyond != true) {
       throw FaultError(
           "damage would leave a single node without a good copy of its data; "
           "--beyond-quorum allows that");
     }
+    const std::string hint = R"(; "beyond-quorum": true allows that)";
     if (!parameters->contains("nodes")) {
       std::vector<int> order = ShuffledNodes(context);
       std::erase_if(order, [&](int i) { return !allowed({context.cluster.nodes()[i]->name()}); });
+      if (order.empty()) throw FaultError("no node's data has a good copy elsewhere" + hint);
       order.resize(1);
       (*parameters)["nodes"] = NodeNames(context.cluster, order);
     }
@@ -135,10 +141,11 @@ class Damage : public KillFirst {
     }
     if (nodes.empty()) throw FaultError("\"nodes\" is empty: name at least one node");
     if (allowed(nodes)) return;
-    throw FaultError(
-        "damage of more than " + std::to_string(most) +
-        " nodes in a run could leave data without a good copy; \"beyond-quorum\": true "
-        "allows that");
+    const std::string most =
+        shape.grouped() ? "a minority of a replica group"
+                        : std::to_string(LargestMinority(context.StoreNodes())) + " nodes";
+    throw FaultError("damage of more than " + most +
+                     " in a run could leave data without a good copy" + hint);
   }
 
   asio::awaitable<Json> Strike(Node& node, const Json& parameters) override {

@@ -43,7 +43,8 @@ void LeaderWatch::Take(const Event& event) {
     Spawn(executor_, "the watch of the leader", Watch());
   }
   // Later, because the runner is still recording this event.
-  if (view_.guesses() && event.type == EventType::kOk && view_.leader().node != guessed_) {
+  const bool guesses = view_.guesses() && !recorded_.grouped();
+  if (guesses && event.type == EventType::kOk && view_.leader().node != guessed_) {
     asio::post(executor_, [this] { NoteGuess(); });
   }
   if (event.type == EventType::kInvoke) return;
@@ -65,6 +66,7 @@ bool LeaderWatch::Replaced(const std::string& old) const {
 }
 
 void LeaderWatch::AwaitSteady() {
+  view_.groups().NextTurn("failovers");
   checking_ = true;
   good_looks_ = 0;
   unsteady_ = "the store has not answered";
@@ -109,17 +111,43 @@ std::chrono::nanoseconds LeaderWatch::Pause() const {
 }
 
 asio::awaitable<std::optional<std::string>> LeaderWatch::Ask() {
-  const StoreView::Leader leader = co_await view_.AskLeader();
+  ShapeWatch& groups = view_.groups();
+  co_await groups.Ask();
+  NoteGroups();
   std::optional<std::string> name;
+  if (groups.shape().source == StoreShape::kDeclared) {
+    if (!groups.turn().leader.empty()) name = groups.turn().leader;
+    Note(groups.turn().guessed ? std::nullopt : name);
+    co_return name;
+  }
+  const StoreView::Leader leader = co_await view_.AskLeader();
   if (leader.node != nullptr) name = leader.node->name();
   Note(leader.guessed ? std::nullopt : name);
   NoteGuess();
-  co_return name;
+  // Of groups that were learnt, the store names one leader at most.
+  const ReplicaGroup& group = groups.turn();
+  const bool named = name && !leader.guessed && group.members.contains(*name);
+  if (!groups.shape().grouped() || named) co_return name;
+  if (group.leader.empty()) co_return std::nullopt;
+  co_return group.leader;
+}
+
+void LeaderWatch::NoteGroups() {
+  const ShapeWatch& groups = view_.groups();
+  if (!begun_ || ended_ || !groups.shape().grouped()) return;
+  for (Json& event : GroupEvents(std::exchange(recorded_, groups.shape()), groups.shape())) {
+    mark_(kGroupMark, std::move(event));
+  }
+  if (recorded_.source != StoreShape::kDeclared || group_ == groups.turn().name) return;
+  group_ = groups.turn().name;
+  leader_.clear();
+  deposed_.clear();
 }
 
 void LeaderWatch::NoteGuess() {
   const auto [node, guessed] = view_.leader();
   if (!guessed || node == nullptr || node == guessed_ || !begun_ || ended_) return;
+  if (recorded_.grouped()) return;
   changes_ += std::exchange(guessed_, node) != nullptr;
   mark_(kGuessedLeaderMark, {{"node", node->name()}});
 }
@@ -129,8 +157,8 @@ void LeaderWatch::Note(const std::optional<std::string>& named) {
   const auto* probe = target_.replica_probe();
   const bool leaderless = probe != nullptr && probe->Leaderless();
   const Json answer = named && !leaderless ? Json(*named) : Json();
-  if (answer != answer_) {  // The history gets only changes.
-    answer_ = answer;
+  // The history gets only changes.
+  if (std::exchange(answer_, answer) != answer && recorded_.source != StoreShape::kDeclared) {
     Json value;
     value["node"] = answer;
     mark_("leader", std::move(value));
@@ -163,6 +191,7 @@ asio::awaitable<void> LeaderWatch::AskFollowers() {
   for (const auto& node : cluster_.nodes()) {
     const std::string& name = node->name();
     if (ended_ || answer_.is_null() || name == leader_) continue;
+    if (!group_.empty() && !view_.groups().turn().members.contains(name)) continue;
     if (!(all && why.empty()) && !deposed_.contains(name)) continue;
     const bool follows = co_await Follows(*node);
     if (!follows) why = name + " does not follow " + leader_;

@@ -5,6 +5,9 @@
 //   rejoined  {"node": "n1"}: a former leader follows again
 //
 // If the store cannot tell, the view may guess. The event "guessed-leader" proves no anomaly.
+//
+// A store with replica groups has the events of store_shape.h instead. "The leader" is then that of
+// the group whose turn it is.
 #pragma once
 
 #include <functional>
@@ -44,7 +47,7 @@ class LeaderWatch {
 
   /// Whether another node than `old` leads, and writes succeed without `old` again.
   bool Replaced(const std::string& old) const;
-  /// From now on, the watch also asks whether all nodes follow.
+  /// Gives the next group its turn. From now on, the watch also asks whether all nodes follow.
   void AwaitSteady();
   /// "" once there is a leader, all others follow it, and writes succeed.
   std::string WhyNotSteady() const;
@@ -54,6 +57,7 @@ class LeaderWatch {
   std::chrono::nanoseconds Pause() const;
   void Note(const std::optional<std::string>& named);
   void NoteGuess();
+  void NoteGroups();
   asio::awaitable<void> AskFollowers();
   asio::awaitable<bool> Follows(Node& node);
 
@@ -68,6 +72,8 @@ class LeaderWatch {
   const Node* guessed_ = nullptr;  // the last guess
   std::chrono::steady_clock::time_point troubled_;  // the last fault, or operation without answer
   std::chrono::nanoseconds quickest_ = std::chrono::hours(1);  // of all questions
+  StoreShape recorded_;
+  std::string group_;  // to which `leader_` belongs
   Json answer_ = "none yet";
   std::string leader_;  // the last that was named
   std::set<std::string> deposed_;

@@ -64,7 +64,7 @@ asio::awaitable<void> LeaderScript::LetAbsentReturn() {
     // Once it serves in a bare majority, it has caught up.
     std::vector<int> order = Followers();
     order.insert(order.begin(), leader_);
-    Connect(majorities_.Choose(order, false));
+    Connect(majorities_->Choose(order, false));
     co_await AwaitLeader();
     co_await blows_.Lift();
     if (blows_.hits() == hits || leader_ < 0) co_return;

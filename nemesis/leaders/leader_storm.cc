@@ -38,8 +38,8 @@ class LeaderStorm : public Fault {
     script_ =
         std::make_unique<LeaderScript>(context, executor, ReadLeaderStorm(parameters), timeout);
     std::vector<Link> links;
-    for (const int from : script_->members()) {
-      for (const int to : script_->members()) {
+    for (const int from : script_->nodes()) {
+      for (const int to : script_->nodes()) {
         if (from != to) links.emplace_back(from, to);
       }
     }

@@ -2,6 +2,7 @@
 #include "nemesis/leaders/load.h"
 
 #include "harness/run/clients/node_clients.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -19,11 +20,22 @@ Op ReadOfOneOfLast(size_t count, const std::vector<std::string>& keys, Random& r
 
 struct StormLoad::Poll {
   struct OfNode {
-    int open = 0;
+    int open = 0, probes = 0;
     StormClock::time_point asked = {}, may_write = {};
   };
   std::map<int, OfNode> nodes = {};
+  StormClock::time_point began = StormClock::now();
   int server = -1;
+  bool over = false;
+};
+
+struct StormLoad::Sample {
+  /// They all miss a third of the store's keys once in 650 times.
+  static constexpr int kKeys = 16;
+
+  std::vector<int> nodes;
+  int unwritten = kKeys, unserved = kKeys;
+  size_t reads = 0;
   bool over = false;
 };
 
@@ -109,7 +121,10 @@ void StormLoad::Connect(int node, int count) {
 
 asio::awaitable<void> StormLoad::Probe(int node, std::shared_ptr<Poll> poll) {
   Poll::OfNode& own = poll->nodes[node];
-  const std::vector<Op> read = ReadOfNewest();
+  // The newest key may be in a shard that these nodes lack, so a long wait tries new keys too.
+  constexpr int kTimeoutsForNewestKey = 6;
+  const bool late = StormClock::now() - poll->began > kTimeoutsForNewestKey * election_;
+  const std::vector<Op> read = late && ++own.probes % 2 == 1 ? std::vector<Op>() : ReadOfNewest();
   Completion done = Succeeded(nullptr);
   if (!read.empty()) done = co_await Request(node, read[0], Purpose::kCommit);
   const bool wanted = poll->server < 0 && !poll->over && StormClock::now() >= own.may_write;
@@ -148,6 +163,36 @@ asio::awaitable<int> StormLoad::AwaitService(NodeGroup group, std::function<bool
   }
   poll->over = true;
   co_return poll->server;
+}
+
+asio::awaitable<void> StormLoad::ServeKeys(int server, std::shared_ptr<Sample> sample) {
+  while (sample->unwritten > 0 && !sample->over) {
+    --sample->unwritten;
+    const Op write = stage_.workload.write_once();
+    const Op read = MakeOp("read", nullptr, write.key);
+    Completion done = co_await Request(server, write, Purpose::kBulk);
+    while (done.outcome != Outcome::kOk) {
+      co_await Sleep(50ms);
+      if (sample->over) co_return;
+      const int node = sample->nodes[sample->reads++ % sample->nodes.size()];
+      done = co_await Request(node, read, Purpose::kBulk);
+    }
+    --sample->unserved;
+  }
+}
+
+asio::awaitable<bool> StormLoad::AwaitAllKeys(int server, NodeGroup nodes,
+                                              std::function<bool()> gives_up) {
+  if (work_.over()) co_return false;
+  const auto sample = std::make_shared<Sample>();
+  sample->nodes.assign(nodes.begin(), nodes.end());
+  for (int i = 0; i < std::min(Sample::kKeys, stage_.width); ++i) {
+    work_.Begin(ServeKeys(server, sample));
+  }
+  const std::function<bool()> done = [&] { return sample->unserved == 0 || gives_up(); };
+  co_await work_.Wait(24h, done);
+  sample->over = true;
+  co_return sample->unserved == 0;
 }
 
 }  // namespace cleave

@@ -40,13 +40,19 @@ class StormLoad {
   /// Returns the first node that then acknowledges a write, or -1 once `gives_up` holds.
   asio::awaitable<int> AwaitService(NodeGroup group, std::function<bool()> gives_up);
 
+  /// Writes so many new keys through `server` that each shard gets some. It reads those that fail
+  /// through all `nodes`, again and again. Returns whether each key was served before `gives_up`.
+  asio::awaitable<bool> AwaitAllKeys(int server, NodeGroup nodes, std::function<bool()> gives_up);
+
   size_t acknowledged() const { return written_.size(); }
 
  private:
   struct Poll;
+  struct Sample;
   asio::awaitable<Completion> Request(int node, Op op, Purpose purpose);
   asio::awaitable<void> Count(int node, Op op, Purpose purpose, SharedBatch batch);
   asio::awaitable<void> Probe(int node, std::shared_ptr<Poll> poll);
+  asio::awaitable<void> ServeKeys(int server, std::shared_ptr<Sample> sample);
 
   FaultContext& context_;
   const LeaderStormStage& stage_;

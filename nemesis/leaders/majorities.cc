@@ -5,14 +5,24 @@
 
 namespace cleave {
 
-void KnownMajorities::Note(const NodeGroup& group, bool served) {
-  if (!served) {
+void KnownMajorities::Note(const NodeGroup& group, Served served) {
+  if (served == Served::kNothing) {
     if (!served_.contains(group) && group != all_) ++failures_[group];
     return;
   }
-  served_.insert(group);
   failures_.erase(group);
+  if (served == Served::kSomeKeys) {
+    ++partial_[group];
+    return;
+  }
+  served_.insert(group);
   std::erase_if(always_needed_, [&group](int node) { return !group.contains(node); });
+}
+
+bool KnownMajorities::LacksKeys(const NodeGroup& group) const {
+  constexpr int kMostAttempts = 2;
+  if (served_.contains(group) || !partial_.contains(group)) return false;
+  return partial_.at(group) >= kMostAttempts;
 }
 
 bool KnownMajorities::MustServe(const NodeGroup& group) const {

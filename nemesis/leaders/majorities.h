@@ -1,27 +1,34 @@
-// What a storm has learnt about the majorities of a store. A correct store need not serve with each
-// of them, because it may have a fixed primary, or nodes without a vote.
+// What a storm has learnt about the majorities of a replica group. A correct store need not serve
+// with each of them. It may have a fixed primary, nodes without a vote, or further groups.
 #pragma once
 
 #include <map>
 #include <set>
 #include <vector>
 
+#include "harness/history/store_shape.h"
+
 namespace cleave {
 
 /// Indices of nodes.
 using NodeGroup = std::set<int>;
+
+/// What a majority has served while it was cut off from the other members.
+enum class Served : uint8_t { kNothing, kSomeKeys, kAllKeys };
 
 class KnownMajorities {
  public:
   explicit KnownMajorities(NodeGroup all) : all_(std::move(all)) {}
 
   const NodeGroup& all() const { return all_; }
-  size_t size() const { return all_.size() / 2 + 1; }
+  size_t size() const { return MajorityOf(static_cast<int>(all_.size())); }
 
-  /// The group was cut off from all other nodes.
-  void Note(const NodeGroup& group, bool served);
-  /// Whether the store is wrong if the group does not serve: it has served alone before, and the
-  /// store has done without each of its nodes.
+  void Note(const NodeGroup& group, Served served);
+  bool HasServedAllKeys(const NodeGroup& group) const { return served_.contains(group); }
+  /// Whether it has so often served only some keys that it probably lacks the others.
+  bool LacksKeys(const NodeGroup& group) const;
+  /// Whether the store is wrong if the group does not serve: it has served all keys before, and the
+  /// store has done so without each of its nodes.
   bool MustServe(const NodeGroup& group) const;
 
   /// A bare majority from the front of `order`, which has all nodes. It passes over a group that
@@ -32,7 +39,7 @@ class KnownMajorities {
  private:
   NodeGroup all_, always_needed_ = all_;
   std::set<NodeGroup> served_;
-  std::map<NodeGroup, int> failures_;
+  std::map<NodeGroup, int> failures_, partial_;
 };
 
 }  // namespace cleave

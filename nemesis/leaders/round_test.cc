@@ -54,30 +54,56 @@ TEST(LeaderRounds, WrongParametersAreRefused) {
 
 TEST(KnownMajorities, NoneMustServeUntilTheStoreHasDoneWithoutEachNode) {
   KnownMajorities known({0, 1, 2});
-  known.Note({0, 1}, true);
-  known.Note({0, 2}, true);
+  known.Note({0, 1}, Served::kAllKeys);
+  known.Note({0, 2}, Served::kAllKeys);
   EXPECT_FALSE(known.MustServe({0, 1}));
   EXPECT_EQ(known.Choose({0, 1, 2}, true), (NodeGroup{1, 2}));
-  known.Note({1, 2}, true);
+  known.Note({1, 2}, Served::kAllKeys);
   EXPECT_TRUE(known.MustServe({0, 1}));
 }
 
 TEST(KnownMajorities, OneThatHasNeverServedMayLackAVote) {
   KnownMajorities known({0, 1, 2, 3, 4});
-  for (const NodeGroup& group : {NodeGroup{0, 1, 3}, {1, 2, 4}, {0, 2, 3}}) known.Note(group, true);
+  for (const NodeGroup& group : {NodeGroup{0, 1, 3}, {1, 2, 4}, {0, 2, 3}}) {
+    known.Note(group, Served::kAllKeys);
+  }
   EXPECT_TRUE(known.MustServe({1, 2, 4}));
   EXPECT_FALSE(known.MustServe({2, 3, 4}));
 }
 
 TEST(KnownMajorities, OneThatFailsTwiceIsPassedOverUnlessItHasServed) {
   KnownMajorities known({0, 1, 2});
-  known.Note({0, 1}, true);
+  known.Note({0, 1}, Served::kAllKeys);
   for (int attempt = 0; attempt < 2; ++attempt) {
     EXPECT_EQ(known.Choose({1, 2, 0}, false), (NodeGroup{1, 2}));
-    known.Note({1, 2}, false);
-    known.Note({0, 1}, false);
+    known.Note({1, 2}, Served::kNothing);
+    known.Note({0, 1}, Served::kNothing);
   }
   EXPECT_EQ(known.Choose({1, 2, 0}, false), (NodeGroup{0, 1}));
+}
+
+TEST(KnownMajorities, OneThatHasServedOnlySomeKeysIsStillPlayedButNeverBlamed) {
+  KnownMajorities known({0, 1, 2});
+  for (const NodeGroup& group : {NodeGroup{0, 1}, {1, 2}, {0, 2}, {0, 1}}) {
+    known.Note(group, Served::kSomeKeys);
+  }
+  EXPECT_FALSE(known.MustServe({0, 1}));
+  EXPECT_TRUE(known.LacksKeys({0, 1}));
+  EXPECT_FALSE(known.LacksKeys({1, 2}));
+  EXPECT_EQ(known.Choose({0, 1, 2}, false), (NodeGroup{0, 1}));
+}
+
+TEST(SwitchedLinks, OtherGroupsStayConnectedUntilTheAbsentNodesAreCutOff) {
+  SwitchedLinks links;
+  links.SetOutsiders({3, 4});
+  links.Connect({0, 1});
+  links.SetDelay(std::chrono::nanoseconds(5));
+  EXPECT_TRUE(links.Admit({2, 3}, 10, 1, 1));
+  EXPECT_TRUE(links.CutOffAbsent());
+  EXPECT_FALSE(links.CutOffAbsent());
+  EXPECT_FALSE(links.Admit({2, 3}, 10, 1, 1));
+  EXPECT_TRUE(links.Admit({3, 4}, 10, 1, 1));
+  EXPECT_TRUE(links.Admit({3, 0}, 10, 1, 1));
 }
 
 TEST(SwitchedLinks, OnlyOpenLinksPassAndOnlyWhatWasHeldIsDropped) {

@@ -5,6 +5,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/clients/node_clients.h"
+#include "harness/run/live/store_view.h"
 #include "harness/run/sleep.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
@@ -38,9 +39,39 @@ LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& e
                if (signs_) signs_->Restarts(node);
                steps_.push_back(words);
              }),
-      majorities_(MembersOfStorm(context)),
+      nodes_(MembersOfStorm(context)),
       file_(context.directory / kRoundsFile, std::ios::app) {
-  Connect(members());
+  PlayAmong(nodes_);
+}
+
+void LeaderScript::PlayAmong(const NodeGroup& members) {
+  majorities_ = &known_.try_emplace(members, members).first->second;
+  NodeGroup outsiders = nodes_;
+  for (const int node : members) outsiders.erase(node);
+  links_->SetOutsiders(outsiders);
+  Connect(members);
+  leader_ = -1;
+}
+
+/// A round needs members that take requests, and a majority without their leader. A store that has
+/// no such group gets its rounds among all nodes.
+void LeaderScript::TakeNextGroup() {
+  ShapeWatch& groups = context_.view->groups();
+  for (size_t left = groups.shape().groups.size(); left > 0; --left) {
+    groups.NextTurn("the storm of leaders");
+    const ReplicaGroup& group = groups.turn();
+    NodeGroup members;
+    for (const std::string& name : group.members) members.insert(NodeIndex(context_.cluster, name));
+    if (MinorityOf(group.size()) == 0 || !std::ranges::includes(nodes_, members)) continue;
+    // The first round of a turn has no absent node, so it must not be that of a long absence.
+    const int64_t length = 2 * int64_t{group.size()};
+    turn_ends_ = (played_ + 1) / length * length + length - 1;
+    if (std::exchange(group_, group.name) == group.name && members == this->members()) return;
+    ResumeAll();
+    CountSnapshot();
+    signs_.reset();
+    return PlayAmong(members);
+  }
 }
 
 void LeaderScript::Begin() {
@@ -51,7 +82,7 @@ void LeaderScript::Begin() {
 
 asio::awaitable<void> LeaderScript::End() {
   ended_ = true;
-  for (const int node : members()) {
+  for (const int node : nodes_) {
     if (NodeAt(node).Paused()) NodeAt(node).Resume();
   }
   while (!work_.idle()) co_await Sleep(5ms);
@@ -60,7 +91,9 @@ asio::awaitable<void> LeaderScript::End() {
 asio::awaitable<void> LeaderScript::PlayAll() {
   std::exception_ptr error;
   try {
+    co_await context_.view->groups().Ask();
     while (!work_.over() && !stage_.winds_down) {
+      if (context_.view->groups().shape().grouped() && played_ >= turn_ends_) TakeNextGroup();
       auto next = leader_ < 0 ? Reunite() : Play();
       co_await std::move(next);
     }
@@ -78,7 +111,7 @@ asio::awaitable<void> LeaderScript::Reunite() {
   ResumeAll();
   Connect(members());
   co_await work_.Wait(timeout_ / 2);
-  for (const int node : members()) co_await blows_.Restart(NodeAt(node), StormBlow::kNone, 0);
+  for (const int node : nodes_) co_await blows_.Restart(NodeAt(node), StormBlow::kNone, 0);
   co_await AwaitLeader();
   // The check of the recovery has the last word on a store that stays down.
   if (leader_ < 0) stage_.winds_down = true;
@@ -102,11 +135,13 @@ asio::awaitable<void> LeaderScript::Play() {
     co_await Elect();
   }
   if (steps_.empty() && leader_ >= 0) steps_.push_back(NodeAt(leader_).name() + " served");
-  const Json line = {
-      {"time", began.count()}, {"round", round_.number}, {"story", Join(steps_, "; ")}};
+  const std::string story = (group_.empty() ? "" : "in " + group_ + ", ") + Join(steps_, "; ");
+  Json line = {{"time", began.count()}, {"round", round_.number}, {"story", story}};
+  if (!group_.empty()) line["group"] = group_;
   file_ << DumpJson(line) << std::endl;
   if (work_.over()) co_return;
   ++played_;
+  ++rounds_in_[group_];
   served_ += leader_ >= 0 && connected_ != members();
   if (++stage_.rounds == stage_.most_rounds) stage_.winds_down = true;
 }
@@ -130,7 +165,7 @@ asio::awaitable<void> LeaderScript::Commit() {
   std::string last;
   if (round_.bare_majority && connected_ == members()) {
     order.insert(order.begin(), leader_);
-    Connect(majorities_.Choose(order, false));
+    Connect(majorities_->Choose(order, false));
     last = ", the last only on " + Names(connected_);
   }
   has_last_write_ = connected_;
@@ -183,7 +218,7 @@ asio::awaitable<void> LeaderScript::Elect() {
     co_await work_.Wait(3 * timeout_);
   }
   order.insert(round_.false_start ? order.begin() : order.end(), old);
-  Connect(majorities_.Choose(order, played_ < std::ssize(members())));
+  Connect(majorities_->Choose(order, !KnowsMembers()));
   if (round_.pauses && !connected_.contains(old) && NodeAt(old).Running() && !work_.over()) {
     NodeAt(old).Pause();
     Tell(NodeAt(old).name() + " was paused");
@@ -191,7 +226,7 @@ asio::awaitable<void> LeaderScript::Elect() {
   Tell("then " + Names(connected_) + " were connected" + (round_.slow ? " by slow links" : ""));
   co_await AwaitLeader();
   if (plain && leader_ >= 0 && !connected_.contains(old)) {
-    MeasureElection(StormClock::now() - cut_at_);
+    MeasureElection(served_at_ - cut_at_);
   }
 }
 
@@ -246,6 +281,9 @@ void LeaderScript::AddEvidence(Evidence* evidence) const {
                     {"timeout-ms", timeout_ / 1ms},
                     {"longest-absence", longest_absence_},
                     {"snapshots", snapshots_}});
+  for (const auto& [group, rounds] : rounds_in_) {
+    if (!group.empty() && rounds > 0) (*evidence)["rounds-by-group"][group] = rounds;
+  }
   blows_.AddEvidence(evidence);
   for (const auto& [group, why] : undecided_) (*evidence)["undecided"][Names(group)] = why;
   if (!unavailable_.is_null()) (*evidence)["unavailable"] = unavailable_;

@@ -1,5 +1,6 @@
 // Plays the rounds of round.h. One script decides both the faults and the requests, so each log has
-// the length that the round has drawn.
+// the length that the round has drawn. If the store has replica groups, it plays some rounds in
+// each, and leaves the other nodes connected.
 #pragma once
 
 #include <fstream>
@@ -19,7 +20,7 @@ class LeaderScript {
                StormTime timeout);
 
   /// The nodes that take requests. Their links must go through `links` before Begin.
-  const NodeGroup& members() const { return majorities_.all(); }
+  const NodeGroup& nodes() const { return nodes_; }
   const std::shared_ptr<SwitchedLinks>& links() const { return links_; }
 
   void Begin();
@@ -31,6 +32,13 @@ class LeaderScript {
   void AddEvidence(Evidence* evidence) const;
 
  private:
+  /// The nodes among which the rounds are played now.
+  const NodeGroup& members() const { return majorities_->all(); }
+  void PlayAmong(const NodeGroup& members);
+  void TakeNextGroup();
+  /// Whether the members have had their first rounds, which show the majorities that serve.
+  bool KnowsMembers() { return rounds_in_[group_] >= std::ssize(members()); }
+
   asio::awaitable<void> PlayAll();
   asio::awaitable<void> Reunite();
   asio::awaitable<void> Play();
@@ -40,9 +48,15 @@ class LeaderScript {
 
   /// Sets `leader_`, to -1 if the connected nodes do not serve.
   asio::awaitable<void> AwaitLeader();
+  struct Patience;
+  /// What the connected nodes serve, once one of them has acknowledged a write. Nothing if the wait
+  /// was cut short.
+  asio::awaitable<std::optional<Served>> AwaitOtherKeys(Patience* patience);
+  /// The name of a replica group that has no majority without the absent nodes.
+  std::optional<std::string> GroupWithoutMajority() const;
   asio::awaitable<void> FindLeaderBehindFollowers();
   asio::awaitable<void> AskForLeader(std::shared_ptr<std::optional<int>> named);
-  void Accuse(StormTime waited);
+  void Accuse(StormTime waited, Served served);
   void MeasureElection(StormTime took);
 
   asio::awaitable<void> LetAbsentFallBehind();
@@ -71,7 +85,12 @@ class LeaderScript {
   StormWork work_;
   StormLoad load_;
   StormBlows blows_;
-  KnownMajorities majorities_;
+  const NodeGroup nodes_;
+  std::map<NodeGroup, KnownMajorities> known_;  // by their members
+  KnownMajorities* majorities_ = nullptr;
+  std::string group_;                         // "": the rounds are played among all nodes
+  std::map<std::string, int64_t> rounds_in_;  // each group
+  int64_t turn_ends_ = 0;                     // after so many rounds
   const std::shared_ptr<SwitchedLinks> links_ = std::make_shared<SwitchedLinks>();
   std::ofstream file_;
   bool ended_ = false;
@@ -80,7 +99,7 @@ class LeaderScript {
   LeaderRound round_;
   Random random_{0};  // of the round
   std::vector<std::string> steps_;
-  StormClock::time_point cut_at_;
+  StormClock::time_point cut_at_, served_at_;
   int leader_ = -1;
   NodeGroup connected_, absent_;   // the latter at the beginning of the round
   NodeGroup has_last_write_;       // as far as the links allow

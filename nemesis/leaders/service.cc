@@ -11,57 +11,131 @@ namespace cleave {
 
 using namespace std::chrono_literals;
 
+constexpr StormTime kLeastPatienceOfStorm = 3s;
+
+/// How long a majority gets to serve. No store owes service on slow links, or while an absent node
+/// is only half cut off. So the time counts from when the storm has ended these.
+struct LeaderScript::Patience {
+  StormTime waited() const { return StormClock::now() - since; }
+  bool RanOut() const { return waited() > limit; }
+  bool LacksServer() const {
+    const auto ended = [this](int node) { return !script.NodeAt(node).Running(); };
+    return !script.blows_.Striking() && std::ranges::any_of(script.connected_, ended);
+  }
+  bool GivesUp() {
+    constexpr int kSlowTimeouts = 12, kHalfCutTimeouts = 4;
+    const auto now = StormClock::now();
+    const auto after = [&](int timeouts) {
+      return now - began > std::min(limit, timeouts * script.timeout_);
+    };
+    if (after(kSlowTimeouts) && script.links_->EndDelay()) since = now;
+    if (after(kHalfCutTimeouts) && script.links_->CutOffAbsent()) since = now;
+    // The watch for crashes judges a server that has ended.
+    return now - since > limit || LacksServer() || (script.stage_.winds_down && !must);
+  }
+
+  LeaderScript& script;
+  StormTime limit;
+  bool must;
+  StormClock::time_point began = StormClock::now(), since = began;
+};
+
 asio::awaitable<void> LeaderScript::AwaitLeader() {
   // Some stores miss their leader only after ten seconds.
-  constexpr StormTime kFirstPatience = 20s, kLeastPatience = 3s;
-  constexpr int kSlowTimeouts = 12;
+  constexpr StormTime kFirstPatience = 20s;
   // Such a client may cling to the old leader, which is no fault of the majority.
-  const bool must = majorities_.MustServe(connected_) && stage_.recovery_time > 0s &&
-                    !context_.target.ClientsFollowLeader();
-  const bool learns = played_ < std::ssize(members()) && undecided_.empty();
-  StormTime patience = std::max(kLeastPatience, 4 * longest_wait_);
-  if (learns) patience = std::max(patience, std::min(kFirstPatience, stage_.recovery_time));
-  if (must || connected_ == members()) patience = std::max(patience, stage_.recovery_time);
+  const bool must = majorities_->MustServe(connected_) && !GroupWithoutMajority() &&
+                    stage_.recovery_time > 0s && !context_.target.ClientsFollowLeader();
+  StormTime limit = std::max(kLeastPatienceOfStorm, 4 * longest_wait_);
+  if (!KnowsMembers() && undecided_.empty()) {
+    limit = std::max(limit, std::min(kFirstPatience, stage_.recovery_time));
+  }
+  if (must || connected_ == members()) limit = std::max(limit, stage_.recovery_time);
 
-  const auto began = StormClock::now();
-  const auto lacks_server = [this] {
-    return !blows_.Striking() &&
-           std::ranges::any_of(connected_, [this](int node) { return !NodeAt(node).Running(); });
-  };
-  const std::function<bool()> gives_up = [&] {
-    const StormTime waited = StormClock::now() - began;
-    if (waited > kSlowTimeouts * timeout_) links_->SetDelay({});
-    // The watch for crashes judges a server that has ended.
-    return waited > patience || lacks_server() || (stage_.winds_down && !must);
-  };
+  Patience patience = {*this, limit, must};
+  const std::function<bool()> gives_up = [&patience] { return patience.GivesUp(); };
   leader_ = co_await load_.AwaitService(connected_, gives_up);
-  links_->SetDelay({});
+  served_at_ = StormClock::now();
+  std::optional<Served> served;
+  if (leader_ >= 0) {
+    longest_wait_ = std::max(longest_wait_, patience.waited());
+    served = co_await AwaitOtherKeys(&patience);
+  } else if (patience.RanOut()) {
+    served = Served::kNothing;
+  }
+  links_->EndDelay();
   links_->TakeLoudest();
 
-  const StormTime waited = StormClock::now() - began;
-  if (leader_ >= 0) {
-    longest_wait_ = std::max(longest_wait_, waited);
-    majorities_.Note(connected_, true);
-    undecided_.erase(connected_);
-  } else if (connected_ == members() && !must) {
-    Tell("no node served");
-  } else if (waited > patience) {
-    Tell(Names(connected_) + " did not serve");
-    majorities_.Note(connected_, false);
-    if (must) co_return Accuse(waited);
-    undecided_[connected_] = "they did not, which a fixed primary or a missing vote would explain";
-  } else if (waited > std::max(kLeastPatience, 2 * longest_wait_) && !lacks_server()) {
-    undecided_.emplace(connected_, "the run ended while they did not serve");
+  if (leader_ < 0 && connected_ == members() && !must) co_return Tell("no node served");
+  if (!served) {
+    const bool long_wait = patience.waited() > std::max(kLeastPatienceOfStorm, 2 * longest_wait_);
+    if (long_wait && !patience.LacksServer()) {
+      undecided_.emplace(connected_, "the run ended while they did not serve");
+    }
+    co_return;
   }
+  majorities_->Note(connected_, *served);
+  if (served == Served::kAllKeys) {
+    undecided_.erase(connected_);
+    co_return;
+  }
+  const bool some = served == Served::kSomeKeys;
+  if (!some || patience.RanOut()) {
+    Tell(Names(connected_) + (some ? " served only some keys" : " did not serve"));
+  }
+  const std::optional<std::string> short_group = GroupWithoutMajority();
+  // Only a declaration rules out a group that these nodes lack.
+  const bool declared = context_.view->groups().shape().source == StoreShape::kDeclared;
+  if (must && !short_group && (!some || declared)) co_return Accuse(patience.waited(), *served);
+  undecided_[connected_] =
+      short_group ? "they have no majority of the replica group " + *short_group
+      : some      ? "they served only some keys, which further replica groups would explain"
+                  : "they did not, which a fixed primary or a missing vote would explain";
 }
 
-void LeaderScript::Accuse(StormTime waited) {
+asio::awaitable<std::optional<Served>> LeaderScript::AwaitOtherKeys(Patience* patience) {
+  const bool grouped = context_.view->groups().shape().grouped();
+  if (connected_ == members()) co_return Served::kAllKeys;
+  if (GroupWithoutMajority() || majorities_->LacksKeys(connected_)) co_return Served::kSomeKeys;
+  if (!grouped && majorities_->HasServedAllKeys(connected_)) co_return Served::kAllKeys;
+  if (!grouped) {
+    // Its election is over, unless it has groups.
+    links_->EndDelay();
+    patience->since = StormClock::now();
+    patience->limit = std::max(kLeastPatienceOfStorm, 2 * longest_wait_);
+  }
+  NodeGroup present = nodes_;
+  for (const int node : Absent()) present.erase(node);
+  const std::function<bool()> gives_up = [patience] { return patience->GivesUp(); };
+  const bool all = co_await load_.AwaitAllKeys(leader_, present, gives_up);
+  if (all && grouped) {
+    // The first write may have gone to another group.
+    served_at_ = StormClock::now();
+    longest_wait_ = std::max(longest_wait_, patience->waited());
+  }
+  if (all) co_return Served::kAllKeys;
+  if (!patience->RanOut() || work_.over()) co_return std::nullopt;
+  co_return Served::kSomeKeys;
+}
+
+std::optional<std::string> LeaderScript::GroupWithoutMajority() const {
+  NodeSet away;
+  for (const int node : Absent()) away.insert(NodeAt(node).name());
+  const StoreShape& shape = context_.view->groups().shape();
+  // Without groups, the members are the nodes that take requests, and a majority is connected.
+  const ReplicaGroup* const group = shape.grouped() ? shape.LosesMajority(away) : nullptr;
+  return group == nullptr ? std::nullopt : std::optional(group->name);
+}
+
+void LeaderScript::Accuse(StormTime waited, Served served) {
   if (!unavailable_.is_null()) return;
   unavailable_ = {{"majority", Names(connected_)},
                   {"round", round_.number},
                   {"time", (StormClock::now() - context_.epoch) / 1ns},
                   {"waited-ms", waited / 1ms},
                   {"longest-before-ms", longest_wait_ / 1ms}};
+  if (!group_.empty()) unavailable_["group"] = group_;
+  if (served == Served::kSomeKeys) unavailable_["some-keys"] = true;
   for (const int node : connected_) {
     unavailable_["logs"][NodeAt(node).name()] = EndOfNewestLog(NodeAt(node));
   }
@@ -70,7 +144,8 @@ void LeaderScript::Accuse(StormTime waited) {
 }
 
 asio::awaitable<void> LeaderScript::FindLeaderBehindFollowers() {
-  if (context_.view->serving() == StoreView::Serving::kLeaderOnly || work_.over()) co_return;
+  const bool leader_serves = context_.view->serving() == StoreView::Serving::kLeaderOnly;
+  if ((leader_serves && group_.empty()) || work_.over()) co_return;
   // Two nodes send equally many packets, from which the view can guess nothing. But entries are
   // larger than their acknowledgements.
   if (const int loudest = links_->TakeLoudest(); connected_.contains(loudest)) leader_ = loudest;
@@ -85,6 +160,7 @@ asio::awaitable<void> LeaderScript::FindLeaderBehindFollowers() {
 
 asio::awaitable<void> LeaderScript::AskForLeader(std::shared_ptr<std::optional<int>> named) {
   try {
+    context_.view->groups().GiveTurnTo(group_);
     const int leader = co_await LeaderIndex(context_);
     *named = leader;
   } catch (const std::runtime_error&) {

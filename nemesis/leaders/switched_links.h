@@ -13,15 +13,32 @@ namespace cleave {
 
 class SwitchedLinks : public LinkGate {
  public:
-  /// Opens the links within the group and `further` ones, and closes all others.
+  /// These nodes belong to other replica groups. Their links are open, and never slow.
+  void SetOutsiders(NodeGroup outsiders) {
+    const std::lock_guard lock(mutex_);
+    outsiders_ = std::move(outsiders);
+  }
+  /// Until the next Connect, the outsiders reach only the connected nodes and each other. Returns
+  /// whether that is new.
+  bool CutOffAbsent() {
+    const std::lock_guard lock(mutex_);
+    return !outsiders_.empty() && !std::exchange(absent_cut_off_, true);
+  }
+  /// Opens the links within the group and `further` ones, and closes all others between members.
   void Connect(NodeGroup group, std::set<Link> further = {}) {
     const std::lock_guard lock(mutex_);
     group_ = std::move(group);
     further_ = std::move(further);
+    absent_cut_off_ = false;
   }
   void SetDelay(std::chrono::nanoseconds delay) {
     const std::lock_guard lock(mutex_);
     delay_ = delay.count();
+  }
+  /// Returns whether the links were slow.
+  bool EndDelay() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(delay_, 0) > 0;
   }
   /// Drops what waits on the links of these nodes.
   void DropHeld(const NodeGroup& nodes) {
@@ -46,6 +63,10 @@ class SwitchedLinks : public LinkGate {
   }
   bool Admit(Link link, size_t bytes, int64_t came, int64_t now) override {
     const std::lock_guard lock(mutex_);
+    if (outsiders_.contains(link.first) || outsiders_.contains(link.second)) {
+      const auto present = [this](int n) { return outsiders_.contains(n) || group_.contains(n); };
+      return !absent_cut_off_ || (present(link.first) && present(link.second));
+    }
     const bool within = group_.contains(link.first) && group_.contains(link.second);
     if ((!within && !further_.contains(link)) || now < came + delay_) return false;
     // What was held for long says only who has led before.
@@ -57,7 +78,8 @@ class SwitchedLinks : public LinkGate {
   static constexpr std::chrono::nanoseconds kPoll = std::chrono::milliseconds(3);
 
   std::mutex mutex_;
-  NodeGroup group_;
+  NodeGroup group_, outsiders_;
+  bool absent_cut_off_ = false;
   std::set<Link> further_;
   int64_t delay_ = 0;
   std::map<int, int64_t> dropped_until_;

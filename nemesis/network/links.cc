@@ -2,8 +2,10 @@
 #include "nemesis/network/links.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
+#include "harness/run/live/store_view.h"
 #include "nemesis/choice.h"
 #include "nemesis/shapes.h"
 
@@ -103,7 +105,7 @@ Shape MakeShape(const std::string& shape, const std::vector<int>& order, Random&
   if (shape == "single-link") return SingleLink(order);
   if (shape == "majorities-ring") return MajoritiesRing(order);
   if (shape == "majority-minority") {
-    const uint64_t largest = (order.size() - 1) / 2;
+    const uint64_t largest = MinorityOf(static_cast<int>(order.size()));
     return MajorityMinority(order, 1 + static_cast<int>(random.Below(largest)));
   }
   return IsolateOne(order);
@@ -116,6 +118,21 @@ Json GroupsToJson(const Cluster& cluster, const Shape& shape) {
     groups.push_back(NodeNames(cluster, group));
   }
   return groups;
+}
+
+/// The nodes that the shape is made of, in a random order with the leader first. All shapes but
+/// "halves" and "one" are about a quorum, so they are made of the replica group whose turn it is.
+/// Only the leader is cut off from all other nodes too, in every second turn of its group.
+std::vector<int> OrderOfShape(FaultContext& context, const std::string& shape, int leader) {
+  std::vector<int> all = ShuffledNodes(context, leader);
+  if (!ShapeOfStore(context).grouped() || shape == "halves" || shape == "one") return all;
+  std::vector<int> members = all;
+  KeepGroupInTurn(context, &members);
+  const auto is_it = [&shape](const ShapeName& known) { return shape == known.name; };
+  const bool fits = std::ssize(members) >= std::ranges::find_if(ShapeNames(), is_it)->fewest_nodes;
+  if (fits && (shape != "leader" || context.view->groups().within())) return members;
+  std::iter_swap(all.begin(), std::ranges::find(all, members.front()));
+  return all;
 }
 
 /// Chooses a random order of the nodes and, with `one_way`, a random direction to drop.
@@ -139,7 +156,7 @@ asio::awaitable<Shape> ChooseShape(FaultContext& context, const std::string& fau
       (*parameters)["instead-of"] = "leader";
     }
   }
-  const std::vector<int> order = ShuffledNodes(context, leader);
+  const std::vector<int> order = OrderOfShape(context, name, leader);
   Shape shape = MakeShape(name, order, context.random);
   if (!few_links && !context.members.empty()) {
     for (const std::string& node : context.Coordinators()) {
@@ -162,11 +179,34 @@ std::vector<Link> AllLinks(int n, bool one_way) {
   return links;
 }
 
+/// The nodes that can no longer exchange packets with a majority of one of their replica groups.
+std::vector<int> CutFromTheirGroups(const FaultContext& context, const std::vector<Link>& links) {
+  const auto nodes = context.cluster.nodes();
+  std::map<int, NodeSet> lost;
+  for (const auto& [from, to] : links) {
+    lost[from].insert(nodes[to]->name());
+    lost[to].insert(nodes[from]->name());
+  }
+  const StoreShape shape = ShapeOfStore(context);
+  std::vector<int> touched;
+  for (const auto& one : lost) {
+    const auto is_cut_from = [&](const ReplicaGroup& group) {
+      return group.members.contains(nodes[one.first]->name()) &&
+             !group.KeepsMajorityWithout(one.second);
+    };
+    if (std::ranges::any_of(shape.groups, is_cut_from)) touched.push_back(one.first);
+  }
+  return touched;
+}
+
 /// Coordinators and proxies are no part of the store's majority.
 std::vector<int> TouchedByLinks(const FaultContext& context, const std::vector<Link>& links) {
   const int n = context.StoreNodes();
   std::vector<Link> inner = links;
   std::erase_if(inner, [n](const Link& link) { return std::max(link.first, link.second) >= n; });
+  if (ShapeOfStore(context).grouped()) {
+    if (std::vector<int> cut = CutFromTheirGroups(context, inner); !cut.empty()) return cut;
+  }
   if (!inner.empty()) return TouchedNodes(inner, n);
   std::set<int> ends;
   for (const auto& [from, to] : links) ends.insert(std::min(from, to));

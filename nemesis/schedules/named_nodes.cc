@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "nemesis/choice.h"
+#include "nemesis/group_turns.h"
 
 namespace cleave {
 
@@ -96,6 +97,7 @@ Json SupposeNodes(const NodeNameRoles& roles, int nodes, Json parameters) {
   }
   Substitute(supposed, &parameters);
   TakeMember(kAsLeader, &parameters);
+  TakeMember(kGroupOfFault, &parameters);
   PutOthers(nodes, {}, &parameters);
   return parameters;
 }
@@ -165,7 +167,9 @@ asio::awaitable<void> NamedNodes::Choose(FaultContext& context, Nodes* roles) {
                                   [](const auto& role) { return role.second == "leader"; });
   co_await AskForLeader(context, needed);
   std::vector<std::string> followers;
-  for (const int node : ShuffledNodes(context)) {
+  std::vector<int> members = ShuffledNodes(context);
+  KeepGroupInTurn(context, &members);
+  for (const int node : members) {
     const std::string& name = context.cluster.nodes()[node]->name();
     if (name != leader_) followers.push_back(name);
   }

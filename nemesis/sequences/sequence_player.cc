@@ -9,6 +9,7 @@
 #include "harness/run/generators/generator_parts.h"
 #include "harness/run/live/service_watch.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/group_turns.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedules/named_nodes.h"
 #include "nemesis/sequences/sequence_order.h"
@@ -37,6 +38,7 @@ class SequencePlayer {
         steps_ = order_.Next();
         done_ = steps_.empty();
         pace_.BeginSequence(order_.round(), now);
+        if (!done_ && stage_.next_turn) BeginTurn(stage_.next_turn(order_.name()));
         since_ = now;
         if (!disturbed_at_) disturbed_at_ = now;
       } else if (Over(steps_.front(), now)) {
@@ -75,6 +77,29 @@ class SequencePlayer {
   }
 
  private:
+  void BeginTurn(SequenceStage::Turn turn) {
+    constexpr int kFewestOfCast = 3;
+    if (turn.group.empty()) return;
+    turn_ = std::move(turn);
+    const auto sequence = std::ranges::find(FaultSequences(), order_.name(), &FaultSequence::name);
+    const int needed = sequence == FaultSequences().end() ? kFewestOfCast : sequence->nodes;
+    cast_ = std::ssize(turn_.members) >= std::max(2, needed) ? turn_.members : stage_.nodes;
+    stand_ins_.clear();
+    has_cast_ = elected_ = false;
+  }
+
+  /// Names the group of the step, and adds the nodes outside the cast where the turn wants them.
+  void AddOtherGroups(const Json& step, Json* parameters) const {
+    if (turn_.group.empty()) return;
+    (*parameters)[kGroupOfFault] = turn_.group;
+    for (const std::string& node : stage_.nodes) {
+      if (turn_.within || std::ranges::count(cast_, node) > 0) continue;
+      if (step.contains("isolate")) (*parameters)["groups"][1].push_back(node);
+      if (step.contains("to")) (*parameters)["groups"][0].push_back(node);
+      if (step.value("nodes", "") == "all") (*parameters)["nodes"].push_back(node);
+    }
+  }
+
   /// A removal after a cut has only one chance, because the leader soon notices the cut.
   bool StoreMustSettle(const Json& step, int64_t now) const {
     const auto removes = [](const Json& later) { return later.value("start", "") == kMembership; };
@@ -88,7 +113,9 @@ class SequencePlayer {
     const Json::json_pointer took("/evidence/took-ms"), node("/nodes/0");
     if (value.contains(took)) action_time_ = value.at(took).get<int64_t>() * kMillisecond;
     if (!value.contains(node)) return;
-    std::iter_swap(cast_.begin(), std::ranges::find(cast_, value.at(node).get<std::string>()));
+    const std::string actor = value.at(node).get<std::string>();
+    if (std::ranges::count(cast_, actor) == 0) cast_ = stage_.nodes;
+    std::iter_swap(cast_.begin(), std::ranges::find(cast_, actor));
     has_cast_ = true;
   }
 
@@ -127,6 +154,7 @@ class SequencePlayer {
     } else if (Cast(NamesOfStep(step), now)) {
       op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
                    ParametersOfStep(step, cast_, leader_));
+      AddOtherGroups(step, &op_->value);
       for (const std::string& node : stage_.coordinators) {
         if (step.contains("isolate")) op_->value["groups"][1].push_back(node);
       }
@@ -154,7 +182,9 @@ class SequencePlayer {
       const std::optional<std::string> leader = Ask(stage_.leader, 0, now);
       if (!leader) return false;
       leads_ = std::ranges::count(cast_, *leader) > 0;
-      if (!leads_ && stand_ins_.empty()) random_.Shuffle(stand_ins_ = stage_.nodes);
+      if (!leads_ && stand_ins_.empty()) {
+        random_.Shuffle(stand_ins_ = turn_.group.empty() ? stage_.nodes : turn_.members);
+      }
       leader_ = leads_ ? *leader : stand_ins_.back();
       if (!leads_) stand_ins_.pop_back();
     }
@@ -172,7 +202,8 @@ class SequencePlayer {
     const bool blind = event == "snapshot" && !stage_.needs_snapshot;
     const bool down = event == "service" && !Serves(false);
     const int64_t limit = pace_.Patience(down ? "" : event, blind ? within / 2 : within, since_);
-    const bool happened = !blind && Happened(event, within == 0, now);
+    // Another group's write says nothing about this one.
+    const bool happened = !blind && Happened(event, within == 0 || !turn_.group.empty(), now);
     if (!happened && now - since_ < limit) return false;
     if (within > 0) return true;
     const bool away = watch_.Away(leader_);
@@ -254,6 +285,7 @@ class SequencePlayer {
   int64_t since_ = 0, limit_ = -1;  // when that step began, and how long its beats last
   std::shared_ptr<std::optional<std::string>> answer_;  // to the open question
   int64_t next_question_ = 0, action_time_ = 0;
+  SequenceStage::Turn turn_;
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
   std::string leader_;

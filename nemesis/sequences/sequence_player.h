@@ -38,6 +38,15 @@ struct SequenceStage {
   bool leader_only = false;                    // followers refuse all requests
   int64_t time_to_settle = 0;                  // nanoseconds; see MembershipRules
   bool guesses_leader = false;                 // so only a write shows that there is a new one
+
+  /// The replica group in which a sequence plays.
+  struct Turn {
+    std::string group = {};  // "": the store has no groups
+    std::vector<std::string> members = {};
+    bool within = false;  // "all", and the cuts that isolate a node, spare the other groups
+  };
+  /// Gets the name of the sequence. From then on, `leader` is about this group. May be empty.
+  std::function<Turn(const std::string& sequence)> next_turn = nullptr;
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

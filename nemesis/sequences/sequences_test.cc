@@ -101,6 +101,22 @@ class Sequences : public testing::Test {
   std::vector<std::string> played_;
 };
 
+TEST_F(Sequences, PlayWithinTheGroupWhoseTurnItIs) {
+  options_.nodes = 6;
+  options_.sequences = {"isolate-leader"};
+  options_.rounds = 1;
+  for (const bool within : {true, false}) {
+    stage_.next_turn = [within](const std::string&) {
+      return SequenceStage::Turn{"g2", {"n4", "n5", "n6"}, within};
+    };
+    Play();
+    const Json& cut = strikes_.at(0).op.value;
+    EXPECT_EQ(cut["group"], "g2");
+    EXPECT_EQ(DumpJson(cut["groups"]),
+              within ? R"([["n6"],["n4","n5"]])" : R"([["n6"],["n4","n5","n1","n2","n3"]])");
+  }
+}
+
 TEST_F(Sequences, TheTellingCasesComeFirstAndNoneIsRepeatedEarly) {
   Play();
   EXPECT_EQ(DumpJson(strikes_.at(0).op.value), R"({"groups":[["n5"],["n1","n2","n3","n4"]]})");

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "harness/history/store_shape.h"
+
 namespace cleave {
 namespace {
 
@@ -61,7 +63,7 @@ StormRound::Kind StormRounds::NextKind(Random& random) const {
 }
 
 void StormRounds::OpenLinks(Random& random) {
-  const int nodes = plan_.nodes, majority = nodes / 2 + 1;
+  const int nodes = plan_.nodes, majority = MajorityOf(nodes);
   std::vector<int> rank(nodes);
   std::iota(rank.begin(), rank.end(), 0);
   random.Shuffle(rank);

@@ -3,22 +3,27 @@
 #include "nemesis/storm/storm.h"
 
 #include <fstream>
+#include <numeric>
 
 #include "harness/base/words.h"
 #include "nemesis/choice.h"
 #include "nemesis/storm/extras.h"
+#include "nemesis/storm/group_rounds.h"
 
 namespace cleave {
 namespace {
 
 /// "n1|n2 n3" for sides, "n1>n2 n3>n1" for single links, "calm" or "silence".
-std::string RoundInWords(const Cluster& cluster, int nodes, const StormRound& round) {
+std::string RoundInWords(const FaultContext& context, const std::vector<int>& members,
+                         const StormRound& round) {
+  const Cluster& cluster = context.cluster;
+  const int nodes = context.StoreNodes();
   if (round.kind == StormRound::kCalm) return "calm";
   std::vector<std::string> links, sides[2];
-  for (int from = 0; from < nodes; ++from) {
+  for (const int from : members) {
     const std::string& name = cluster.nodes()[from]->name();
-    sides[round.open[from] ? 0 : 1].push_back(name);
-    for (int to = 0; to < nodes; ++to) {
+    sides[round.open[members.front() * nodes + from] ? 0 : 1].push_back(name);
+    for (const int to : members) {
       if (from == to || !round.open[from * nodes + to]) continue;
       links.push_back(name + ">" + cluster.nodes()[to]->name());
     }
@@ -33,7 +38,7 @@ struct StormCourse {
     const auto began = std::chrono::steady_clock::time_point(std::chrono::nanoseconds(round.began));
     const Json line = {{"time", std::chrono::nanoseconds(began - context.epoch).count()},
                        {"round", round.number},
-                       {"links", RoundInWords(context.cluster, context.StoreNodes(), round)},
+                       {"links", RoundInWords(context, members, round)},
                        {"loudest", context.cluster.nodes()[round.loudest]->name()},
                        {"after-messages", round.messages}};
     file << DumpJson(line) << '\n';
@@ -47,6 +52,7 @@ struct StormCourse {
   }
 
   FaultContext& context;
+  std::vector<int> members;  // whose links it switches
   std::shared_ptr<StormExtras> extras;
   std::ofstream file = {};
   int64_t rounds = 0, cuts = 0, messages = 0;
@@ -73,20 +79,23 @@ class Storm : public Fault {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     const auto executor = co_await asio::this_coro::executor;
     const std::string shape = parameters.value("shape", "");
-    const StormPlan plan = {.nodes = context.StoreNodes(),
+    std::vector<int> members(context.StoreNodes());
+    std::iota(members.begin(), members.end(), 0);
+    if (GroupInTurn(context).size() > 1) KeepGroupInTurn(context, &members);
+    const StormPlan plan = {.nodes = static_cast<int>(members.size()),
                             .seed = parameters.value("seed", uint64_t{0}),
                             .timeout = parameters.value("timeout-ms", int64_t{0}) * kMillisecond,
                             .chase = shape == kChaseStorm,
                             .expected_timeout = context.store_timeout};
     course_ = std::make_shared<StormCourse>(
-        StormCourse{context, MakeStormExtras(shape, context, executor, plan.seed)});
+        StormCourse{context, members, MakeStormExtras(shape, context, executor, plan.seed)});
     if (course_->extras) co_await course_->extras->Prepare();
     if (!context.directory.empty())
       course_->file.open(context.directory / kRoundsFile, std::ios::app);
 
     links_.clear();
-    for (int from = 0; from < plan.nodes; ++from) {
-      for (int to = 0; to < plan.nodes; ++to) {
+    for (const int from : members) {
+      for (const int to : members) {
         if (from != to) links_.emplace_back(from, to);
       }
     }
@@ -98,8 +107,8 @@ class Storm : public Fault {
     };
     Network& network = context.cluster.network();
     before_ = network.DisturbedPackets(Disturbance::kGate);
-    network.Disturb(
-        {.kind = Disturbance::kGate, .gate = std::make_shared<StormRounds>(plan, begins)}, links_);
+    const auto gate = std::make_shared<GroupRounds>(plan, members, context.StoreNodes(), begins);
+    network.Disturb({.kind = Disturbance::kGate, .gate = gate}, links_);
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {

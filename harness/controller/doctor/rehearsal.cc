@@ -127,7 +127,7 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
       {several && stage.result.writers.size() == 1 && stage.result.readers.size() == 1 &&
            !file.json.contains("leader_only"),
        R"("leader_only": true says that only one node serves)"},
-      {several && !file.HasLeader() && file.facts.empty(),
+      {several && !file.json.contains("leader") && file.facts.empty() && file.groups.ask.empty(),
        R"("leader" names the leader, which Cleave otherwise guesses)"},
       {several && file.HasLeader() && !file.consensus_terms && file.facts.empty(),
        R"("consensus_terms": true checks that a term has one leader, if "leader" gives the term)"},

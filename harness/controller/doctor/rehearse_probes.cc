@@ -6,6 +6,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/audit/dump.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/group_teller.h"
 #include "harness/run/sleep.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
@@ -43,6 +44,18 @@ asio::awaitable<void> RehearseLeader(const RehearsedStore& stage) {
       stage.result.Add(Rehearsal::kFits, "leader",
                        *leader + " leads" + (term ? " in term " + std::to_string(*term) : ""));
     }
+  }
+}
+
+asio::awaitable<void> RehearseGroups(const RehearsedStore& stage) {
+  const std::vector<ReplicaGroup> groups = co_await stage.store.group_teller()->Groups();
+  if (groups.empty()) {
+    stage.result.Add(Rehearsal::kProblem, "groups", Join(stage.store.Warnings(), "; "));
+  }
+  for (const auto& [name, members, leader, guessed] : groups) {
+    stage.result.Add(Rehearsal::kFits, "groups",
+                     name + " has " + Join({members.begin(), members.end()}) +
+                         (leader.empty() ? "" : ", and " + leader + " leads"));
   }
 }
 
@@ -116,6 +129,7 @@ asio::awaitable<void> RehearseActions(const RehearsedStore& stage) {
 }  // namespace
 
 asio::awaitable<void> RehearseProbes(const RehearsedStore& stage) {
+  if (stage.store.file().json.contains("groups")) co_await RehearseGroups(stage);
   if (stage.store.file().HasLeader()) co_await RehearseLeader(stage);
   co_await RehearseDumps(stage);
   co_await RehearseActions(stage);

@@ -6,6 +6,7 @@
 #include "harness/history/convergence.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/store_shape.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/run_effort.h"
 
@@ -15,8 +16,9 @@ namespace {
 bool RecordsAnyLeader(const History& history) {
   return std::ranges::any_of(history.faults(), [&history](const FaultEvent& event) {
     const std::string& name = history.FunctionName(event.function);
-    return (name == "leader" || name == kGuessedLeaderMark) &&
-           !TextAt(history.values().ToJson(event.value), "node").empty();
+    return (name == "leader" || name == kGuessedLeaderMark || name == kGroupMark) &&
+           !TextAt(history.values().ToJson(event.value), name == kGroupMark ? "leader" : "node")
+                .empty();
   });
 }
 
@@ -43,7 +45,10 @@ std::optional<CheckResult> JudgeAim(const RunFacts& facts) {
   const bool asked = UserAimsAtLeader(options);
   const bool ever_known = hits > 0 || RecordsAnyLeader(facts.run.history);
   // Such a store probably has no leader to miss.
-  if (!asked && !ever_known && OnlyConverges(options.consistency)) return std::nullopt;
+  const bool leaderless = At(facts.test.target_description, "leader") == false;
+  if (!asked && !ever_known && (leaderless || OnlyConverges(options.consistency))) {
+    return std::nullopt;
+  }
 
   CheckResult result;
   result.applies = hits > 0;

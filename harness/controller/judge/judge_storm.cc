@@ -27,8 +27,10 @@ Anomaly UnavailableMajority(const Json& seen, Position event) {
   };
   Anomaly anomaly;
   anomaly.name = kMajorityUnavailable;
-  anomaly.explanation = TextAt(seen, "majority") + " were a connected majority, and served " +
-                        "nothing for " + time("waited-ms") + " in round " +
+  const std::string group = seen.contains("group") ? " of " + TextAt(seen, "group") : "";
+  const char* const what = At(seen, "some-keys") == true ? "only some keys" : "nothing";
+  anomaly.explanation = TextAt(seen, "majority") + " were a connected majority" + group +
+                        ", and served " + what + " for " + time("waited-ms") + " in round " +
                         Grouped(CountAt(seen, "round")) +
                         ".\nThey had served alone before, and no majority had needed more than " +
                         time("longest-before-ms") + ".";
@@ -61,6 +63,12 @@ std::optional<CheckResult> JudgeMajorities(const RunFacts& facts) {
   result.data = {{"rounds", rounds}, {"served", served}};
   result.reason =
       "a connected majority served in " + Grouped(served) + " of " + CountOf(rounds, "round");
+  // A run that broke off has had no time for its rounds.
+  const bool broke_off = facts.test.interrupted || !facts.test.error.empty();
+  if (served == 0 && !broke_off && facts.test.violation.empty()) {
+    result.verdict = Verdict::kVacuous;
+    result.reason += ", so the storm has tested no election; a slow store needs a longer run";
+  }
   for (const auto& [group, cause] : open) {
     result.unchecked.push_back(
         {CheckEnding::kDoesNotApply, "whether " + group + " must serve alone", cause});

@@ -5,8 +5,8 @@
 
 namespace cleave {
 
-/// Invalid if a connected majority has not served, although it had to. No result without such a
-/// storm.
+/// Invalid if a connected majority has not served, although it had to. Vacuous if none has
+/// served. No result without such a storm.
 std::optional<CheckResult> JudgeMajorities(const RunFacts& facts);
 
 /// Lists the storms and sequences that were meant to cause a snapshot and have shown none as not

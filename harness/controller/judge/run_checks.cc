@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/judge/judge_groups.h"
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_steps.h"
@@ -72,6 +73,7 @@ constexpr RunCheck kRunChecks[] = {
      NameOfFirstAnomaly},
     {"stops", SummarizeStops},
     {"members", JudgeMembers, NameOfFirstAnomaly},
+    {"groups", JudgeGroups},
     {"majorities", JudgeMajorities, NameOfFirstAnomaly},
     {"terms", JudgeTerms, NameOfFirstAnomaly},
     {"replicas", JudgePositions, KindOfFirstAnomaly},

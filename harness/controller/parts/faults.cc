@@ -8,6 +8,7 @@
 #include "harness/run/clients/answers.h"
 #include "harness/run/request/run_place.h"
 #include "nemesis/calm.h"
+#include "nemesis/choice.h"
 #include "nemesis/first_write.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -22,12 +23,13 @@ GeneratorPtr NemesisGeneratorOf(const LiveRun& run) {
   const Plan& plan = run.plan;
   const TestOptions& options = plan.options;
   const auto roles = RolesOfRun(*plan.target, options);
+  const auto tolerated = [&run] { return ShapeOfStore(run.nemesis.context()).Tolerates(); };
   GeneratorPtr nemesis =
       !options.schedule.empty() || options.failovers > 0
           ? ReplayGenerator(plan.schedule, &run.cues)
           : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
                              options.nemesis_overlap, roles, &run.actions, &run.nemesis.points(),
-                             plan.way_back.minority_shapes);
+                             plan.way_back.minority_shapes, tolerated);
   if (nemesis != nullptr && options.calm > 0) {
     // Long enough for each fault to start and stop once, even one after the other.
     const int64_t unrest = 2 * options.nemesis_interval * std::ssize(options.nemesis);

@@ -16,7 +16,7 @@ asio::awaitable<void> PaceClients(TestSetup* setup) {
 
 /// The verdict of --failovers depends on who leads, and a store that only converges needs none.
 bool MayGuessLeader(const TestOptions& options, const Leadership& leader) {
-  if (leader.told_by != Leadership::kNobody || options.nodes == 1) return false;
+  if (leader.told_by != Leadership::kNobody || leader.none || options.nodes == 1) return false;
   if (options.failovers > 0 || options.running) return false;
   return leader.Declared() || !OnlyConverges(options.consistency);
 }
@@ -28,6 +28,7 @@ void SetUpLeaderWatch(const LiveRun& run) {
   const bool failovers = setup->options.failovers > 0;
   const bool guesses = MayGuessLeader(setup->options, setup->target.Traits().leader);
   setup->view = std::make_shared<StoreView>(setup->cluster, setup->target, guesses);
+  setup->view->groups().BeginTurnsAt(setup->options.seed);
   run.nemesis.context().view = setup->view.get();
   const auto watch = std::make_shared<LeaderWatch>(
       run.io.get_executor(), setup->cluster, setup->target, *setup->view, failovers,

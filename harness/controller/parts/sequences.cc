@@ -2,6 +2,7 @@
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
+#include "harness/run/live/store_view.h"
 #include "harness/run/spawn.h"
 #include "harness/run/target.h"
 #include "nemesis/choice.h"
@@ -12,7 +13,8 @@ namespace {
 
 using NodeAnswer = std::function<void(const std::string&)>;
 
-asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, NodeAnswer answer) {
+asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, std::string group,
+                               NodeAnswer answer) {
   // The runner may be recording another event now, and a new leader is one too.
   co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
   std::string node;
@@ -20,6 +22,10 @@ asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, Nod
     if (for_leader) {
       const std::optional<std::string> leader = co_await context.Leader();
       node = leader.value_or("");
+      // A fault in the background may have passed the turn on.
+      const ShapeWatch& groups = context.view->groups();
+      const ReplicaGroup* const own = groups.shape().Find(group);
+      if (own != nullptr && own != &groups.turn()) node = own->leader;
     } else {
       const std::vector<std::string> behind = co_await context.target.NeedSnapshot();
       if (!behind.empty()) node = behind[0];
@@ -38,14 +44,24 @@ void SetUpSequences(const LiveRun& run) {
   const FaultContext& context = run.nemesis.context();
   const auto executor = run.io.get_executor();
   if (!HasSequences(info, setup->options)) return;
-  const auto question = [executor, &context](bool for_leader) -> SequenceStage::Question {
-    return [executor, &context, for_leader](NodeAnswer answer) {
-      Spawn(executor, "a question to the store", AskStore(context, for_leader, std::move(answer)));
+  const auto group = std::make_shared<std::string>();  // of the sequence that is playing
+  const auto question = [executor, &context, group](bool for_leader) -> SequenceStage::Question {
+    return [executor, &context, group, for_leader](NodeAnswer answer) {
+      Spawn(executor, "a question to the store",
+            AskStore(context, for_leader, *group, std::move(answer)));
     };
   };
   SequenceStage stage;
   for (const auto& node : setup->cluster.nodes()) stage.nodes.push_back(node->name());
   stage.leader = question(true);
+  stage.next_turn = [&context, group](const std::string& sequence) {
+    ShapeWatch& groups = context.view->groups();
+    groups.NextTurn(sequence);
+    const ReplicaGroup& next = groups.turn();
+    *group = next.name;
+    const std::vector<std::string> members(next.members.begin(), next.members.end());
+    return SequenceStage::Turn{next.name, members, groups.within()};
+  };
   if (info.knows_snapshots) stage.needs_snapshot = question(false);
   stage.running = [setup](const std::string& node) {
     return FindNode(setup->cluster, node).Running();

@@ -42,6 +42,8 @@ struct RoleSign {
   std::string field;
   Json value;
   std::string other_field;
+  Node* first = nullptr;  // that it has marked
+  bool moved = false;     // it has marked another one since
 
   /// nullptr unless the sign marks one node, and all others agree on the field.
   Node* Marks(StatusPages& pages) const {
@@ -75,8 +77,9 @@ std::vector<RoleSign> SignsOfRole(StatusPages& pages) {
     }
   }
   std::vector<RoleSign> signs;
-  for (const auto& [rank, sign] : ranked) {
-    if (sign.Marks(pages) != nullptr) signs.push_back(sign);
+  for (auto& [rank, sign] : ranked) {
+    sign.first = sign.Marks(pages);
+    if (sign.first != nullptr) signs.push_back(sign);
   }
   return signs;
 }
@@ -99,10 +102,14 @@ class FailoverTrial {
       co_await AwaitLeader();
       co_await stage_.store.Start(*leader);
       leader = co_await AwaitLeader();
+      if (refuted_) rules->erase("expect");
       if (leader == nullptr) co_return;
-      (*rules)["expect"] = signs_.front().InFile();
+      // A list of members marks another node for each of its places, and none of them ever moves.
+      std::ranges::stable_partition(signs_, &RoleSign::moved);
+      if (signs_.front().moved) (*rules)["expect"] = signs_.front().InFile();
+      leader = signs_.front().Marks(pages_);
     }
-    if (terms_.size() != 1) co_return;
+    if (terms_.size() != 1 || !rules->contains("expect")) co_return;
     const std::string& term = terms_.begin()->first;
     (*rules)["term"] =
         term.starts_with('$') ? Json(term) : Json::object({{"match", term + "(\\d+)"}});
@@ -140,7 +147,9 @@ class FailoverTrial {
       std::erase_if(kept, [&](const RoleSign& sign) {
         return sign.Marks(pages_) == nullptr || sign.Marks(pages_) != sign.Marks(before);
       });
+      refuted_ = writer != nullptr && kept.empty();
       if (writer == nullptr || kept.empty()) continue;
+      for (RoleSign& sign : kept) sign.moved |= sign.Marks(pages_) != sign.first;
       signs_ = kept;
       co_return signs_.front().Marks(pages_);
     }
@@ -168,6 +177,7 @@ class FailoverTrial {
 
   const RehearsedStore& stage_;
   int keys_ = 0;
+  bool refuted_ = false;  // the store took writes, and no sign marked a node
   StatusPages pages_;
   std::vector<RoleSign> signs_;
   StatusFields terms_;  // the fields that may be the term, with their last values

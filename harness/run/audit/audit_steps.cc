@@ -69,8 +69,7 @@ class StepsOnStore : public AuditSteps {
   }
 
   std::string WaitsFor() const override {
-    return asked_.empty() ? waits_for_
-                          : waits_for_ + ", from " + Join({asked_.begin(), asked_.end()});
+    return waits_for_ + (asked_.empty() ? "" : ", from " + Join({asked_.begin(), asked_.end()}));
   }
 
   Json Record() const override {
@@ -220,11 +219,12 @@ class StepsOnStore : public AuditSteps {
     co_return false;
   }
 
-  /// Nobody can have committed what the leader and all other nodes lack.
+  /// In a store of one group, nobody can have committed what the leader and all other nodes lack.
   asio::awaitable<bool> ReportNodeAhead(const ReplicaView& replicas, int64_t waited) {
     std::vector<std::string> ahead = NodesIn(dumps_);
     std::erase_if(ahead, [&](const std::string& node) { return replicas.lagging.contains(node); });
-    if (ahead.size() != 1 || replicas.lagging.size() < 2) co_return false;
+    const bool grouped = setup_.view && setup_.view->groups().shape().grouped();
+    if (grouped || ahead.size() != 1 || replicas.lagging.size() < 2) co_return false;
     const std::optional<std::string> leader = co_await setup_.target.Leader();
     if (!leader || !replicas.lagging.contains(*leader)) co_return false;
     Report("diverged", ahead[0] + " has applied what the others never committed",

@@ -26,9 +26,12 @@ constexpr size_t kTurnsPerNode = 2, kTurnsPerNodeByChance = 4;
 
 class TourOfLeaders {
  public:
-  explicit TourOfLeaders(const LeaderTour& tour) : tour_(tour) {}
+  /// `group` is the replica group of the nodes; "" if the store has none.
+  TourOfLeaders(const LeaderTour& tour, std::string group, std::vector<Node*> nodes)
+      : tour_(tour), group_(std::move(group)), nodes_(std::move(nodes)) {}
 
   asio::awaitable<bool> Applies() const {
+    if (!group_.empty()) co_return true;
     if (followers_refuse_) co_return CanHandOver();
     if (view_.HasLeader() || !CanHandOver()) co_return view_.HasLeader();
     // The faults may have hidden the leader for most of the run.
@@ -38,7 +41,7 @@ class TourOfLeaders {
 
   asio::awaitable<void> VisitAll() {
     if (!CanHandOver()) {
-      const Node* const leader = view_.leader().node;
+      const Node* const leader = group_.empty() ? view_.leader().node : LeaderOfGroup();
       if (leader != nullptr) answers_[leader] = phase_.calls.reads().size();
       Attribute(leader);
       why_not_ = "a follower may pass its reads on, and this run cannot make it lead";
@@ -46,11 +49,11 @@ class TourOfLeaders {
     }
     Attribute(nullptr);
     Node* leader = co_await AwaitLeader();
-    const size_t turns = phase_.nodes.size() * (by_guess_ ? kTurnsPerNodeByChance : kTurnsPerNode);
+    const size_t turns = nodes_.size() * (by_guess_ ? kTurnsPerNodeByChance : kTurnsPerNode);
     for (size_t turn = 0; leader != nullptr && turn < turns; ++turn) {
       why_not_ = "several elections brought no lasting lead there";
       if (!answers_.contains(leader)) co_await ReadOn(leader);
-      if (tour_.stop() || answers_.size() == phase_.nodes.size()) co_return;
+      if (tour_.stop() || answers_.size() == nodes_.size()) co_return;
       // If it has not been read, it has lost the lead by itself.
       auto next = answers_.contains(leader) ? Replace(leader) : AwaitLeader();
       leader = co_await std::move(next);
@@ -71,32 +74,35 @@ class TourOfLeaders {
   void Report(AuditRecord* record) const {
     std::vector<std::string> read, unread;
     size_t fewest = SIZE_MAX;
-    for (const Node* node : phase_.nodes) {
+    for (const Node* node : nodes_) {
       (answers_.contains(node) ? read : unread).push_back(node->name());
       if (answers_.contains(node)) fewest = std::min(fewest, answers_.at(node));
     }
     if (read.size() > 1) {
-      record->Passed(Join(read) + " led in turn" + (by_guess_ ? ", as their packets suggest" : "") +
+      record->Passed(Join(read) + " led " + (group_.empty() ? "" : group_ + " ") + "in turn" +
+                     (by_guess_ ? ", as their packets suggest" : "") +
                      ", and each answered " + CountOf(fewest, "final read"));
     }
-    if (!unread.empty()) record->NotOffered("the data of " + Join(unread), why_not_);
+    const std::string of_group = group_.empty() ? "" : group_ + " on ";
+    if (!unread.empty()) record->NotOffered("the data of " + of_group + Join(unread), why_not_);
   }
 
  private:
   /// Fewer than three nodes have no majority without their leader.
-  bool CanHandOver() const { return tour_.how != Handover::kNone && phase_.nodes.size() >= 3; }
+  bool CanHandOver() const { return tour_.how != Handover::kNone && nodes_.size() >= 3; }
   size_t AnswersThrough(const Node* node) const {
     return phase_.calls.reads().size() - phase_.calls.UnreadOn(*node).size();
   }
   bool FollowersRefuse() const {
     const Target& target = tour_.setup.target;
     if (target.ClientsFollowLeader() || target.Traits().client_chooses_node) return false;
+    if (!group_.empty()) return false;  // A node may answer for another group.
     const auto answered = [this](const Node* node) { return AnswersThrough(node) > 0; };
     return view_.serving() == StoreView::Serving::kLeaderOnly ||
-           std::ranges::count_if(phase_.nodes, answered) == 1;
+           std::ranges::count_if(nodes_, answered) == 1;
   }
   std::vector<Node*> Present() const {
-    std::vector<Node*> nodes = phase_.nodes;
+    std::vector<Node*> nodes = nodes_;
     std::erase_if(nodes, [this](Node* node) { return std::ranges::count(away_, node) > 0; });
     return nodes;
   }
@@ -105,7 +111,29 @@ class TourOfLeaders {
   }
   void Attribute(const Node* leader) const {
     if (followers_refuse_) return;
-    tour_.setup.mark(kAnsweredByMark, {{"node", leader ? Json(leader->name()) : Json()}});
+    // The leader of a group answers only for the keys of that group.
+    const bool known = leader != nullptr && group_.empty();
+    tour_.setup.mark(kAnsweredByMark, {{"node", known ? Json(leader->name()) : Json()}});
+  }
+  const ReplicaGroup* Group() const { return view_.groups().shape().Find(group_); }
+  Node* LeaderOfGroup() const {
+    const auto leader = std::ranges::find(nodes_, Group() ? Group()->leader : "", &Node::name);
+    return leader == nodes_.end() ? nullptr : *leader;
+  }
+  asio::awaitable<Node*> AskForLeader() const {
+    if (group_.empty()) {
+      const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
+      co_return leader.node;
+    }
+    co_await view_.groups().Ask();
+    co_return LeaderOfGroup();
+  }
+  /// Whether each group keeps its majority if this node leaves too.
+  bool MayLeave(const Node& node) const {
+    if (group_.empty()) return std::ssize(away_) < MinorityOf(static_cast<int>(nodes_.size()));
+    NodeSet away = {node.name()};
+    for (const Node* other : away_) away.insert(other->name());
+    return view_.groups().shape().LosesMajority(away) == nullptr;
   }
 
   /// The node counts as read if it has led until all reads were answered, or their time was over.
@@ -151,8 +179,8 @@ class TourOfLeaders {
     for (const int64_t since = phase_.runner.Now(); Waits(since);) {
       Node* const serving = co_await AwaitService();
       if (followers_refuse_ || serving == nullptr) co_return serving;
-      const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
-      if (std::ranges::count(Present(), leader.node) > 0) co_return leader.node;
+      Node* const leader = co_await AskForLeader();
+      if (std::ranges::count(Present(), leader) > 0) co_return leader;
       if (by_guess_ && !struck_) break;  // The view has waited, and no election is under way.
       co_await Sleep(50ms);
     }
@@ -175,8 +203,7 @@ class TourOfLeaders {
   }
 
   asio::awaitable<void> TakeAway(Node* leader) {
-    const size_t minority = (phase_.nodes.size() - 1) / 2;
-    if (away_.size() == minority) co_await BringBack();
+    while (!away_.empty() && !MayLeave(*leader)) co_await BringBack();
     away_.push_back(leader);
     struck_ = true;
     co_await Strike(*leader, true);
@@ -211,23 +238,24 @@ class TourOfLeaders {
   }
 
   const LeaderTour& tour_;
+  const std::string group_;
+  const std::vector<Node*> nodes_;
   const LastPhase& phase_ = tour_.phase;
   StoreView& view_ = *tour_.setup.view;
   const int64_t patience_ = std::clamp(kElectionsAwaited * view_.election_time(),
                                        kShortestWaitForLeader, kLongestWaitForLeader);
   const bool followers_refuse_ = FollowersRefuse();
-  const bool by_guess_ = !followers_refuse_ && view_.guesses();
+  const bool by_guess_ =
+      group_.empty() ? !followers_refuse_ && view_.guesses() : Group() && Group()->guessed;
   std::deque<Node*> away_;                 // in the order in which they left
   std::map<const Node*, size_t> answers_;  // of the nodes that have been read
   std::string why_not_ = "a follower may pass its reads on, and no leader showed at the end";
   bool struck_ = false, serves_without_election_ = false;
 };
 
-}  // namespace
-
-asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* record) {
-  TourOfLeaders leaders(tour);
-  if (tour.phase.calls.reads().empty() || tour.phase.nodes.size() < 2) co_return;
+asio::awaitable<void> VisitGroup(const LeaderTour& tour, std::string group,
+                                 std::vector<Node*> nodes, AuditRecord* record) {
+  TourOfLeaders leaders(tour, std::move(group), std::move(nodes));
   const bool applies = co_await leaders.Applies();
   if (!applies) co_return;
   std::exception_ptr error;
@@ -239,6 +267,24 @@ asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* reco
   co_await leaders.Heal();
   if (error) std::rethrow_exception(error);
   if (!tour.stop()) leaders.Report(record);
+}
+
+}  // namespace
+
+asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* record) {
+  if (tour.phase.calls.reads().empty() || tour.phase.nodes.size() < 2) co_return;
+  const StoreShape shape = tour.setup.view->groups().shape();
+  if (!shape.grouped()) co_return co_await VisitGroup(tour, "", tour.phase.nodes, record);
+  if (tour.setup.target.Traits().leader.none) co_return;
+  for (const ReplicaGroup& group : shape.groups) {
+    std::vector<Node*> members = tour.phase.nodes;
+    std::erase_if(members, [&](Node* node) { return !group.members.contains(node->name()); });
+    if (std::ssize(members) < group.size()) {
+      record->NotOffered("the replicas of " + group.name, "some of them take no requests");
+    } else if (members.size() > 1 && !tour.stop()) {
+      co_await VisitGroup(tour, group.name, members, record);
+    }
+  }
 }
 
 }  // namespace cleave

@@ -9,17 +9,6 @@
 
 namespace cleave {
 
-std::optional<size_t> LoudestNode(const std::vector<uint64_t>& packets) {
-  // The leader of three nodes sends about twice as many packets as a follower.
-  constexpr double kClearLead = 1.3;
-  const size_t loudest = std::ranges::max_element(packets) - packets.begin();
-  for (size_t node = 0; node < packets.size(); ++node) {
-    const double needed = kClearLead * static_cast<double>(packets[node]);
-    if (node != loudest && static_cast<double>(packets[loudest]) <= needed) return std::nullopt;
-  }
-  return loudest;
-}
-
 StoreView::StoreView(Cluster& cluster, Target& target, bool may_guess)
     : cluster_(cluster),
       target_(target),

@@ -9,11 +9,9 @@
 #include <unordered_map>
 
 #include "harness/run/final/service_survey.h"
+#include "harness/run/live/shape_watch.h"
 
 namespace cleave {
-
-/// The index of the node that has sent clearly more than any other; nothing if none has.
-std::optional<size_t> LoudestNode(const std::vector<uint64_t>& packets);
 
 class StoreView {
  public:
@@ -42,6 +40,9 @@ class StoreView {
   bool HasLeader() const;
   bool guesses() const { return may_guess_; }
 
+  /// If the store has replica groups, only these know its leaders.
+  ShapeWatch& groups() { return groups_; }
+
   Serving serving() const;
   const ServiceSurvey& survey() const { return survey_; }
   /// The median of the nanoseconds for which nobody was served before a new leader; 0 if unknown.
@@ -57,6 +58,7 @@ class StoreView {
   Target& target_;
   const bool may_guess_;
   ServiceSurvey survey_;
+  ShapeWatch groups_{cluster_, target_};
   Node *named_ = nullptr, *writer_ = nullptr, *loudest_ = nullptr;
   bool ever_named_ = false;
   int64_t asked_ = 0, answered_ = 0;              // numbers of the latest questions

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "harness/base/json_at.h"
+#include "harness/history/store_shape.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 
@@ -91,7 +92,7 @@ std::string RunEffort::Words() const {
 std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
   RunEffort effort = {.nodes = static_cast<uint64_t>(nodes)};
   bool counted = false;
-  std::string leader;
+  std::map<std::string, std::string> leaders;  // by replica group
   std::map<Position, std::string> answered_by;
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
@@ -99,11 +100,13 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
     if (name == kAnsweredByMark) {
       answered_by[event.position] = TextAt(history.values().ToJson(event.value), "node");
     }
-    if (name != "phase" && name != "leader" && name != kGuessedLeaderMark) continue;
+    const bool of_group = name == kGroupMark;
+    if (name != "phase" && name != "leader" && name != kGuessedLeaderMark && !of_group) continue;
     const Json value = history.values().ToJson(event.value);
     counted = counted || value.contains("restarts");
     effort.restarts += CountAt(value, "restarts");
-    const std::string node = TextAt(value, "node");
+    const std::string node = TextAt(value, of_group ? "leader" : "node");
+    std::string& leader = leaders[of_group ? TextAt(value, "name") : ""];
     if (node.empty() || node == leader) continue;
     effort.leader_changes += !leader.empty();
     leader = node;

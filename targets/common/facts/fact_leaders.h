@@ -1,54 +1,50 @@
-// Who leads according to the facts, for a store that has no probe "leader".
+// The replica groups and their leaders, according to the facts.
 #pragma once
 
-#include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/history/store_shape.h"
 #include "targets/common/facts/fact_reader.h"
 
 namespace cleave {
 
-/// Of several groups, it follows the first one in which a node has led.
 class FactLeaders {
  public:
-  void Take(const ToldFacts& told) {
-    if (told.leads == true && !group_) group_ = told.stream.group;
-    if (group_ != told.stream.group) return;
-    const Claim claim = {told.term.value_or(0), told.stream.node};
-    const auto earlier = std::ranges::find(claims_, claim.node, &Claim::node);
-    if (earlier != claims_.end()) {
-      const bool outdated = told.term && claim.term < earlier->term;
-      if (outdated || (claim.term <= earlier->term && told.leads != false)) return;
-      claims_.erase(earlier);
-    }
-    if (told.leads == true) claims_.insert(claims_.begin(), claim);
-  }
-
+  void Take(const ToldFacts& told);
   /// Its server has ended.
-  void Forget(const std::string& node) {
-    std::erase_if(claims_, [&](const Claim& claim) { return claim.node == node; });
-  }
+  void Forget(const std::string& node);
 
-  bool Claims(const std::string& node) const {
-    return std::ranges::count(claims_, node, &Claim::node) > 0;
-  }
+  /// These two are for callers that know only one leader. They follow the first group in which a
+  /// node has led.
+  bool Claims(const std::string& node) const;
+  std::optional<std::string> Leader() const;
 
-  /// The one with the highest term, and among those the newest.
-  std::optional<std::string> Leader() const {
-    if (claims_.empty()) return std::nullopt;
-    return std::ranges::max_element(claims_, {}, &Claim::term)->node;
-  }
+  /// Empty unless the facts have named several groups. The members of a group are the nodes that
+  /// have told a role or a term in it. If only leaders have, all of `nodes` may be members.
+  std::vector<ReplicaGroup> Groups(const NodeSet& nodes) const;
+  /// For a group that is declared elsewhere. Facts that name no group are about the group of their
+  /// node. "" if no member claims to lead.
+  std::string LeaderOf(const ReplicaGroup& group) const;
 
  private:
   struct Claim {
     uint64_t term;
     std::string node;
   };
+  struct Group {
+    /// The one with the highest term, and among those the newest; "" if none claims to lead.
+    std::string Leader() const;
 
-  std::optional<std::string> group_;
-  std::vector<Claim> claims_;  // the newest first
+    std::vector<Claim> claims;  // the newest first
+    NodeSet members;
+    bool followers_tell = false;
+  };
+
+  std::map<std::string, Group> groups_;
+  std::optional<std::string> first_;
 };
 
 }  // namespace cleave

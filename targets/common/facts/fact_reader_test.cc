@@ -92,6 +92,18 @@ TEST(FactReaders, TheLeaderHasTheHighestTerm) {
   EXPECT_EQ(leaders.Leader(), std::nullopt);
 }
 
+TEST(FactReaders, EachGroupHasItsOwnMembersAndLeader) {
+  FactLeaders leaders;
+  const NodeSet all = {"n1", "n2", "n3"};
+  leaders.Take({{"n1", "log", "", "g1"}, 9, true});
+  leaders.Take({{"n2", "log", "", "g1"}, 9, false});
+  EXPECT_TRUE(leaders.Groups(all).empty());
+  // Only its leader has spoken, so any node may be a member.
+  leaders.Take({{"n3", "log", "", "g2"}, 1, true});
+  EXPECT_EQ(leaders.Groups(all),
+            (std::vector<ReplicaGroup>{{"g1", {"n1", "n2"}, "n1"}, {"g2", all, "n3"}}));
+}
+
 TEST(FactReaders, RefuseAWrongRule) {
   const std::vector<std::pair<std::string, std::string>> rows = {
       {R"("always": ["a =< b"])", R"(cannot read the rule "a =< b")"},

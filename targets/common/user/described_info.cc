@@ -71,6 +71,7 @@ TargetInfo UserTarget(const std::filesystem::path& file) {
   info.promises = description->promises;
   info.roles = description->roles;
   info.start_timeout = description->start_timeout;
+  info.nemesis_interval = description->nemesis_interval;
   info.actions = description->actions;
   info.file = description->file;
   info.make = [description](const TargetOptions& options) {

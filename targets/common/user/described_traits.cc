@@ -20,7 +20,8 @@ bool MayTellRole(const FactSource& source) {
 Leadership DescribedLeadership(const UserDescription& file) {
   Leadership leader = {.told_by = Leadership::kNobody};
   if (std::ranges::any_of(file.facts, MayTellRole)) leader.told_by = Leadership::kFacts;
-  if (file.HasLeader()) leader.told_by = Leadership::kProbe;
+  if (file.HasLeader() || !file.groups.ask.empty()) leader.told_by = Leadership::kProbe;
+  if (file.leaderless) return {.told_by = Leadership::kNobody, .serves_alone = false, .none = true};
   if (const Json& only = At(file.json, "leader_only"); only.is_boolean()) {
     leader.serves_alone = only.get<bool>();
   }

@@ -177,9 +177,24 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
   out->probe_timeout = std::chrono::milliseconds(milliseconds);
 }
 
+void ReadNemesisInterval(const DescriptionReader& in, UserDescription* out) {
+  const Json* json = in.Find("nemesis_interval");
+  if (json == nullptr) return;
+  try {
+    out->nemesis_interval = ParseDuration(json->get<std::string>());
+  } catch (const std::exception&) {
+    out->nemesis_interval = 0;
+  }
+  if (out->nemesis_interval <= 0) in.Expect("nemesis_interval", R"(a time, e.g. "30s")", *json);
+}
+
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
-  if (in.Find("leader") != nullptr) out->leader = ReadProbe(in, "leader", *out);
-  in.Flag("leader_only");  // DescribedTraits reads these two.
+  out->leaderless = At(in.json(), "leader") == false;
+  if (in.Find("leader") != nullptr && !out->leaderless) out->leader = ReadProbe(in, "leader", *out);
+  // DescribedTraits reads these two flags.
+  if (in.Flag("leader_only") && out->leaderless) {
+    in.Fail(R"("leader_only" needs a leader, and "leader" is false)");
+  }
   in.Flag("client_chooses_node");
   out->consensus_terms = in.Flag("consensus_terms");
   if (out->consensus_terms && !out->HasLeader()) {
@@ -343,7 +358,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
 
 std::vector<const NodeProbe*> UserDescription::Probes() const {
   std::vector<const NodeProbe*> all = {&version, &up,   &setup,   &after_start, &ready,
-                                       &leader,  &stop, &cleanup, &dump};
+                                       &leader,  &stop, &cleanup, &dump,        &groups.ask};
   for (const TableFunction& function : table) all.push_back(&function.probe);
   for (const auto& [field, probe] : action_commands) all.push_back(&probe);
   for (const FactSource& source : facts) all.push_back(&source.ask);
@@ -372,7 +387,8 @@ const std::vector<std::string>& UserDescriptionFields() {
       "localhost", "start_in_order", "copy", "inseparable_ports", "logs_to_output",
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "client_chooses_node", "as_user", "env_file", "test_double_of", "script",
-      "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands"};
+      "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
+      "nemesis_interval"};
   // clang-format on
   return kFields;
 }
@@ -450,6 +466,8 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   ReadActions(in, &out);
   out.dump = ReadDumpRequest(in, probes);
   out.facts = ReadFactSources(in, probes);
+  out.groups = ReadGroups(in, probes, out.nodes);
+  ReadNemesisInterval(in, &out);
   RequirePlaceholders(in, out);
   return out;
 }

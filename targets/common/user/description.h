@@ -18,6 +18,7 @@
 #include "harness/run/target.h"
 #include "targets/common/facts/fact_source.h"
 #include "targets/common/user/borrowed/client_url.h"
+#include "targets/common/user/described_groups.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/common/user/requests/client_table.h"
 #include "targets/common/user/start_script.h"
@@ -91,6 +92,9 @@ struct UserDescription {
   std::map<std::string, NodeProbe> action_commands;  // by FieldOfAction
   NodeProbe dump;                                    // of the audit, unless that is a command
   std::vector<FactSource> facts;
+  DescribedGroups groups;
+  bool leaderless = false;       // "leader" is false
+  int64_t nemesis_interval = 0;  // see TargetInfo
 
   bool HasUp() const { return !up.empty(); }
   bool HasLeader() const { return !leader.empty(); }

@@ -100,6 +100,17 @@ asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster
   co_return WithHighestTerm(claims).front();
 }
 
+asio::awaitable<void> LeaderProbe::FindLeadersOf(std::vector<ReplicaGroup>* groups,
+                                                 Cluster& cluster) {
+  const Claims all = co_await AskAll(cluster);
+  for (ReplicaGroup& group : *groups) {
+    Claims own = all;
+    std::erase_if(own, [&](const auto& claim) { return !group.members.contains(claim.first); });
+    const std::vector<std::string> leaders = WithHighestTerm(own);
+    if (leaders.size() == 1) group.leader = leaders.front();
+  }
+}
+
 asio::awaitable<bool> LeaderProbe::ClaimsToLead(const Node& node) {
   const ProbeAnswer said = co_await AskOne(node);
   co_return said.yes() && rivals_.empty();

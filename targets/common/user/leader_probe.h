@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/history/store_shape.h"
 #include "harness/run/target.h"
 #include "targets/common/facts/term_recorder.h"
 #include "targets/common/user/requests/probe.h"
@@ -36,6 +37,8 @@ class LeaderProbe {
   asio::awaitable<bool> DeniesLeading(const Node& node);
   /// Why the probe was of no use; "" if it was, or if nobody has asked.
   std::string Warning() const;
+  /// Gives each group the member as its leader that claims to lead in the highest term.
+  asio::awaitable<void> FindLeadersOf(std::vector<ReplicaGroup>* groups, Cluster& cluster);
 
  private:
   using Claims = std::map<std::string, uint64_t>;  // the term of each node that claims to lead

@@ -86,6 +86,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     return actions;
   }
 
+  GroupTeller* group_teller() override { return store_ ? store_->group_teller() : nullptr; }
   const FactTeller* fact_teller() const override { return this; }
   const ResponseKeeper* response_keeper() const override { return this; }
   ResponseAccount* responses() const override { return store_ ? store_->responses() : nullptr; }

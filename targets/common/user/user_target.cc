@@ -22,6 +22,7 @@
 #include "targets/common/user/described_traits.h"
 #include "targets/common/user/description.h"
 #include "targets/common/user/description_secrets.h"
+#include "targets/common/user/group_sources.h"
 #include "targets/common/user/leader_probe.h"
 #include "targets/common/user/node_files.h"
 #include "targets/common/user/node_values.h"
@@ -58,8 +59,8 @@ void RequirePrograms(const UserDescription& file, const DescribedCommands& comma
                      const Placeholders& any) {
   Deployment::Commands all = {{"start", file.start}, {"replace", file.replace}};
   all["client"] = file.client;
-  for (const NodeProbe* probe :
-       {&file.setup, &file.after_start, &file.up, &file.ready, &file.leader, &file.stop}) {
+  for (const NodeProbe* probe : {&file.setup, &file.after_start, &file.up, &file.ready,
+                                 &file.leader, &file.stop, &file.groups.ask}) {
     all[probe->field] = probe->command;
   }
   for (const TableFunction& function : file.table) {
@@ -109,12 +110,15 @@ class User : public DescribedStore, public MembershipRules {
   }
   std::vector<std::string> Warnings() const override {
     auto warnings = borrowed_ ? borrowed_->notes() : clients_.tally().Warnings();
-    if (const std::string text = leaders_.Warning(); !text.empty()) warnings.push_back(text);
+    for (const std::string& text : {leaders_.Warning(), groups_ ? groups_->Warning() : ""}) {
+      if (!text.empty()) warnings.push_back(text);
+    }
     return warnings;
   }
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
+    groups_.emplace(*this, cluster, leaders_, told_leaders_);
     servers_.PrepareNetwork(cluster);
     std::vector<NodePlace> places;
     for (const auto& node : cluster.nodes()) {
@@ -225,16 +229,24 @@ class User : public DescribedStore, public MembershipRules {
   }
 
   asio::awaitable<std::optional<std::string>> Leader() override {
+    if (description_->leaderless) co_return std::nullopt;
+    const DescribedGroups& declared = description_->groups;
+    const bool only_page = !declared.ask.empty() && !description_->HasLeader();
+    if (groups_ && (only_page || !declared.fixed.empty())) {
+      co_return co_await groups_->FirstLeader();
+    }
     if (!description_->HasLeader()) co_return told_leaders_.Leader();
     co_return co_await leaders_.Leader(*cluster_);
   }
+
+  GroupTeller* group_teller() override { return groups_ ? &*groups_ : nullptr; }
   /// A deposed leader is ready too, so the node itself must say that it no longer leads.
   asio::awaitable<bool> Follows(Node& node) override {
     const bool ready = co_await Ready(node);
     if (!ready || !description_->HasLeader()) co_return ready;
     co_return co_await leaders_.DeniesLeading(node);
   }
-  bool Leaderless() const override { return false; }
+  bool Leaderless() const override { return description_->leaderless; }
 
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool undo) override {
     const std::string field = FieldOfAction(action, undo);
@@ -438,6 +450,7 @@ class User : public DescribedStore, public MembershipRules {
   /// its addition late, so it counts as a member only once it is ready.
   std::map<std::string, bool> outsiders_;
   mutable FactLeaders told_leaders_;  // the watch of the replicas fills it
+  std::optional<GroupSources> groups_;  // once there is a cluster
   bool clients_ended_ = false;
   RunNotes notes_;
   std::string version_;

@@ -1,0 +1,82 @@
+"""groups_test.py CLEAVE CLASS: stores with replica groups, or without a leader."""
+import json
+
+from bare_test import HTTP
+
+from described_test import HERE
+
+from leader_storms_test import StormCase
+
+from scripted_test import run_and_report
+
+STORE = str(HERE / "sharded_store.py")
+TWO_GROUPS = "9001,9002,9003/9004,9005,9006"
+PROBE = {"ask": "http://{ip}:{port}/status", "list": "$.groups"}
+ONLY_CUTS = ["kill", "pause", "absence", "tail", "false-start"]
+
+
+class GroupCase(StormCase):
+    def sharded(self, layout, *habits, **keys):
+        ports = [int(port) for port in layout.replace("/", ",").split(",")]
+        return self.bare([STORE, "{port}", layout, *habits],
+                         {"method": "PUT", "url": HTTP, "body": "{value}"},
+                         {"url": HTTP, "answers": [{"status": 404, "means": "absent"}]},
+                         ports, leader=False, **keys)
+
+    def cut_in_rounds(self, code, store, *arguments):
+        return self.storm(code, store, "leaders", "--storm-without", ",".join(ONLY_CUTS),
+                          "--no-audit", *arguments)
+
+
+class Storms(GroupCase):
+    def test_nodes_that_lack_a_shard_are_not_blamed(self):
+        said = self.cut_in_rounds(0, self.sharded("9001/9002/9003"), "--rounds", "3")
+        self.assertIn("they served only some keys", said)
+
+    def test_a_replica_that_stops_in_one_group_is_found(self):
+        store = self.sharded(TWO_GROUPS, "stops", groups=PROBE)
+        said = self.cut_in_rounds(1, store, "--recovery-time", "6s")
+        self.assertRegex(said, r"n[45] and n6 were a connected majority of 1, and served only some")
+
+    def test_a_store_is_not_blamed_for_the_slow_links_of_the_storm(self):
+        # The links are slower than the store's deadline. This seed draws them for an early round.
+        storm = {"shape": "leaders", "seed": 1617625610, "timeout-ms": 4000, "without": ONLY_CUTS}
+        schedule = self.write("storm.json", {"faults": [
+            {"at": 0.5, "f": "start-storm", "value": storm}, {"at": 14, "f": "stop-storm"}]})
+        self.run_store(0, self.sharded("9001,9002,9003"), "--schedule", schedule, "--rate", "20",
+                       "--time-limit", "15s", "--recovery-time", "5s", "--no-audit")
+
+
+class Faults(GroupCase):
+    def test_a_dead_shard_misses_the_limit_and_no_leader_is_invented(self):
+        schedule = self.write("kill.json", {"faults": [
+            {"after": {"ok": 20}, "f": "start-kill", "value": {"nodes": ["n2"]}},
+            {"after": {"ms": 6000}, "f": "stop-kill"}]})
+        said = self.run_store(1, self.sharded("9001/9002"), "--schedule", schedule, "--max-rto",
+                              "3s", "--time-limit", "8s", "--rate", "100", "--concurrency", "20",
+                              "--no-audit")
+        self.assertIn("rto-exceeded", said)
+        self.assertIn("no write to some keys", said)
+        self.assertEqual(self.values("guessed-leader"), [])
+
+
+class Inits(GroupCase):
+    def init(self, layout, *more):
+        self.cleave(0, "init", "kv", "--ports", layout.replace("/", ","),
+                    "--start", f"python3 {STORE} {{port}} {layout}",
+                    "--write", "curl -X PUT localhost:9001/kv/{key} -d {value}",
+                    "--read", "curl localhost:9001/kv/{key}", *more)
+        lines = (self.folder / "kv.json").read_text().splitlines()
+        return json.loads("".join(line for line in lines if not line.lstrip().startswith("//")))
+
+    def test_the_disks_show_the_groups(self):
+        self.assertEqual([group["members"] for group in self.init(TWO_GROUPS)["groups"]],
+                         [["n1", "n2", "n3"], ["n4", "n5", "n6"]])
+
+    def test_a_list_of_members_names_no_leader(self):
+        file = self.init("9001,9002,9003", "--status", "curl localhost:9001/status")
+        self.assertNotIn("leader", file)
+
+
+if __name__ == "__main__":
+    run_and_report()
