@@ -4,6 +4,7 @@
 
 #include "checkers/run/failovers.h"
 #include "checkers/run/fault_latency.h"
+#include "checkers/run/key_outages.h"
 #include "checkers/run/run_checkers.h"
 #include "checkers/run/service_times.h"
 #include "checkers/run/write_times.h"
@@ -161,20 +162,29 @@ Json FaultJson(const Strike& strike, const std::vector<ServiceTimes>& nodes,
   return json;
 }
 
-/// A store may go on serving reads while it takes no writes, as under synchronous replication.
+/// A store may go on serving reads while it takes no writes, as under synchronous replication. It
+/// may also serve all but one shard.
 void AddWriteGaps(const History& history, const std::vector<Strike>& strikes, int64_t any_gap,
                   CheckResult* result) {
   const OkTimes writes(history, true);
   if (writes.empty()) return;
+  const KeyOutages keys(history, true);
   Json& faults = result->data["faults"];
   for (size_t i = 0; i < faults.size(); ++i) {
     const auto next = std::ranges::upper_bound(strikes.begin() + std::ptrdiff_t(i) + 1,
                                                strikes.end(), strikes[i].healed, {}, AskedAt);
     const int64_t until = next == strikes.end() ? INT64_MAX : AskedAt(*next);
-    faults[i]["write-gap-ms"] = Ms(writes.Longest(AskedAt(strikes[i]), until).length);
+    faults[i]["write-gap-ms"] = Ms(std::max(writes.Longest(AskedAt(strikes[i]), until).length,
+                                            keys.Longest(AskedAt(strikes[i]), until).length));
   }
   const int64_t gap = writes.Longest(INT64_MIN, INT64_MAX).length;
-  result->data["write-gap-ms"] = Ms(gap);
+  const Outage of_key = keys.Longest(INT64_MIN, INT64_MAX);
+  result->data["write-gap-ms"] = Ms(std::max(gap, of_key.length));
+  if (of_key.length > gap) {
+    result->data["write-gap-key"] = of_key.key;
+    result->reason += "; some keys, such as " + of_key.key + ", took no write for " +
+                      Duration(of_key.length);
+  }
   if (strikes.empty() || gap < any_gap + 2 * kShortestSilence) return;
   result->reason += "; no write was acknowledged for " + Duration(gap);
 }

@@ -6,8 +6,10 @@
 #include <set>
 
 #include "checkers/run/failover_losses.h"
+#include "checkers/run/key_outages.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/store_shape.h"
 
 namespace cleave {
 namespace {
@@ -40,21 +42,29 @@ FailoversByTime BeginningsOfFailovers(const std::vector<FaultSpan>& spans, const
   FailoversByTime found;
   int64_t busy = INT64_MIN;
   for (const FaultSpan& span : spans) {
-    if (span.asked.time >= busy) found[span.asked.time].from = leaders.At(span.asked.time);
+    if (span.asked.time >= busy) {
+      found[span.asked.time].from = leaders.At(span.asked.time, TextAt(span.injected, "group"));
+    }
     busy = std::max(busy, HealedAt(span));
   }
-  int64_t since = INT64_MIN;
-  for (size_t i = 1; i < leaders.named().size(); ++i) {
-    const auto &old = leaders.named()[i - 1], &now = leaders.named()[i];
+  // Of each group, its last leader and the time before which the faults are used up.
+  std::map<std::string, std::pair<Leaders::Change, int64_t>> groups;
+  for (const Leaders::Change& now : leaders.named()) {
+    const auto [known, is_first] = groups.try_emplace(now.group, now, INT64_MIN);
+    if (is_first) continue;
+    const Leaders::Change old = std::exchange(known->second.first, now);
+    int64_t& since = known->second.second;
     const FaultSpan* cause = CauseOfChange(spans, old, since, now.time);
     const int64_t begin = cause != nullptr
                               ? cause->asked.time
                               : std::max(old.time, writes.LastBefore(now.time - kLatestSight));
     Failover& failover = found[begin];
+    since = std::max(begin + 1, now.time - kLatestSight);
+    // One fault may depose the leaders of several groups. The slowest one stays.
+    failover.group = now.group;
     failover.from = old.node;
     failover.to = now.node;
     failover.changed = now.time;
-    since = std::max(begin + 1, now.time - kLatestSight);
   }
   return found;
 }
@@ -173,6 +183,13 @@ void AddTwoLeaders(const History& history, std::vector<Failover>* all) {
 }  // namespace
 
 Leaders::Leaders(const History& history) {
+  const RecordedShape shapes(history);
+  for (const auto& [time, group, source] : shapes.changes()) {
+    if (source != StoreShape::kDeclared) continue;
+    recorded_ = true;
+    if (!group.leader.empty() && !group.guessed) Add({time, group.leader, group.name});
+  }
+  const bool of_groups = recorded_;
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
     if ((name != "leader" && name != "rejoined") || event.time == kNoTime) continue;
@@ -182,15 +199,28 @@ Leaders::Leaders(const History& history) {
     const std::string node = value.at("node");
     if (name == "rejoined") {
       rejoined_.push_back({event.time, node});
-    } else if (named_.empty() || named_.back().node != node) {
-      named_.push_back({event.time, node});
+    } else if (!of_groups) {
+      Add({event.time, node});
     }
   }
 }
 
-std::string Leaders::At(int64_t time) const {
-  const auto next = std::ranges::upper_bound(named_, time, {}, &Change::time);
-  return next == named_.begin() ? "" : (next - 1)->node;
+void Leaders::Add(Change change) {
+  std::vector<Change>& own = groups_[change.group];
+  if (!own.empty() && own.back().node == change.node) return;
+  own.push_back(change);
+  named_.push_back(std::move(change));
+}
+
+std::string Leaders::At(int64_t time, const std::string& group) const {
+  const auto own = groups_.find(grouped() ? group : "");
+  if (own == groups_.end()) return "";
+  const auto next = std::ranges::upper_bound(own->second, time, {}, &Change::time);
+  return next == own->second.begin() ? "" : (next - 1)->node;
+}
+
+bool Leaders::Led(const std::string& node, int64_t time) const {
+  return std::ranges::any_of(groups_, [&](const auto& one) { return At(time, one.first) == node; });
 }
 
 std::optional<int64_t> Leaders::Rejoined(const std::string& node, int64_t from,
@@ -217,10 +247,11 @@ std::vector<Failover> FindFailovers(const History& history, const Leaders& leade
     if (span.refused) span.healed = span.begun;
   }
   std::ranges::stable_sort(spans, {}, [](const FaultSpan& span) { return span.asked.time; });
-  if (spans.empty() && leaders.named().size() < 2) return {};
+  if (spans.empty() && leaders.changes() == 0) return {};
   std::vector<Failover> all;
   for (const bool only_writes : {true, false}) {  // one after the other, to save memory
     const OkTimes times(history, only_writes);
+    const KeyOutages keys(history, only_writes);
     if (only_writes) {
       if (times.empty()) return {};
       FailoversByTime found = BeginningsOfFailovers(spans, leaders, times);
@@ -229,7 +260,9 @@ std::vector<Failover> FindFailovers(const History& history, const Leaders& leade
     }
     for (size_t i = 0; i < all.size(); ++i) {
       const int64_t until = i + 1 < all.size() ? all[i + 1].begin : INT64_MAX;
-      (only_writes ? all[i].writes : all[i].reads) = times.Longest(all[i].begin, until);
+      const Outage whole = times.Longest(all[i].begin, until);
+      (only_writes ? all[i].writes : all[i].reads) =
+          std::ranges::max(whole, keys.Longest(all[i].begin, until), {}, &Outage::length);
       const bool replaced = !all[i].to.empty() && all[i].changed < all[i].healed;
       if (only_writes && replaced && all[i].writes.begin >= all[i].stopped)
         all[i].before_healing = times.Longest(all[i].begin, all[i].writes.begin).length;
@@ -243,7 +276,8 @@ std::vector<Failover> FindFailovers(const History& history, const Leaders& leade
     failover.back = *back - (*back > failover.healed ? failover.healed : failover.changed);
   }
   MarkEntangled(&all);
-  AddTwoLeaders(history, &all);
+  // The node that acknowledges a write may do so for another group.
+  if (!leaders.grouped()) AddTwoLeaders(history, &all);
   if (nothing_lost) {
     for (Failover& failover : all) failover.lost = 0;
   } else {

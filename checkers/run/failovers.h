@@ -2,6 +2,7 @@
 // (RPO). Everything comes from the history. Times are nanoseconds.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,12 +18,14 @@ struct Failover {
   int64_t begin = 0;
   std::string cause = {};
   std::string from = {}, to = {};   // the old leader, "": unknown; the new one, "": none
+  std::string group = {};           // whose leader has changed, if the store has replica groups
   bool aimed = false;               // the fault was meant for the leader
   bool planned = false;             // by --failovers
   int64_t changed = 0;              // when `to` was first seen to lead
   int64_t stopped = 0, healed = 0;  // when its first fault was stopped, and its last one healed
   bool old_gone = false;            // a fault ended the old leader's server
-  Outage writes = {}, reads = {};   // an acknowledged write also ends an outage of reads
+  /// Of the whole store, or of its worst key. An acknowledged write also ends an outage of reads.
+  Outage writes = {}, reads = {};
   /// False if the history does not show which of several faults the figures belong to.
   bool isolated = true;
   /// The entry only holds the lost writes that no fault and no change of leader explains.
@@ -35,7 +38,7 @@ struct Failover {
   std::optional<int64_t> back = {};         // from the healing until the old leader followed
 };
 
-/// The "leader" events of a history.
+/// The "leader" events of a history, or the leaders that the store has named for its groups.
 class Leaders {
  public:
   explicit Leaders(const History& history);
@@ -43,17 +46,25 @@ class Leaders {
   struct Change {
     int64_t time;
     std::string node;
+    std::string group = {};
   };
-  /// The first leader, and then each one that differs from the one before it.
+  /// The first leader of each group, and then each one that differs from the one before it.
   const std::vector<Change>& named() const { return named_; }
+  size_t changes() const { return named_.size() - groups_.size(); }
+  bool grouped() const { return !groups_.empty() && !groups_.contains(""); }
   /// False for the runs of versions that did not ask.
   bool recorded() const { return recorded_; }
   /// "" if none was named yet.
-  std::string At(int64_t time) const;
+  std::string At(int64_t time, const std::string& group = "") const;
+  /// Whether the node was the leader of some group.
+  bool Led(const std::string& node, int64_t time) const;
   std::optional<int64_t> Rejoined(const std::string& node, int64_t from, int64_t until) const;
 
  private:
+  void Add(Change change);
+
   std::vector<Change> named_, rejoined_;
+  std::map<std::string, std::vector<Change>> groups_;  // the same as `named_`, by group
   bool recorded_ = false;
 };
 

@@ -18,7 +18,8 @@ std::string_view SymbolOfFailure(const History& history, size_t operation) {
   return values.AsText(error);
 }
 
-/// A store that refuses an operation for a reason in its data, such as a conflict, is not away.
+}  // namespace
+
 bool FoundStoreAway(const History& history, size_t operation) {
   constexpr std::string_view kAway[] = {
       "timeout", "connection-closed",      "connection-refused", "unreachable", "crash",
@@ -27,8 +28,6 @@ bool FoundStoreAway(const History& history, size_t operation) {
   if (outcome != Outcome::kFail) return outcome == Outcome::kInfo;
   return std::ranges::count(kAway, SymbolOfFailure(history, operation)) > 0;
 }
-
-}  // namespace
 
 bool FoundLockHeld(const History& history, size_t operation) {
   const Operation& op = history.operations()[operation];

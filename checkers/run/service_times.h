@@ -19,6 +19,9 @@ struct Silence {
 /// observed) is, because the store knew it.
 bool IsAnswer(const Operation& op);
 
+/// A store that refuses an operation for a reason in its data, such as a conflict, is not away.
+bool FoundStoreAway(const History& history, size_t operation);
+
 /// Whether the store refused to give a lock that somebody holds. It then serves as it should.
 bool FoundLockHeld(const History& history, size_t operation);
 /// IsAnswer, or FoundLockHeld.

@@ -33,12 +33,21 @@ bool WriteFilter::Acknowledged(const Operation& op) const {
   return values.IsList(op.input) && std::ranges::any_of(values.Elements(op.input), writes);
 }
 
+int64_t EndOfMainPhase(const History& history) {
+  int64_t heal = INT64_MAX;
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != "phase" || event.time == kNoTime) continue;
+    if (TextAt(history.values().ToJson(event.value), "phase") == "heal") heal = event.time;
+  }
+  return heal;
+}
+
 OkTimes::OkTimes(const History& history, bool only_writes) {
-  int64_t heal = INT64_MAX, stopped = INT64_MAX;
+  const int64_t heal = EndOfMainPhase(history);
+  int64_t stopped = INT64_MAX;
   for (const FaultEvent& event : history.faults()) {
     if (history.FunctionName(event.function) != "phase" || event.time == kNoTime) continue;
     const Json value = history.values().ToJson(event.value);
-    if (value.contains("phase") && value.at("phase") == "heal") heal = event.time;
     const Json& ms = At(value, "clients-stopped-ms");
     if (ms.is_number()) stopped = static_cast<int64_t>(ms.get<double>() * 1e6);
   }

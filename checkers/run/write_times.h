@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "harness/history/history.h"
@@ -24,7 +25,11 @@ struct Outage {
   int64_t length = 0;
   bool unfinished = false;  // it lasted until the clients stopped
   int64_t begin = 0;
+  std::string key = {};  // if only some keys were down, the first of them
 };
+
+/// When the healing of the faults began; INT64_MAX if the history does not say it.
+int64_t EndOfMainPhase(const History& history);
 
 /// The completions of the ok operations of the main phase, and of the refusals of held locks.
 class OkTimes {

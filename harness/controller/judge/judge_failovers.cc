@@ -34,33 +34,38 @@ Json FailoverJson(const Failover& failover, bool any_lost) {
     ambiguous.push_back("lost");
     ambiguous.push_back("lost-ms");
   }
-  return {{"cause", failover.cause},
-          {"at-ms", ms(failover.begin)},
-          {"from", node(failover.from)},
-          {"to", node(failover.to)},
-          {"writes-down-ms", ms(failover.writes.length)},
-          {"before-healing-ms", ms(failover.before_healing)},
-          {"reads-down-ms", ms(failover.reads.length)},
-          {"unfinished", failover.writes.unfinished},
-          {"lost", failover.lost ? Json(failover.lost.value_or(0)) : Json()},
-          {"lost-ms", failover.lost ? ms(failover.last_lost - failover.first_lost) : Json()},
-          {"two-leaders-ms", ms(failover.two_leaders)},
-          {"back-ms", ms(failover.back)},
-          {"ambiguous", ambiguous}};
+  Json row = {{"cause", failover.cause},
+              {"at-ms", ms(failover.begin)},
+              {"from", node(failover.from)},
+              {"to", node(failover.to)},
+              {"writes-down-ms", ms(failover.writes.length)},
+              {"before-healing-ms", ms(failover.before_healing)},
+              {"reads-down-ms", ms(failover.reads.length)},
+              {"unfinished", failover.writes.unfinished},
+              {"lost", failover.lost ? Json(failover.lost.value_or(0)) : Json()},
+              {"lost-ms", failover.lost ? ms(failover.last_lost - failover.first_lost) : Json()},
+              {"two-leaders-ms", ms(failover.two_leaders)},
+              {"back-ms", ms(failover.back)},
+              {"ambiguous", ambiguous}};
+  if (!failover.group.empty()) row["group"] = failover.group;
+  if (!failover.writes.key.empty()) row["key"] = failover.writes.key;
+  return row;
 }
 
 /// How many faults took the leader away from the others.
 uint64_t FaultsOnLeader(const History& history, const Leaders& leaders) {
   return std::ranges::count_if(FaultSpans(history), [&](const FaultSpan& span) {
     const FaultInfo* info = ResolveFault(span.fault, span.injected);
+    const auto led = [&](const std::string& node) { return leaders.Led(node, span.asked.time); };
     return info != nullptr && info->Has(kEndsServers | kSilencesNodes) && span.effective == true &&
-           std::ranges::count(span.nodes, leaders.At(span.asked.time)) > 0;
+           std::ranges::any_of(span.nodes, led);
   });
 }
 
 std::string LeaderWords(const Leaders& leaders) {
   const auto& named = leaders.named();
   if (named.empty()) return leaders.recorded() ? "no leader is known" : "no leader was recorded";
+  if (leaders.grouped()) return "the groups had " + NumberOf("leader change", leaders.changes());
   if (named.size() == 1) return "only " + named[0].node + " led";
   return "the leader changed " + NumberOf("time", named.size() - 1) + ", from " + named[0].node +
          " at first to " + named.back().node + " at last";
@@ -76,6 +81,10 @@ std::vector<Json> VainWaits(const History& history) {
   return waits;
 }
 
+std::string ToKeysOf(const Outage& outage) {
+  return outage.key.empty() ? "" : " to some keys, such as " + outage.key + ",";
+}
+
 /// Adds an anomaly for each limit that the failover exceeds.
 void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions& options,
                   CheckResult* result) {
@@ -89,7 +98,8 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
                               : "After the fault at " + at + " (" + failover.cause + "), " + what;
   };
   if (options.max_rto > 0 && failover.writes.length > options.max_rto) {
-    add("rto-exceeded", "no write was acknowledged for " + Duration(failover.writes.length) +
+    add("rto-exceeded", "no write" + ToKeysOf(failover.writes) + " was acknowledged for " +
+                            Duration(failover.writes.length) +
                             " from " + Duration(failover.writes.begin) +
                             " on, and --max-rto allows " + Duration(options.max_rto) + ".");
   }
@@ -167,18 +177,21 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   result.reason = LeaderWords(leaders);
   // The store is asked only from time to time, and a stale leader may still claim its role. So
   // after a fault, another node may have led without being named.
-  const uint64_t hits = leaders.named().size() == 1 ? FaultsOnLeader(history, leaders) : 0;
-  if (hits > 0) result.reason = "the store named only " + leaders.named()[0].node + " as leader";
+  const uint64_t hits = leaders.changes() == 0 ? FaultsOnLeader(history, leaders) : 0;
+  if (hits > 0 && !leaders.grouped()) {
+    result.reason = "the store named only " + leaders.named()[0].node + " as leader";
+  }
   if (hits > 0 && options.failovers == 0) {
     result.data["warning"] = NumberOf("fault", hits) +
                              " hit the leader, but no other one was named, so no failover was "
                              "measured. --failovers N keeps each fault until another node leads";
   }
   if (options.failovers > 0) result.data["asked"] = options.failovers;
-  result.data["changes"] = std::max<size_t>(leaders.named().size(), 1) - 1;
+  result.data["changes"] = leaders.changes();
   if (options.max_rto > 0) longest = longest_of_run;
   if (!rows.empty() || longest->writes.length > 0) {
-    result.reason += "; writes were down for up to " + Duration(longest->writes.length);
+    result.reason += "; writes" + ToKeysOf(longest->writes) + " were down for up to " +
+                     Duration(longest->writes.length);
     // Programs may read the reason, so only a screen and the report continue it.
     const std::string note = NoteOnOutage(*longest, timed);
     if (!note.empty()) result.data["reason-continued"] = note;
