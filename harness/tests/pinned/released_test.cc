@@ -187,6 +187,13 @@ TEST_F(ReleasedFiles, TheRunsOfTheSixthReleaseKeepTheirVerdicts) {
   EXPECT_THAT(Cleave("trend explore", 0, "d80f411"), HasSubstr("1 night"));
 }
 
+TEST_F(ReleasedFiles, TheRunsAndTheTargetFileOfAStartScriptStillOpen) {
+  Cleave("check script-valid", 0, "04b3f4d");
+  Cleave("check storm-invalid", 1, "04b3f4d");
+  Cleave("report storm-invalid", 0, "04b3f4d");
+  EXPECT_THAT(Cleave("list targets kv/kv.json", 0, "04b3f4d"), HasSubstr("register: read, write"));
+}
+
 /// Each line has a run, its exit code, its headline, and the ids that accept its anomalies.
 TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeItsHeadlineAndItsIds) {
   int runs = 0;
@@ -208,7 +215,7 @@ TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeItsHeadlineAndItsIds) {
 }
 
 TEST_F(ReleasedFiles, TheNightsOfAllReleasesOpenInOneTrend) {
-  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("10 nights"));
+  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("11 nights"));
 }
 
 TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
