@@ -181,7 +181,7 @@ TEST(FindingHistory, TheTrendHasEachFindingWithItsStateAndNamesItInTheGrid) {
   const std::string page =
       std::regex_replace(TrendFindings(trend) + TrendGrid(trend), std::regex("(<[^>]*>)+"), "|");
   EXPECT_THAT(page, AllOf(HasSubstr("|lost|fixed|t0|First seen"),
-                          HasSubstr("|Not seen in 3 runs since cccccccc..eeeeeeee")));
+                          HasSubstr("|Not seen in the first 3 runs since cccccccc..eeeeeeee")));
   EXPECT_THAT(page, HasSubstr("|stale-read|new|t0 1 of 3|"));
   EXPECT_THAT(page, HasSubstr("|✓ 3|✕ lost 3/3|✓ 3|✕ stale-read 1/3|"));
 }

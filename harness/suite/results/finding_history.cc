@@ -65,16 +65,21 @@ std::string AbsenceWords(const FindingPast& finding, FindingState state, const T
   } else if (finding.runs_after > 0) {
     const std::string runs = CountOf(finding.runs_after, "run") +
                              (range.empty() ? " since the build changed" : " since " + range);
+    const bool alone = ChanceOfSplit(finding.seen.failures, finding.seen.decided,
+                                     finding.runs_after) <= kMostLuckOfNights;
+    // A trend repeats this sentence on later nights, when there have been more runs.
     text =
         state == FindingState::kFixed
-            ? "Not seen in " + runs + ", against " + rate + " before."
+            ? "Not seen in the first " + runs + ", against " + rate + " before." +
+                  (alone ? "" : " The store's other tests have stopped showing it too.")
             : "Not seen in " + runs + ", which is too few to tell: it had shown in " + rate + ".";
     // A rare failure may have ended with any later commit.
     if (finding.seen.failures == finding.seen.decided) text += " " + finding.ended.ChangeWords();
   } else if (finding.last_build.parts.empty() || result.night.build.parts.empty()) {
     text = "The builds are not known, so this may be luck: it has shown in " + rate + ".";
   } else {
-    text = "No tested file has changed, so it is still there: it has shown in " + rate + ".";
+    text =
+        "No tested file has changed, so it is probably still there: it has shown in " + rate + ".";
   }
   return text + FlakyWords(finding);
 }

@@ -336,7 +336,7 @@ class SuiteBuilds(BuildCase):
         self.assertRegex((self.folder / "1/summary.md").read_text(),
                          r"changed the tested files: \w{8} Make it broken \(bin/kvd\)")
         self.assertRegex((self.folder / "2/summary.md").read_text(),
-                         r"Not seen in 2 runs since .*Make it improved")
+                         r"Not seen in .*2 runs since .*Make it improved")
 
     def test_a_history_names_the_commit_of_a_setting_and_survives_a_damaged_night(self):
         git = self.git()
