@@ -53,7 +53,15 @@ const std::vector<ClientLanguage>& ClientLanguages() {
        "cargo build",
        {{"src/main.rs", "client.rs"},
         {"Cargo.toml", "Cargo.toml"},
-        {"src/cleave_client.rs", "../cleave_client.rs"}}}};
+        {"src/cleave_client.rs", "../cleave_client.rs"}}},
+      // A client waits most of its time, so these options trade its top speed for a quick start.
+      {"java",
+       R"("java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xlog:disable",
+             "-cp", "{dir}/classes:{dir}/lib/*", "cleave.CleaveClient", "Client")",
+       "javac -cp 'lib/*' -d classes *.java cleave/*.java",
+       {{"Client.java", "client.java"},
+        {"cleave/CleaveClient.java", "../cleave_client.java"},
+        {"cleave/Json.java", "../cleave_json.java"}}}};
   return languages;
 }
 
@@ -257,7 +265,7 @@ void AddInit(CLI::App& app, Action* action) {
   command
       ->add_option("--language", arguments->language,
                    "of the client or the workload; http needs no client")
-      ->check(CLI::IsMember({"http", "python", "javascript", "go", "rust"}))
+      ->check(CLI::IsMember({"http", "python", "javascript", "go", "rust", "java"}))
       ->capture_default_str();
   const std::vector<CLI::Option*> of_readme = AddReadmeOptions(command, &arguments->readme);
   command->footer(

@@ -3,8 +3,10 @@
 
 #include <unistd.h>
 
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/target_help.h"
+#include "harness/controller/build/code_files.h"
 #include "targets/common/user/description.h"
 #include "targets/registry.h"
 
@@ -34,13 +36,19 @@ std::filesystem::path FolderOfServer(const std::filesystem::path& program,
                                      const std::string& target) {
   const std::filesystem::path file = RequireTarget(target)->file, whole = absolute(program);
   const std::string name = program.filename(), folder = whole.parent_path();
+  std::optional<UserDescription> described;
+  if (!file.empty()) {
+    described = ReadUserDescription(file);
+    const auto is_it = [&whole](const auto& named) { return equivalent(named, whole); };
+    if (std::ranges::any_of(FilesNamedBy(At(described->json, "start"), file.parent_path()), is_it))
+      return folder;
+    // Only the run can tell what a script starts. It ends if it uses nothing from the folder.
+    if (described->script) return folder;
+  }
   if (access(program.c_str(), X_OK) != 0) {
     throw UsageError("--bin: " + program.string() + " is not executable");
   }
-  if (!file.empty()) {
-    const std::vector<std::string> start = ReadUserDescription(file).start;
-    if (!start.empty() && start[0] == name) return folder;
-  }
+  if (described && !described->start.empty() && described->start[0] == name) return folder;
   throw UsageError("--bin: " +
                    (file.empty() ? target + " takes a folder of programs"
                                  : "\"start\" does not begin with \"" + name + "\"") +

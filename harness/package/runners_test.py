@@ -144,4 +144,43 @@ class Go(Example, unittest.TestCase):
         self.assertIn("stale-read", run("go", "test", ".", **self.options).stdout)
 
 
+class JUnit(Example, unittest.TestCase):
+    """Debian's launcher stands in for Maven, which would need the network."""
+    folder, only = "junit", "# %s"
+    needs = "javac -version && test -e /usr/share/java/junit-platform-console.jar"
+    jars = ":".join(map(str, [
+        *Path("/usr/share/java").glob("junit-[jp][ul]*[a-z].jar"),
+        *(f"/usr/share/java/{name}.jar" for name in (
+            "opentest4j", "apiguardian-api", "picocli", "open-test-reporting-events",
+            "open-test-reporting-schema"))]))
+    build = f"javac -Xlint:all,-path -Werror -cp {jars} -d classes $(find src -name '*.java')"
+    launcher = f"java -cp {jars}:classes org.junit.platform.console.ConsoleLauncher"
+    command = f"{build} && {launcher} -c KvTest"
+    killable = f"{build} && exec {launcher} -m KvTest#isLinearizable"
+    outcomes = ["1 tests aborted", "1 tests successful", "1 tests failed"]
+
+
+class Cargo(unittest.TestCase):
+    def test_the_lines_of_the_manual_fail_for_a_store_that_loses_writes(self):
+        if not Path("/usr/share/doc/librust-serde-json-dev").exists():
+            self.skipTest("this machine lacks librust-serde-json-dev")
+        project = Path(shutil.copytree("examples/kv", "cargo"))
+        manual = (Path(__file__).resolve().parents[2] / "docs/test-suites.md").read_text()
+        server = os.path.abspath("kv-in-c")
+        self.assertEqual(run("cc", "-o", server, project / "server.c").returncode, 0)
+        for name, text in {
+                "tests/cleave.rs": re.search(r"(?s)```rust\n(.*?)```", manual)[1],
+                "Cargo.toml": '[package]\nname = "kv-server"\nversion = "0.1.0"\nedition = "2021"\n'
+                              '[dev-dependencies]\nserde_json = "1"\n',
+                "src/main.rs": "use std::os::unix::process::CommandExt;\n"
+                               f'fn main() {{ std::process::Command::new("{server}")'
+                               ".args(std::env::args().skip(1)).exec(); }"}.items():
+            (project / name).parent.mkdir(exist_ok=True)
+            (project / name).write_text(text)
+        done = run("cargo", "test", "--offline", "--config", 'source.crates-io.replace-with="d"',
+                   "--config", 'source.d.directory="/usr/share/cargo/registry"', cwd=project,
+                   env=os.environ | {"HOME": os.getcwd(), "CARGO_HOME": os.path.abspath(".cargo")})
+        self.assertRegex(done.stdout, r"(?s)survives_kills \.+ FAILED.*report: /", done.stderr)
+
+
 main()

@@ -24,7 +24,8 @@ cargo:builds the clients in Rust
 rustfmt:lints them
 librust-serde-json-dev:their JSON
 libgoogle-glog-dev:builds a program whose crash must be named
-default-jdk-headless:builds another one
+default-jdk-headless:builds another one, and the clients in Java
+junit5:runs the example for JUnit
 memcached:a real store in the tests
 slapd:a shipped target
 python3-ldap:its client

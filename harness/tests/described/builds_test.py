@@ -123,6 +123,13 @@ class Builds(BuildCase):
         (self.folder / "bin/python").unlink()
         self.assertIn("uses nothing from --bin", self.run_kv(255, "--bin", "bin"))
 
+    def test_bin_takes_the_file_that_start_names_by_its_path(self):
+        self.build("out", "fixed", "kv.sh").chmod(0o644)
+        self.build("other", "fixed", "kv.sh")
+        self.describe("", start=["sh", "{dir}/out/kv.sh"])
+        self.run_kv(0, "--bin", "out/kv.sh")
+        self.run_kv(254, "--bin", "other/kv.sh")
+
     def test_a_file_of_any_kind_counts_as_a_use_of_the_folder(self):
         self.build("bin", "fixed", "server.pack").chmod(0o644)
         self.build(".", "").write_text('#!/bin/sh\nexec sh "$CLEAVE_BIN/server.pack"\n')

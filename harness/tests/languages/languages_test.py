@@ -2,7 +2,7 @@
 
 Each has the same client in testdata. A read returns the number of its connection, a txn its key and
 value, and the key of a write says what goes wrong. Connecting fails while the file `refuse` exists,
-and hangs while `stall` does. Go and Rust are Debian's, and use no network.
+and hangs while `stall` does. Go, Rust and Java are Debian's, and use no network.
 """
 import json
 import os
@@ -115,7 +115,12 @@ class Compiled(Conformance):
         require(run(CLEAVE, "init", "mine", "--language", cls.__name__.lower()))
         shutil.copy(f"mine/{cls.source}", "template")
         cls.build(TESTDATA / f"client{Path(cls.source).suffix}")
-        cls.command = [shutil.copy(f"mine/{cls.program}", "./conformance")]
+        cls.command = cls.kept("conformance")
+
+    @classmethod
+    def kept(cls, name):
+        """The command for a copy of the client that was built last."""
+        return [os.path.abspath(shutil.copy(f"mine/{cls.program}", name))]
 
     @classmethod
     def build(cls, source):
@@ -136,7 +141,7 @@ class Compiled(Conformance):
         store = shutil.copytree(ROOT / "targets/example-store", Path(self.__class__.__name__))
         self.build(store / f"client{Path(self.source).suffix}")
         file = store / "example-store.json"
-        client = [os.path.abspath(f"mine/{self.program}"), "{ip}", "{port}"]
+        client = [*self.kept(store / "built"), "{ip}", "{port}"]
         file.write_text(json.dumps(json.loads(file.read_text()) | {"client": client}))
         test = [CLEAVE, "test", file, "--json", "--rate", 100, "--concurrency", 6, "--nemesis"]
         require(run(*test, "none", "--ops", 200, "--set", "quorum=2"))
@@ -162,6 +167,17 @@ class Rust(Compiled, unittest.TestCase):
     source, program = "src/main.rs", "target/debug/client"
     script = """cargo build --offline --config 'source.crates-io.replace-with="debian"' \\
                 --config 'source.debian.directory="/usr/share/cargo/registry"'"""
+
+
+class Java(Compiled, unittest.TestCase):
+    needs = ["/usr/bin/javac"]
+    source = "Client.java"
+    script = "javac --release 17 -Xlint:all -Werror -d classes *.java cleave/*.java"
+
+    @classmethod
+    def kept(cls, name):
+        classes = os.path.abspath(shutil.copytree("mine/classes", f"{name}-classes"))
+        return ["java", "-XX:TieredStopAtLevel=1", "-cp", classes, "cleave.CleaveClient", "Client"]
 
 
 main()
