@@ -4,10 +4,13 @@
 #include <sys/mount.h>
 
 #include <fstream>
+#include <set>
+#include <sstream>
 #include <stdexcept>
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
+#include "harness/base/read_file.h"
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/network/local_network.h"
 #include "harness/cluster/network/packet_capture.h"
@@ -27,10 +30,22 @@ std::string NodeName(int node) { return "n" + std::to_string(node + 1); }
 class Hosts {
  public:
   Hosts(const fs::path& path, int nodes) {
+    std::istringstream of_machine(ContentOfFile("/etc/hosts"));
+    std::set<std::string> taken = {"localhost", "controller"};
     std::ofstream file(path);
     file << "127.0.0.1 localhost\n" << LocalNetwork::ControllerAddress() << " controller\n";
     for (int node = 0; node < nodes; ++node) {
       file << LocalNetwork::Address(node) << ' ' << NodeName(node) << '\n';
+      taken.insert(NodeName(node));
+    }
+    // A start command may name loopback as the user does, for example by `$(hostname)`.
+    for (std::string line; std::getline(of_machine, line);) {
+      std::istringstream words(line.substr(0, line.find('#')));
+      std::string address;
+      words >> address;
+      for (std::string name; address.starts_with("127.") && words >> name;) {
+        if (taken.insert(name).second) file << address << ' ' << name << '\n';
+      }
     }
     file.close();
     if (!file) ThrowErrno("writing " + path.string());

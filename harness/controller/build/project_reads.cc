@@ -20,6 +20,10 @@ ProjectReads::ProjectReads(const Build& build, const fs::path& top) : build_(bui
   }
   if (build.script != nullptr) {
     opened_.insert(build.script->account().read.begin(), build.script->account().read.end());
+    for (const std::string& file : build.script->account().emptied)
+      emptied_folders_.insert(fs::path(file).parent_path());
+    for (const fs::path& folder : folders_) emptied_folders_.erase(folder);
+    folders_.insert(folders_.end(), emptied_folders_.begin(), emptied_folders_.end());
   }
   if (build.private_files) return;
   for (const fs::path& folder : folders_) watch_.Add(folder);
@@ -42,8 +46,19 @@ void ProjectReads::WatchView(const std::string& view) {
 }
 
 const std::set<fs::path>& ProjectReads::Opened() {
-  for (const fs::path& file : watch_.TakeOpened()) opened_.insert(SourceOfOpened(file));
+  for (const fs::path& file : watch_.TakeOpened()) {
+    if (build_.script != nullptr && build_.script->account().emptied.contains(file)) {
+      lacked_.insert(file);
+    } else if (!emptied_folders_.contains(file.parent_path())) {
+      opened_.insert(SourceOfOpened(file));
+    }
+  }
   return opened_;
+}
+
+std::set<std::string> ProjectReads::Lacked() {
+  Opened();
+  return lacked_;
 }
 
 std::map<std::string, std::string> ProjectReads::Hashes(int64_t began) {

@@ -18,6 +18,8 @@ class ProjectReads {
   const std::set<std::filesystem::path>& Opened();
   /// Of the opened files that nobody has written since `began`, in nanoseconds since 1970.
   std::map<std::string, std::string> Hashes(int64_t began);
+  /// The opened files of which the start script's record lacks the content.
+  std::set<std::string> Lacked();
   /// False if it may have missed a file.
   bool complete() const { return watch_.complete(); }
 
@@ -27,6 +29,8 @@ class ProjectReads {
   std::set<std::string> views_;
   FolderWatch watch_;
   std::set<std::filesystem::path> opened_;
+  std::set<std::filesystem::path> emptied_folders_;  // watched only for Lacked
+  std::set<std::string> lacked_;
 };
 
 }  // namespace cleave

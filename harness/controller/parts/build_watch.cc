@@ -7,7 +7,8 @@
 // only start a server. "inputs" are the target file and the other files that its commands name.
 // "own" are those of the files that are the user's own, and the code in the target file's
 // folder: see kept_files.h. "read" are the files of that folder that the run has opened. "changed"
-// names the code that was not frozen, and has changed. "git" has the "commit" of that folder or of
+// names the code that was not frozen and has changed, or a file of the start script that Cleave
+// could not keep. "git" has the "commit" of that folder or of
 // --bin, its "subject", and whether tracked files were "edited". A suite shows the "warnings".
 //
 // It also ends a run that uses nothing from --bin.
@@ -240,6 +241,10 @@ class BuildWatch : public RecordPart {
 
   std::string ChangeWords() {
     constexpr size_t kMostNamed = 3;
+    if (const auto lacked = reads_ ? reads_->Lacked() : std::set<std::string>(); !lacked.empty()) {
+      return "the run has opened " + *lacked.begin() + ", which was empty, because the start " +
+             "script has made more files than Cleave keeps. Build before you call Cleave";
+    }
     if (use_.clients_began == 0) return "";
     const auto is_edited_source = [this](const fs::path& file) {
       const FileArchive::File* const copy = project_->Copy(file);

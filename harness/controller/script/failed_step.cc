@@ -53,11 +53,7 @@ class StepJudge {
     return !IsFileOfSystem(program.executable) && std::ranges::none_of(program.opened, is_new_code);
   }
 
-  bool MayFail(const std::string& word) const {
-    return std::ranges::any_of(may_fail_, [&word](const std::string& name) {
-      return fs::path(name).filename() == fs::path(word).filename();
-    });
-  }
+  bool MayFail(const std::string& word) const { return IsListed(word, may_fail_); }
 
   /// No program is executed then, so only the shell's message has the name. Bash translates it, but
   /// it forks before it looks for a program. Dash does neither.
@@ -127,6 +123,12 @@ class StepJudge {
 };
 
 }  // namespace
+
+bool IsListed(const std::string& program, const std::vector<std::string>& names) {
+  return std::ranges::any_of(names, [&program](const std::string& name) {
+    return fs::path(name).filename() == fs::path(program).filename();
+  });
+}
 
 FailedStep FindFailedStep(const SeenStart& seen, const fs::path& project,
                           const std::vector<std::string>& may_fail) {

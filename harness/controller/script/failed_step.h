@@ -21,4 +21,7 @@ FailedStep FindFailedStep(const SeenStart& seen, const std::filesystem::path& pr
 std::set<std::filesystem::path> OldFilesOpenedBy(const SeenStart& seen, int program,
                                                  const std::filesystem::path& project);
 
+/// Whether one of the names is that of the program, whatever their folders are.
+bool IsListed(const std::string& program, const std::vector<std::string>& names);
+
 }  // namespace cleave

@@ -59,6 +59,10 @@ std::string LauncherOfCalls(const std::vector<ScriptProgram>& calls, bool keeps_
                LinesOfProgram(call, {}, {"/usr/bin/timeout", "5"}) +
                ") >&2 && break; done || echo 'That failure is harmless if the kept data has the "
                "effect of the call.' >&2\n";
+    } else if (call.failed) {
+      lines += "sleep " + std::to_string(call.pause) + "; for pause in 0 1 1; do sleep $pause; (" +
+               LinesOfProgram(call, {}) +
+               ") >&2 && break; done || echo 'That call has failed in the script too.' >&2\n";
     } else {
       // A call that comes too early may be refused and yet exit with 0, so the pauses are kept.
       lines += "sleep " + std::to_string(call.pause) + "; until (" + LinesOfProgram(call, {}) +

@@ -37,6 +37,8 @@ WatchedLines LinesOfScript(const Plan& plan, const UserDescription& file) {
   watched.stop_signal = script.keeps_data ? file.stop_signal : 0;
   watched.knows_servers = true;
   watched.may_fail = script.may_fail;
+  watched.start_timeout =
+      std::chrono::ceil<std::chrono::seconds>(std::chrono::nanoseconds(file.start_timeout));
   TargetOptions options;
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.interface = plan.workload.interface;

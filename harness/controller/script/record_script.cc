@@ -47,12 +47,20 @@ std::set<std::string> FilesReadByScript(const SeenStart& seen) {
 }
 
 /// A script that has failed or is not done may have left another cluster than its author thinks.
-std::string WarningOnExit(const SeenStart& seen, const FailedStep& failed) {
+std::string WarningOnExit(const SeenStart& seen, const FailedStep& failed,
+                          const std::vector<std::string>& may_fail) {
   const auto name = [&seen](int program) { return "`" + seen.programs[program].words[0] + "`"; };
   if (!failed.program.empty()) {
     return "the start script went on after `" + failed.program + "` had failed, so this may test " +
            "an old build. Begin the script with `set -e`, or list that program in \"may_fail\". " +
            EndOfOutput(seen, kShownOutputOfScript);
+  }
+  for (const ScriptCall& call : CallsOfScript(seen).calls) {
+    const std::vector<std::string>& words = seen.programs[call.program].words;
+    if (call.outcome != ScriptCall::kFailed || IsListed(words[0], may_fail)) continue;
+    return "the start script went on after its call `" + Join(words, " ") +
+           "` had failed, so the cluster may be incomplete. If that is harmless, list the " +
+           "program in \"may_fail\"";
   }
   for (const int program : seen.unfinished) {
     if (seen.StartsServer(program)) continue;
@@ -103,6 +111,7 @@ class ScriptRecorder {
     for (const ScriptCall& call : CallsOfScript(seen_).calls) {
       account_.calls.push_back(ProgramOfScript(seen_.programs[call.program]));
       account_.calls.back().pause = call.pause;
+      account_.calls.back().failed = call.outcome != ScriptCall::kSucceeded;
     }
   }
 
@@ -140,6 +149,10 @@ class ScriptRecorder {
 
   void AddFile(const std::string& part, const fs::path& path, const ScriptFile& file) {
     const fs::path stored = StoredAt(disk_, path);
+    if (file.emptied) {
+      account_.emptied.insert(path);
+      return archive_.Add(NewName(part, path), FileArchive::File::kPlain, stored);
+    }
     if (file.earlier == nullptr) return archive_.AddCopy(NewName(part, path), stored, file.is_code);
     const bool folder = S_ISDIR(file.earlier->mode);
     archive_.Add(NewName(part, path),
@@ -181,7 +194,7 @@ void RecordScript(WatchedLines watched, const std::map<std::string, std::string>
                     "nothing, list it in \"may_fail\" of \"script\". " +
                     EndOfOutput(seen, kShownOutputOfScript);
   }
-  account.warning = WarningOnExit(seen, failed);
+  account.warning = WarningOnExit(seen, failed, watched.may_fail);
   account.read = FilesReadByScript(seen);
   ScriptRecord::AddAccount(account, archive);
 }

@@ -142,22 +142,22 @@ class ScriptFileChoice {
 
   /// A server may open a file only later, but most of a large build is never needed.
   void KeepWhatFits() {
-    constexpr int64_t kRoomOfName = 16 << 10;
-    std::multimap<std::tuple<bool, bool, ptrdiff_t>, const ViewChange*> by_need;
+    constexpr int64_t kRoomOfName = 1 << 10, kSmallFile = 64 << 10;
+    std::multimap<std::tuple<bool, bool, bool, int64_t>, const ViewChange*> by_need;
     for (const ViewChange* change : spare_) {
       const fs::path& path = change->path;
-      by_need.emplace(std::tuple(change->kind == ViewChange::kFile && !IsCode(path),
-                                 !LiesIn(path, left_.project.native()),
-                                 std::distance(path.begin(), path.end())),
+      by_need.emplace(std::tuple(change->size > kSmallFile, !IsCode(path),
+                                 !LiesIn(path, left_.project.native()), change->size),
                       change);
     }
     int64_t room = left_.room;
     for (const auto& [need, change] : by_need) {
-      if (change->size + kRoomOfName <= room) {
+      if (change->kind != ViewChange::kFile || change->size + kRoomOfName <= room) {
         room -= change->size + kRoomOfName;
         files_.kept[change->path] = {.shared = true, .is_code = IsCode(change->path)};
-      } else if (change->kind == ViewChange::kFile) {
+      } else {
         Hide(*change);  // The user's own copy is of an older build.
+        files_.kept[change->path] = {.shared = true, .emptied = true};
       }
     }
   }

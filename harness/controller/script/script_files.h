@@ -12,6 +12,8 @@ namespace cleave {
 struct ScriptFile {
   std::set<size_t> servers = {};  // that have it on their disks
   bool shared = false, is_code = false;
+  /// It did not fit. An empty file stands for it, so that a run notices who needs it.
+  bool emptied = false;
   const FileEdit* earlier =
       nullptr;  // has the content with which a run begins, if that has changed
 };

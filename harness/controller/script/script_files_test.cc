@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <csignal>
+
 #include "harness/controller/script/script_calls.h"
 
 namespace cleave {
@@ -13,6 +15,7 @@ using testing::ElementsAre;
 class ScriptFilesTest : public testing::Test {
  protected:
   static constexpr int kTool = 1, kFirst = 2, kSecond = 3;
+  static constexpr int kFailure = 7 << 8;  // of wait(2)
 
   /// A folder ends with a slash.
   void Make(int program, std::string path, int64_t size = 1) {
@@ -30,6 +33,7 @@ class ScriptFilesTest : public testing::Test {
       text += path.string() + ":";
       for (const size_t server : file.servers) text += std::to_string(server);
       if (file.earlier != nullptr) text += "=" + file.earlier->content.value_or("");
+      if (file.emptied) text += "empty";
       text += file.shared ? "* " : " ";
     }
     return text;
@@ -90,11 +94,23 @@ TEST_F(ScriptFilesTest, OfALargeBuildOnlyWhatWasOpenedIsSureToStay) {
   for (const char* path : {"/p/used", "/p/unused"}) Make(kTool, path, left_.room);
   for (const char* path : {"/p/small", "/cache/object", "/cache/kv"}) Make(kTool, path);
   seen_.programs[kFirst].opened = {"/p/used", "/cache/kv"};
-  EXPECT_EQ(Kept(false), "/cache/kv:* /p/small:* /p/used:* ");
+  EXPECT_EQ(Kept(false), "/cache/kv:* /p/small:* /p/unused:empty* /p/used:* ");
+}
+
+TEST_F(ScriptFilesTest, ManySmallFilesFitBeforeALargeProgram) {
+  constexpr int kClasses = 20'000;
+  for (int i = 0; i < kClasses; ++i)
+    left_.changes.push_back({"/p/" + std::to_string(i), ViewChange::kFile, false, 3000});
+  Make(kTool, "/p/tests", left_.room / 2);
+  left_.code = {"/p/tests"};
+  const auto kept = ChooseScriptFiles(seen_, left_, false).kept;
+  EXPECT_EQ(std::ranges::count_if(kept, [](const auto& one) { return !one.second.emptied; }),
+            kClasses);
+  EXPECT_TRUE(kept.at("/p/tests").emptied);
 }
 
 TEST_F(ScriptFilesTest, ARunRepeatsTheLastCallOfAPollAndTheBuilderOfATemporaryOne) {
-  Call(0, 1, "failed");
+  Call(0, kFailure, "status");
   Call(0, 0, "status");
   const int last = Call(0, 0, "status"), builder = Call(0, 0, "go");
   seen_.programs[builder].called.clear();
@@ -104,6 +120,30 @@ TEST_F(ScriptFilesTest, ARunRepeatsTheLastCallOfAPollAndTheBuilderOfATemporaryOn
   EXPECT_THAT(found.calls, ElementsAre(testing::Field(&ScriptCall::program, last),
                                        testing::Field(&ScriptCall::program, builder)));
   EXPECT_FALSE(found.incomplete);
+}
+
+TEST_F(ScriptFilesTest, ARunRepeatsAFailedCallUnlessTheScriptWasOnlyAsking) {
+  const int early = Call(0, kFailure, "join");
+  seen_.programs[kFirst].listened = seen_.programs[early].last_call + std::chrono::nanoseconds(1);
+  const int failed = Call(0, kFailure, "vote");
+  for (int i = 0; i < 2; ++i) Call(0, kFailure, "is-leader");
+  Call(0, SIGKILL, "watch");
+  for (int i = failed; i < std::ssize(seen_.programs); ++i)
+    seen_.programs[i].last_call += std::chrono::seconds(1);
+  EXPECT_THAT(CallsOfScript(seen_).calls,
+              ElementsAre(testing::FieldsAre(early, 0, ScriptCall::kRefused),
+                          testing::FieldsAre(failed, 0, ScriptCall::kFailed)));
+}
+
+TEST_F(ScriptFilesTest, AFailedCallCountsOnceTheScriptHasLaunchedTheBuilderOfItsServer) {
+  const int probe = Call(0, kFailure, "stop-old"), join = Call(0, kFailure, "join");
+  const WatchClock::time_point begin = WatchClock::now();
+  seen_.programs[kFirst].parent = kTool;
+  seen_.programs[probe].last_call = begin;
+  seen_.programs[kTool].began = begin + std::chrono::seconds(1);
+  seen_.programs[join].last_call = begin + std::chrono::seconds(2);
+  seen_.programs[kFirst].began = seen_.programs[kFirst].listened = begin + std::chrono::seconds(3);
+  EXPECT_THAT(CallsOfScript(seen_).calls, ElementsAre(testing::Field(&ScriptCall::program, join)));
 }
 
 TEST_F(ScriptFilesTest, NoRunRepeatsACallThatWritesAServersFiles) {

@@ -11,12 +11,12 @@ constexpr const char* kAccountFile = "/account";
 
 auto FieldsOfProgram(auto& program) {
   return std::tie(program.folder, program.file, program.input, program.words, program.variables,
-                  program.ports, program.detaches, program.pause);
+                  program.ports, program.detaches, program.pause, program.failed);
 }
 
 auto FieldsOfAccount(auto& account) {
   return std::tie(account.hidden, account.secrets, account.temporary, account.error,
-                  account.warning, account.read);
+                  account.warning, account.read, account.emptied);
 }
 
 Json ListOfFields(const auto& fields) {

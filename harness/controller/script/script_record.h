@@ -22,12 +22,14 @@ struct ScriptProgram {
   std::vector<int> ports = {};                          // of a server
   bool detaches = false;  // the program ends, and leaves the server behind
   int64_t pause = 0;      // see ScriptCall
+  bool failed = false;    // the script went on after this call had failed
 };
 
 struct ScriptAccount {
   std::vector<ScriptProgram> servers = {}, calls = {};
   std::vector<std::string> hidden = {}, secrets = {};
   std::set<std::string> read = {};  // the files of the project that it has opened, and not written
+  std::set<std::string> emptied = {};  // see ScriptFile
   /// The paths of programs that may lie elsewhere after the next build, by names that stay.
   std::map<std::string, std::string> temporary = {};
   std::string error = {}, warning = {};  // with an error, no run can begin

@@ -3,11 +3,30 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
+
 #include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/run/logins/secrets.h"
 
 namespace cleave {
+
+namespace {
+
+/// As `release` does in `out/$PROFILE`. A run must know its files by their names.
+bool NamesFile(const SeenStart& seen, const std::string& value) {
+  const std::string project = std::filesystem::current_path();
+  const auto is_named = [&](const std::filesystem::path& file) {
+    return file.native().find(value) != std::string::npos &&
+           (LiesIn(file, project) ||
+            std::ranges::find(seen.edits, file, &FileEdit::path) != seen.edits.end());
+  };
+  return std::ranges::any_of(seen.servers, [&](const SeenServer& server) {
+    return std::ranges::any_of(seen.programs[server.program].opened, is_named);
+  });
+}
+
+}  // namespace
 
 bool MayBeSecret(const std::string& value) {
   static const RE2 kPlain(
@@ -50,6 +69,7 @@ std::set<std::pair<std::string, std::string>> SecretsOfStart(const SeenStart& se
     const bool marked = (IsSecretName(name) && value.size() >= 4) || !SecretsIn(value).empty();
     if (typed.find(value) != std::string::npos) continue;
     if (!marked && !(expanded && MayBeSecret(value))) continue;
+    if (!marked && NamesFile(seen, value)) continue;
     if (expanded || (value != "true" && value != "false")) secrets.emplace(name, value);
   }
   return secrets;

@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/runtime_files.h"
+
 namespace cleave {
 
 using WatchClock = std::chrono::steady_clock;
@@ -76,6 +78,9 @@ struct SeenStart {
   std::set<int> unfinished = {};  // programs that are no servers, and may yet have done more
   std::vector<FileEdit> edits = {};  // in order
   std::string output = {};
+  std::set<int> chosen_ports = {};  // that a program has asked for; the kernel chose all others
+  std::set<int> past_ports = {};    // on which a server has listened at any time
+  std::chrono::seconds waited{0};   // in vain, for a port that a program might still have opened
   bool lacked_command = false;  // a child of a shell has found no program to execute
 
   /// A program also descends from itself.
@@ -95,6 +100,7 @@ struct SeenStart {
   std::set<std::filesystem::path> FilesFromOtherServers(int program) const {
     std::set<std::filesystem::path> files;
     for (const auto& [path, file] : programs[program].handed) {
+      if (IsFileOfRuntime(path.native())) continue;
       if (file.is_read && InServer(file.writer) && ServerOf(file.writer) != ServerOf(program))
         files.insert(path);
     }

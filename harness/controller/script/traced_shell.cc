@@ -13,6 +13,7 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -66,6 +67,7 @@ void StopAtWatchedCalls() {
     code.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
   };
   for (const CallWithPath& call : kCallsWithPath) stop_if(call.number);
+  stop_if(SYS_bind);
   stop_if(SYS_connect);
   stop_if(SYS_listen);
   for (const uint32_t prints : {SYS_write, SYS_writev}) {
@@ -83,6 +85,20 @@ void StopAtWatchedCalls() {
   Checked(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter), "seccomp");
 }
 
+/// Scripts of databases like to tune the kernel, which root could do for the whole machine. The
+/// settings of the network are those of the script's own.
+void ProtectKernelSettings() {
+  const auto bind = [](const char* path, uint64_t flags) {
+    struct statvfs old = {};
+    if (statvfs(path, &old) != 0) return;
+    Checked(mount(path, path, nullptr, MS_BIND | MS_REC, nullptr), path);
+    flags |= old.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC);
+    Checked(mount(nullptr, path, nullptr, MS_REMOUNT | MS_BIND | flags, nullptr), path);
+  };
+  bind("/proc/sys/net", 0);
+  for (const char* path : {"/proc/sys", "/proc/sysrq-trigger", "/sys"}) bind(path, MS_RDONLY);
+}
+
 /// The life of pid 1. It starts a line for each byte from `next`.
 [[noreturn]] void ServeLines(const std::vector<std::string>& lines, const TracedShell::Place& place,
                              int next) try {
@@ -93,9 +109,12 @@ void StopAtWatchedCalls() {
   dup2(place.output, STDERR_FILENO);
   Checked(setns(place.network, CLONE_NEWNET), "entering the private network");
   Checked(setns(place.mounts, CLONE_NEWNS), "entering the private files");
-  Checked(unshare(CLONE_NEWNS), "unshare");
+  Checked(unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "unshare");
   Checked(mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr), "separating the mounts");
   Checked(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr), "/proc");
+  if (IdsOutside().user == 0) ProtectKernelSettings();
+  // If a build fills the memory, the kernel must not end one of the user's programs.
+  std::ofstream("/proc/self/oom_score_adj") << 1000;
   fs::current_path(place.folder);
   for (const auto& [name, value] : place.variables) setenv(name.c_str(), value.c_str(), 1);
   // Bytecode would look like data of the first server, which the others read.
@@ -276,11 +295,14 @@ void TracedShell::NoteCall(pid_t pid) {
   if (number == SYS_read && program.input.size() < kLongestHandedText) reading_[pid] = arguments[1];
   if (number == SYS_write || number == SYS_writev) program.printed = true;
   if (number == SYS_listen) program.listened = WatchClock::now();
-  if (number == SYS_connect) {
+  if (number == SYS_connect || number == SYS_bind) {
     sockaddr_in address = {};  // IPv6 has its port in the same place.
     const std::string bytes = BytesOfTracee(pid, arguments[1], sizeof address);
     memcpy(&address, bytes.data(), bytes.size());
-    if (address.sin_family == AF_INET || address.sin_family == AF_INET6) {
+    const bool has_port = address.sin_family == AF_INET || address.sin_family == AF_INET6;
+    if (has_port && number == SYS_bind) {
+      seen_.chosen_ports.insert(ntohs(address.sin_port));
+    } else if (has_port) {
       program.called.insert(ntohs(address.sin_port));
       program.last_call = WatchClock::now();
     }

@@ -14,6 +14,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cluster/network/local_network.h"
 #include "harness/cluster/view/file_view.h"
+#include "harness/controller/script/find_servers.h"
 #include "harness/controller/script/traced_shell.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/socket_table.h"
@@ -64,6 +65,8 @@ class StartWatcher {
         Look();
       } while (looked < std::min(news_ + Patience(line), began + TimeOfLine()));
     }
+    if (LacksServer() && MayStillListen())
+      seen_.waited = std::chrono::floor<std::chrono::seconds>(WatchClock::now() - news_);
     for (SeenProgram& program : seen_.programs) {
       std::error_code none;
       program.is_gone = !fs::exists(shell_.Proc() + "/root" + program.executable.native(), none);
@@ -109,11 +112,19 @@ class StartWatcher {
     const auto launches = [this](int program) { return seen_.StartsServer(program); };
     const bool only_launchers = watched_.knows_servers && watched_.stop_signal == 0 &&
                                 std::ranges::all_of(seen_.unfinished, launches);
-    if (!seen_.unfinished.empty() && lacks) return kSlowestServer;
+    if (lacks && MayStillListen()) return std::max(kSlowestServer, watched_.start_timeout);
     if (!seen_.unfinished.empty()) return only_launchers ? kForPeers : kLongestPause;
     if (lacks) return kLongestPause;
     // A server with fewer ports than another may be about to open the rest.
-    return counts.size() > 1 ? kForPeers : kMoment;
+    return counts.size() > 1 || found_.may_be_launcher ? kForPeers : kMoment;
+  }
+
+  /// A JVM opens its port for JMX long before that for clients.
+  bool MayStillListen() const {
+    const auto is_early = [this](const SeenServer& server) {
+      return std::ranges::find_first_of(server.ports, watched_.ports) == server.ports.end();
+    };
+    return !seen_.unfinished.empty() || std::ranges::any_of(seen_.servers, is_early);
   }
 
   /// Most scripts send a server's output to a file, which ends with the watch.
@@ -145,7 +156,7 @@ class StartWatcher {
 
   void Look() {
     constexpr int kLooksOfBuild = 20;
-    FindServers();
+    NoteServers();
     const bool was_unfinished = !seen_.unfinished.empty();
     std::map<int, std::set<ThreadState>> states;
     for (const auto& [pid, program] : shell_.threads()) {
@@ -161,7 +172,8 @@ class StartWatcher {
                              (std::ranges::count_if(seen_.servers, is_own) > 1 ||
                               !seen_.programs[program].called.empty());
       if (*of_threads.rbegin() == ThreadState::kWaits && !may_go_on) continue;
-      seen_.unfinished.insert(program);
+      const auto is_above = [&, one = program](int daemon) { return seen_.Descends(one, daemon); };
+      if (std::ranges::none_of(found_.daemons, is_above)) seen_.unfinished.insert(program);
       int& looks = busy_looks_[program];
       looks = of_threads.contains(ThreadState::kRuns) ? looks + 1 : 0;
       const bool builds = looks >= kLooksOfBuild && watched_.can_serve;
@@ -193,35 +205,27 @@ class StartWatcher {
   }
 
   /// Programs that share a port are workers of the one that has started them all.
-  void FindServers() {
-    std::multimap<int, std::pair<int, pid_t>> ports;  // by program, so ancestors come first
+  void NoteServers() {
+    std::vector<Listener> listeners;
     for (const auto& [place, pids] : Listeners()) {
       int program = shell_.threads().at(*pids.begin());
       for (const pid_t pid : pids) {
         while (!seen_.Descends(shell_.threads().at(pid), program))
           program = seen_.programs[program].parent;
       }
-      if (program >= 0) ports.insert({program, {place.second, *pids.begin()}});
+      if (program >= 0) listeners.push_back({program, place.second, *pids.begin()});
       if (ports_.insert(place.second).second) news_ = WatchClock::now();
     }
-    std::vector<SeenServer>& servers = seen_.servers;
-    servers.clear();
-    for (const auto& port : ports) {
-      auto server = std::ranges::find_if(
-          servers, [&](const SeenServer& one) { return seen_.Descends(port.first, one.program); });
-      if (server == servers.end()) server = servers.insert(server, SeenServer{port.first});
-      server->ports.insert(port.second.first);
-      server->processes.insert(port.second.second);
-    }
-    // A script forks its servers in order, but they race to execute their programs.
-    std::ranges::sort(servers, {}, [this](const SeenServer& server) {
-      return std::pair(seen_.programs[server.program].line, *server.processes.begin());
-    });
+    found_ = FindServers(seen_, listeners, watched_.ports, watched_.knows_servers);
+    seen_.servers = found_.servers;
+    for (const SeenServer& server : seen_.servers)
+      seen_.past_ports.insert(server.ports.begin(), server.ports.end());
   }
 
   const WatchedLines& watched_;
   SeenStart seen_;
   TracedShell shell_;
+  FoundServers found_;
   WatchClock::time_point news_;  // when a port or a command was last seen for the first time
   std::set<int> ports_;
   std::map<int, int> busy_looks_;  // in a row, by program
@@ -299,9 +303,21 @@ std::string WhyNotStarted(const SeenStart& seen, const WatchedLines& watched) {
   std::set<int> listening;
   for (const SeenServer& server : seen.servers)
     listening.insert(server.ports.begin(), server.ports.end());
-  const std::string advice = listening.empty()
-                                 ? "It has run without the internet"
-                                 : "Its servers listen on the ports " + DumpJson(listening);
+  std::set<int> ended = seen.past_ports;
+  std::erase_if(ended, [&](int port) { return listening.contains(port); });
+  std::vector<std::string> facts;
+  if (!listening.empty()) facts.push_back("Its servers listen on the ports " + DumpJson(listening));
+  if (!ended.empty()) {
+    facts.push_back("Servers had listened on the ports " + DumpJson(ended) +
+                    ", but have ended. If the command stops them itself, leave that part out");
+  }
+  if (seen.waited.count() > 0) {
+    facts.push_back("Cleave has stopped waiting after " + std::to_string(seen.waited.count()) +
+                    " s without news" +
+                    (watched.knows_servers ? R"(, which "start_timeout" can extend)" : ""));
+  }
+  if (seen.past_ports.empty()) facts.emplace_back("It has run without the internet");
+  const std::string advice = Join(facts, ". ");
   return "after the start command, " + missing + ". " + advice + ". " +
          EndOfOutput(seen, kShownOutput);
 }

@@ -19,6 +19,7 @@ struct WatchedLines {
   bool knows_servers = false;    // `ports` has one of each
   int stop_signal = 0;           // with which the servers are stopped cleanly; 0: they are killed
   std::vector<std::string> may_fail = {};  // see StartScript
+  std::chrono::seconds start_timeout{0};   // of the target file
 };
 
 /// Some managers of toolchains put a link below /run into PATH. It ends with the user's shell, and

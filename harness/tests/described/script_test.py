@@ -169,6 +169,75 @@ class Files(Scripted):
         self.assertIn("fixed", self.compare())
 
 
+class Whole(Scripted):
+    SERVE = "python3 -S journal_store.py 9001 data/a"
+
+    def test_a_server_may_open_its_port_for_clients_long_after_another(self):
+        self.write("slow.py", "import runpy, socket, time\n"
+                   "early = socket.create_server(('127.0.0.1', 7199)); time.sleep(14)\n"
+                   "runpy.run_path('journal_store.py', run_name='__main__')")
+        self.run_store(0, scripted("python3 -S slow.py 9001 data/a", start_timeout="2m"), *FEW)
+
+    def test_the_daemon_of_a_build_is_no_node(self):
+        self.write("build.py", textwrap.dedent("""
+            import os, socket
+            daemon = socket.create_server(("127.0.0.1", 0))
+            if os.fork() == 0:
+                os.set_inheritable(daemon.fileno(), True)
+                os.execvp("sleep", ["sleep", "999"])
+            socket.create_connection(daemon.getsockname())"""))
+        said = self.run_store(0, scripted(f"python3 -S build.py; {self.SERVE}"), *FEW)
+        self.assertNotIn("still ran", said)
+
+    def test_a_script_that_stops_its_servers_is_told_so(self):
+        said = self.run_store(255, scripted(
+            f"{self.SERVE} & until curl -s localhost:9001; do sleep 0.1; done; sleep 2; kill $!"),
+            *FEW)
+        self.assertIn("had listened on the ports [9001]", said)
+        self.assertNotIn("internet", said)
+
+    def test_a_call_that_came_too_early_is_repeated(self):
+        self.write("late.py", "import os, runpy, time\n"
+                   "open('begun', 'w').close()\n"
+                   "while 'SCRIPT' in open('state').read(): time.sleep(0.05)\n"
+                   "runpy.run_path('journal_store.py', run_name='__main__')")
+        self.run_store(0, scripted(
+            "echo SCRIPT >state; python3 -S late.py 9001 data/a & "
+            "until [ -e begun ]; do sleep 0.05; done; "
+            "curl -s localhost:9001/joined -d 424242 | cat; echo >state; wait"), *FEW)
+        journals = (self.folder / "store/latest/").rglob("data/a")
+        self.assertIn("424242", "".join(one.read_text() for one in journals))
+
+    def test_a_file_that_did_not_fit_is_named_and_excuses_the_store(self):
+        self.write("kv.py", "import os\n"
+                   "if os.path.exists('data/a'): assert open('recovery').read(1)\n"
+                   + (HERE / "testdata/journal_store.py").read_text())
+        file = scripted("truncate -s 200M recovery; python3 -S kv.py 9001 data/a")
+        self.assertIn("recovery, which was empty", self.strike(2, file, ("kill", {})))
+
+    def test_the_script_has_its_own_shared_memory_and_cannot_tune_the_kernel(self):
+        outside = {kind: os.readlink(f"/proc/self/ns/{kind}") for kind in ("ipc", "uts")}
+        checks = [f'[ "$(readlink /proc/self/ns/{kind})" != "{name}" ]'
+                  for kind, name in outside.items()]
+        checks += ["[ ! -w /proc/sys/vm/overcommit_memory ]", "[ ! -w /sys/kernel ]",
+                   "[ $(cat /proc/self/oom_score_adj) = 1000 ]"]
+        self.run_store(0, scripted(" && ".join([*checks, self.SERVE])), *FEW)
+
+    def test_a_variable_that_names_a_folder_is_no_secret(self):
+        self.variables["PROFILE"] = "release"
+        self.run_store(0, scripted("mkdir -p out/$PROFILE; cp journal_store.py out/$PROFILE; "
+                                   "python3 -S out/$PROFILE/journal_store.py 9001 data/a"), *FEW)
+        self.assertIn("out/release/journal_store.py", self.stored("test.json"))
+
+    def test_a_node_knows_the_users_names_for_loopback(self):
+        self.write("hosts", "127.0.0.1 localhost n1\n127.0.1.1 laptop # old\n192.0.2.1 far\n")
+        self.prefix = ["unshare", "-Urm", "sh", "-ec", 'mount --bind hosts /etc/hosts; exec "$@"',
+                       "-"]
+        self.run_store(0, scripted(self.SERVE), *FEW)
+        self.assertEqual([line.split()[1] for line in self.stored("nodes/hosts").splitlines()],
+                         ["localhost", "controller", "n1", "laptop"])
+
+
 class Drafts(Scripted):
     ASSIGNED = """
         own = Path(f"node{PORT}"); own.mkdir(exist_ok=True); DATA = own
