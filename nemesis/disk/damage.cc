@@ -7,6 +7,7 @@
 
 #include "harness/base/words.h"
 #include "harness/run/faults/file_damage.h"
+#include "harness/run/nodes/listeners.h"
 #include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
@@ -15,8 +16,10 @@
 namespace cleave {
 namespace {
 
-/// How long a server may take to find the damage and to end. It is over when the server answers.
+/// How long a server that listens may take to find the damage and to end.
 constexpr std::chrono::seconds kJudgementTime{5};
+/// For all nodes together, and well within the time of an operation of the nemesis.
+constexpr std::chrono::seconds kLongestStart{45};
 
 constexpr std::string_view kBeyondQuorum = "beyond-quorum";
 
@@ -70,6 +73,10 @@ class Damage : public KillFirst {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     refused_.clear();
     file_ = parameters.value("file", "");
+    for (const auto& node : context.cluster.nodes()) {
+      size_t& ports = ports_[node->name()];
+      ports = std::max(ports, ListenersOf(*node).size());
+    }
     return KillFirst::Inject(context, parameters);
   }
 
@@ -78,10 +85,10 @@ class Damage : public KillFirst {
       co_await KillFirst::Heal(context);
     } catch (const std::exception&) {  // the damage may be the reason
     }
+    const auto end = std::chrono::steady_clock::now() + kLongestStart;
     for (const auto& [name, damage] : struck().items()) {
       Node& node = FindNode(context.cluster, name);
-      // The server goes on with the file if it answers, or at least does not end.
-      co_await AwaitReady(context.target, node, kJudgementTime);
+      co_await AwaitJudgement(context, node, end);
       const bool accepted = node.Running();
       if (accepted && Differs(damage)) lasting_.insert(name);
       if (accepted) continue;
@@ -105,6 +112,17 @@ class Damage : public KillFirst {
   }
 
  private:
+  /// A server goes on with the file if it answers. Another fault may keep it from that, so it is
+  /// enough if it has opened its ports again, and does not end soon after.
+  asio::awaitable<void> AwaitJudgement(FaultContext& context, Node& node,
+                                       std::chrono::steady_clock::time_point end) {
+    for (bool ready = false, listened = false; !ready && !listened && node.Running();) {
+      listened = !node.site().remote && ListenersOf(node).size() >= ports_[node.name()];
+      ready = co_await AwaitReady(context.target, node, kJudgementTime);
+      if (std::chrono::steady_clock::now() + kJudgementTime > end) break;
+    }
+  }
+
   /// Whether the file of a node differs from what it was.
   static bool Differs(const Json& damage) { return !damage["differs-at"].is_null(); }
 
@@ -158,6 +176,7 @@ class Damage : public KillFirst {
   std::set<std::string> damaged_;               // during the whole run
   std::string file_;                            // of the last Inject, in the data directory
   std::map<std::string, std::string> refused_;  // how the server ended on the damaged file
+  std::map<std::string, size_t> ports_;         // the most on which each node has listened
   std::set<std::string> lasting_;               // nodes that went on with a damaged file
 };
 

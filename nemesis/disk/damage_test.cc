@@ -55,6 +55,28 @@ TEST_F(DamageTest, TruncatesAndMisplaces) {
   EXPECT_EQ(ReadFirst(), "0123016");
 }
 
+TEST_F(DamageTest, HitsTheUsedBytesBesideReservedSpace) {
+  const Node& node = harm_.cluster.node(0);
+  const auto index = node.data_directory() / "index";
+  directory_.Write("n1/data/index", "");
+  std::filesystem::resize_file(index, 1 << 30);
+  for (const char* kind : {"flip", "truncate"}) {
+    Write(node, kContent + std::string(100'000, '\0'));
+    const Json evidence =
+        harm_.Evidence("start-damage", DumpJson({{"nodes", {"n1"}}, {"kind", kind}}));
+    EXPECT_EQ(evidence["damaged"]["n1"]["file"], "db/log") << kind;
+    EXPECT_LT(evidence["damaged"]["n1"]["differs-at"], kContent.size()) << kind;
+    harm_.Do("stop-damage");
+  }
+}
+
+TEST_F(DamageTest, APatternNamesTheFiles) {
+  directory_.Write("n1/data/db/commit-1798.log", "a");
+  const Json evidence =
+      harm_.Evidence("start-damage", R"({"nodes":["n1"],"kind":"flip","file":"*/commit-#.log"})");
+  EXPECT_EQ(evidence["damaged"]["n1"]["file"], "db/commit-1798.log");
+}
+
 TEST_F(DamageTest, AnOldCopyIsFromTheStrikeBefore) {
   const std::string old_copy = R"({"nodes":["n1"],"kind":"old-copy"})";
   EXPECT_EQ(harm_.Evidence("start-damage", old_copy)["effective"], false);

@@ -9,7 +9,9 @@
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
+#include "harness/base/runtime_files.h"
 #include "harness/cluster/view/view_mounts.h"
+#include "harness/run/faults/file_damage.h"
 #include "harness/run/nodes/file_tasks.h"
 
 namespace cleave {
@@ -57,18 +59,6 @@ void ListStored(const fs::path& stored, const fs::path& seen, std::vector<ViewCh
 bool HasUserAttributes(const fs::path& folder) {
   constexpr const char* kName = "user.cleave";
   return setxattr(folder.c_str(), kName, "1", 1, 0) == 0 && removexattr(folder.c_str(), kName) == 0;
-}
-
-/// Each byte has the same chance. Returns "" if there is none.
-std::string ChooseBySize(const std::map<std::string, int64_t>& files, uint64_t seed) {
-  Random random(seed);
-  std::string chosen;
-  uint64_t total = 0;
-  for (const auto& [file, size] : files) {
-    total += size;
-    if (size > 0 && random.Below(total) < static_cast<uint64_t>(size)) chosen = file;
-  }
-  return chosen;
 }
 
 }  // namespace
@@ -190,7 +180,7 @@ std::map<std::string, int64_t> FileView::StoredFiles() const {
 ViewRecord FileView::Record() const {
   std::set<std::string> places;
   for (const ViewChange& change : Changes()) {
-    if (change.kind != ViewChange::kFile) continue;
+    if (change.kind != ViewChange::kFile || IsFileOfRuntime(change.path.native())) continue;
     const fs::path folder = change.path.parent_path();
     std::error_code none;
     if (change.existed) {
@@ -207,15 +197,26 @@ ViewRecord FileView::Record() const {
 Json FileView::Damage(Json task, const fs::path& scratch) const {
   Json& parameters = task.contains("parameters") ? task["parameters"] : task;
   const Json named = parameters.value("file", Json(""));
-  if (named.is_string() && named != "") {
-    const fs::path name = named.get<std::string>();
-    const bool own = name.is_relative() && fs::exists(Below() / kOwnLayer / name);
-    parameters["file"] = own ? kOwnLayer / name : StoredAt("", plan_.record.PathOf(name));
-  } else if (named == "" && parameters.at("kind") != "old-copy") {
+  const std::string name = named.is_string() ? named.get<std::string>() : "";
+  const bool own =
+      !name.empty() && fs::path(name).is_relative() && fs::exists(Below() / kOwnLayer / name);
+  const fs::path stored =
+      own ? kOwnLayer / fs::path(name) : StoredAt("", plan_.record.PathOf(name));
+  const bool is_open = name.empty() ? named.is_string() && parameters.at("kind") != "old-copy"
+                                    : task.contains("seed") && !fs::exists(Below() / stored);
+  if (!name.empty()) parameters["file"] = stored;
+  if (is_open) {
     // The disk may have copies of the user's code, which no fault must strike.
-    const std::string file = ChooseBySize(StoredFiles(), task.at("seed"));
-    if (file.empty()) return parameters;
-    parameters["file"] = file;
+    std::vector<std::string> files;
+    for (const auto& [file, size] : StoredFiles()) {
+      const std::string seen = plan_.record.NameOfStored(file);
+      const bool is_data = !IsFileOfRuntime(plan_.record.PathOf(seen).native());
+      if (name.empty() ? is_data : NameFitsPattern(seen, name)) files.push_back(file);
+    }
+    Random random(task.at("seed").get<uint64_t>());
+    const std::string file = ChooseFileToDamage(folder_, files, random);
+    if (file.empty() && name.empty()) return parameters;
+    if (!file.empty()) parameters["file"] = file;
   }
   Json result = DoFileTask({folder_, scratch}, task);
   if (result.contains("file")) result["file"] = plan_.record.NameOfStored(result["file"]);

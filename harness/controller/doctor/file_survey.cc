@@ -1,6 +1,7 @@
 // A node's disk has exactly what the node has changed, so no system call needs to be watched.
 #include "harness/controller/doctor/file_survey.h"
 
+#include "harness/base/runtime_files.h"
 #include "harness/base/words.h"
 #include "harness/cluster/local_node.h"
 #include "harness/controller/doctor/rehearsal_steps.h"
@@ -20,6 +21,7 @@ ChangesByNode WrittenInViews(const Cluster& cluster) {
   for (const auto& node : cluster.nodes()) {
     for (const ViewChange& change : ViewOfNode(*node).Changes()) {
       const bool new_folder = change.kind == ViewChange::kFolder && !change.existed;
+      if (IsFileOfRuntime(change.path.native())) continue;
       if (new_folder || change.kind == ViewChange::kFile) {
         written[{node->name(), change.path}] = change;
       }
@@ -56,11 +58,6 @@ class FileSurveyor {
   ChangesByNode at_start_;
 };
 
-bool IsFileOfRuntime(const std::string& path) {
-  return path.starts_with("/tmp/hsperfdata_") || path.starts_with("/tmp/go-build") ||
-         path.find("/__pycache__") != std::string::npos;
-}
-
 }  // namespace
 
 FileSurvey SurveyFiles(const Plan& plan, const std::filesystem::path& folder) {
@@ -88,7 +85,7 @@ Rehearsal::Finding FindStrayFiles(const Plan& plan, const std::filesystem::path&
   std::set<std::string> stray;
   for (const std::filesystem::path& path : survey.written) {
     stray.erase(path.parent_path());  // A new folder sorts before its files, which say more.
-    if (!IsFileOfRuntime(path)) stray.insert(path);
+    stray.insert(path);
   }
   if (!stray.empty()) {
     return {Rehearsal::kNote, "files",

@@ -1,10 +1,15 @@
 // See file_damage.h.
 #include "harness/run/faults/file_damage.h"
 
+#include <fcntl.h>
+
 #include <algorithm>
+#include <cstring>
 #include <fstream>
 
+#include "harness/base/scoped_fd.h"
 #include "harness/run/nodes/durable_file.h"
+#include "harness/run/nodes/private_files.h"
 
 namespace cleave {
 namespace {
@@ -19,27 +24,48 @@ struct Place {
   uint64_t offset = 0;
 };
 
-/// The files with content, in an order that does not depend on the file system.
-std::vector<std::pair<std::string, uint64_t>> FilesIn(const fs::path& folder) {
-  std::vector<std::pair<std::string, uint64_t>> files;
-  std::error_code gone;  // a running server may remove files meanwhile
+/// The size without the zeros at the end, with which a store has reserved space.
+uint64_t UsedSize(const fs::path& file) {
+  const ScopedFd in(open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+  off_t end = 0;
+  for (off_t data = 0; (data = lseek(in.get(), end, SEEK_DATA)) >= 0;) {
+    const off_t hole = lseek(in.get(), data, SEEK_HOLE);
+    if (hole <= end) break;
+    end = hole;
+  }
+  static const std::string kZeros(1 << 16, '\0');
+  for (std::string block = kZeros; end > 0;) {
+    const off_t begin = std::max<off_t>(0, end - std::ssize(block));
+    const ssize_t size = pread(in.get(), block.data(), end - begin, begin);
+    if (size > 0 && memcmp(block.data(), kZeros.data(), size) != 0)
+      return begin + block.find_last_not_of('\0', size - 1) + 1;
+    end = begin;
+  }
+  return 0;
+}
+
+/// In an order that does not depend on the file system. A pattern of "" fits all.
+std::vector<std::string> FilesIn(const fs::path& folder, const std::string& pattern) {
+  std::vector<std::string> files;
+  std::error_code gone, ignored;  // a running server may remove files meanwhile
+  if (fs::is_regular_file(fs::symlink_status(folder / pattern, ignored))) return {pattern};
   for (fs::recursive_directory_iterator it(folder, gone), end; !gone && it != end;
        it.increment(gone)) {
-    std::error_code ignored;
     if (!fs::is_regular_file(it->symlink_status(ignored))) continue;
-    const uintmax_t size = it->file_size(ignored);
-    if (!ignored && size > 0) files.emplace_back(fs::relative(it->path(), folder), size);
+    const std::string name = it->path().lexically_relative(folder);
+    if (pattern.empty() || NameFitsPattern(name, pattern)) files.push_back(name);
   }
   std::sort(files.begin(), files.end());
   return files;
 }
 
-Place ChoosePlace(const fs::path& folder, const std::string& only, Random& random) {
-  auto files = FilesIn(folder);
-  if (!only.empty()) std::erase_if(files, [&](const auto& file) { return file.first != only; });
+Place ChoosePlace(const fs::path& folder, const std::vector<std::string>& names, Random& random) {
+  std::vector<std::pair<std::string, uint64_t>> files;
   uint64_t total = 0;
-  for (const auto& [name, size] : files) total += size;
-  Place place{only};
+  for (const std::string& name : names) {
+    if (!name.empty()) total += files.emplace_back(name, UsedSize(folder / name)).second;
+  }
+  Place place;
   for (int i = 0; i < kTries && total > 0; ++i) {
     place.offset = random.Below(total);
     auto file = files.begin();
@@ -52,6 +78,13 @@ Place ChoosePlace(const fs::path& folder, const std::string& only, Random& rando
     if (in.get() > 0) break;
   }
   return place;
+}
+
+/// The zeros at the end of the file, whose loss would take no data.
+uint64_t PaddingOf(const fs::path& file) {
+  std::error_code gone;
+  const uint64_t size = fs::file_size(file, gone);
+  return gone ? 0 : size - std::min(size, UsedSize(file));
 }
 
 void CompleteNumber(const char* name, uint64_t most, uint64_t choice, Json* parameters) {
@@ -71,6 +104,11 @@ const std::vector<std::string>& DamageKinds() {
   return kKinds;
 }
 
+std::string ChooseFileToDamage(const fs::path& folder, const std::vector<std::string>& files,
+                               Random& random) {
+  return ChoosePlace(folder, files, random).file;
+}
+
 void CompleteDamage(const fs::path& folder, Random& random, Json* parameters) {
   Json& p = *parameters;
   const Json file = p.value("file", Json(""));
@@ -79,18 +117,19 @@ void CompleteDamage(const fs::path& folder, Random& random, Json* parameters) {
     throw std::runtime_error("\"file\" must be a file in the data directory, not " +
                              DumpJson(file));
   }
-  const Place place = ChoosePlace(folder, path, random);
+  const Place place = ChoosePlace(folder, FilesIn(folder, path), random);
   if (!place.file.empty()) p["file"] = place.file;
   const std::string kind = p.at("kind");
   if (kind == "flip" || kind == "misplace")
     CompleteNumber("offset", INT64_MAX, place.offset, parameters);
   if (kind == "flip") CompleteNumber("bit", 7, random.Below(8), parameters);
   if (kind == "misplace") {
-    const Place to = ChoosePlace(folder, place.file, random);
+    const Place to = ChoosePlace(folder, {place.file}, random);
     CompleteNumber("to", INT64_MAX, to.offset, parameters);
   }
   if (kind == "truncate" || kind == "misplace") {
-    CompleteNumber("bytes", INT64_MAX, 1 + random.Below(kLongestChunk), parameters);
+    const uint64_t padding = kind == "truncate" ? PaddingOf(folder / place.file) : 0;
+    CompleteNumber("bytes", INT64_MAX, padding + 1 + random.Below(kLongestChunk), parameters);
   }
 }
 

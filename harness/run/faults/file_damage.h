@@ -16,9 +16,13 @@ namespace cleave {
 /// "flip", "truncate", "misplace", "old-copy".
 const std::vector<std::string>& DamageKinds();
 
-/// Completes "file" and the numbers that the "kind" needs, and checks those that are given. Chooses
-/// a byte of all files in `folder`, and prefers bytes other than 0, because databases reserve space
-/// that they do not read. Without files it leaves "file" open. Throws std::runtime_error.
+/// One of these files in `folder`; "" if none has content. Each byte other than 0 has the same
+/// chance, because databases reserve space that they do not read.
+std::string ChooseFileToDamage(const std::filesystem::path& folder,
+                               const std::vector<std::string>& files, Random& random);
+
+/// Completes "file", which may be a pattern, and the numbers that the "kind" needs, and checks
+/// those that are given. Without files it leaves "file" open. Throws std::runtime_error.
 void CompleteDamage(const std::filesystem::path& folder, Random& random, Json* parameters);
 
 /// Damages the file in place. `old_copy` replaces it if the kind is "old-copy"; nothing happens if
