@@ -23,7 +23,7 @@ class SharedText {
   std::string Get() const { return chars(); }
 
  private:
-  static constexpr size_t kSize = 8192;
+  static constexpr size_t kSize = 1 << 18;
   char* chars() const { return static_cast<char*>(bytes_); }
 
   void* bytes_;

@@ -19,6 +19,7 @@ struct Draft {
   std::map<std::string, std::string> comments = {};  // by key, or by function of the client
   std::vector<std::string> notes = {};               // for the user, before anything starts
   std::vector<std::string> offers = {};  // lines of comment, with keys that the user may want
+  std::vector<std::string> questions = {};      // for the user, before the first test
   std::set<std::filesystem::path> inputs = {};  // of the start command; these are no data
   std::set<std::filesystem::path> made = {};    // by its script
   std::set<std::string> words_of_servers = {};

@@ -60,9 +60,9 @@ void RequireFreeName(const std::string& file) {
                    " exists already, so nothing was written: remove it, or choose another name");
 }
 
-void SaveDraft(const std::string& file, const Draft& draft, bool fits) {
+void SaveDraft(const std::string& file, const std::string& text, bool fits) {
   RequireFreeName(file);  // The user may have edited it during the rehearsals.
-  WriteFile(file, fits ? draft.Text() : MarkedAsFailed(draft.Text()));
+  WriteFile(file, fits ? text : MarkedAsFailed(text));
 }
 
 void MakePortable(Draft* draft) { ReplaceUsersPaths(draft->folder, false, &draft->json); }

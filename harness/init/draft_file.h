@@ -1,5 +1,4 @@
-// Puts a draft into the user's folder. Until then it exists only in memory, so an interrupted
-// `init` leaves nothing there.
+// Puts a draft into the user's folder. Until then it exists only in memory.
 #pragma once
 
 #include "harness/init/draft.h"
@@ -10,7 +9,7 @@ namespace cleave {
 void RequireFreeName(const std::string& file);
 
 /// A draft that does not fit gets a last line by which RequireFreeName knows it.
-void SaveDraft(const std::string& file, const Draft& draft, bool fits);
+void SaveDraft(const std::string& file, const std::string& text, bool fits);
 
 /// Replaces the paths of the user's folder and home, so that the file can be committed.
 void MakePortable(Draft* draft);

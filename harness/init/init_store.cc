@@ -7,7 +7,9 @@
 
 #include "harness/base/bad_usage.h"
 #include "harness/base/environment.h"
+#include "harness/base/shared_text.h"
 #include "harness/base/suggest.h"
+#include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/doctor/rehearsal.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/screen/wrapped.h"
@@ -21,6 +23,7 @@
 #include "harness/init/learn/offers.h"
 #include "harness/init/learn/roles.h"
 #include "harness/init/learn/status_page.h"
+#include "harness/init/trial_news.h"
 #include "harness/init/watch/find_layouts.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
@@ -122,6 +125,14 @@ void PrintNotes(Draft* draft) {
   draft->notes.clear();
 }
 
+std::string TextToSave(Draft draft) {
+  // Without rules, a run would take any error for a success or for a value.
+  if (!draft.has_rules) {
+    for (Json& request : draft.json["client"]["register"]) request["expect"] = kMeaningToFillIn;
+  }
+  return draft.Text();
+}
+
 constexpr int kAllWorks = 3;
 
 /// Greater if more of the store has worked.
@@ -170,6 +181,9 @@ class DraftRehearsals {
     return Finish(best.draft, best.seen);
   }
 
+  /// The draft of the latest start, which a parent process can read; "" if there was none.
+  std::string LatestText() const { return latest_.Get(); }
+
   Plan PlanOf(const Draft& draft) const {
     AssumeDescriptionFile(file_, draft.json);
     return plan_of_(file_);
@@ -186,6 +200,7 @@ class DraftRehearsals {
   std::filesystem::path NextFolder() { return folder_ / ("start-" + std::to_string(++starts_)); }
 
   Rehearsal Try(const Draft& draft, const RehearsalStep& instead = nullptr) {
+    latest_.Set(TextToSave(draft));
     return Rehearse(PlanOf(draft), NextFolder(), instead);
   }
 
@@ -328,7 +343,9 @@ class DraftRehearsals {
     const auto survey = [&](const Draft& tried) {
       std::cout << std::exchange(why, "Starting it again, to see which files it needs.")
                 << std::endl;
+      latest_.Set(TextToSave(tried));
       FileSurvey files = SurveyFiles(PlanOf(tried), NextFolder());
+      if (!files.seen.started || files.seen.writers.empty()) TellProblem(files.seen);
       stores_data_ |=
           !files.in_service.empty() || (files.seen.started && files.seen.writers.empty());
       needs_old_data_ |= layout_.script && !layout_.script->keeps_data && !files.seen.started;
@@ -347,7 +364,9 @@ class DraftRehearsals {
       layout.once = once;
       Draft tried = *draft;
       DraftStart(layout, &tried);
-      return restart(tried, without_first);
+      const Comeback seen = restart(tried, without_first);
+      TellComeback(seen);
+      return seen;
     };
     layout_.once = LearnFirstOptions(layout_.nodes, trial);
     if (layout_.once.empty()) return;
@@ -384,13 +403,12 @@ class DraftRehearsals {
     draft->offers.emplace_back(R"("avoid": ["kill"],)");
   }
 
-  int Finish(Draft draft, const Rehearsal& last) const {
-    // Without rules, a run would take any error for a success or for a value.
-    if (!draft.has_rules) {
-      for (Json& request : draft.json["client"]["register"]) request["expect"] = kMeaningToFillIn;
-    }
-    SaveDraft(file_, draft, last.Fits());
+  int Finish(const Draft& draft, const Rehearsal& last) {
+    latest_.Set("");
+    SaveDraft(file_, TextToSave(draft), last.Fits());
     std::cout << "\n" << ScreenOf(last) << "\nwrote " << file_ << "\n" << NextStep(draft, last);
+    for (const std::string& question : draft.questions)
+      std::cout << Wrapped("But first answer this. " + question + "\n");
     return last.Fits() ? 0 : kEnvironment;
   }
 
@@ -430,6 +448,7 @@ class DraftRehearsals {
   const std::function<Plan(const std::string&)>& plan_of_;
   std::filesystem::path folder_;
   StoreLayout layout_;
+  SharedText latest_;
   int starts_ = 0;
   bool needs_old_data_ = false;  // the script has not started the store without some of it
   bool stores_data_ = false;  // also if the survey could not tell
@@ -452,7 +471,7 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
   Draft early = FirstDraft(name, commands, blank, true);
   DraftFurtherRequests(commands, &early);
   RequireMachine(rehearsals.PlanOf(early));
-  return OnRehearsalStage([&](const std::filesystem::path& folder) {
+  const int code = OnRehearsalStage([&](const std::filesystem::path& folder) {
     try {
       return rehearsals.Complete(FindLayouts(commands, watched, folder / "watched"), folder);
     } catch (const UsageError& error) {
@@ -461,6 +480,12 @@ int InitFromCommands(const std::string& name, const ReadmeCommands& commands,
       return kBadUsage;
     }
   });
+  if (const std::string text = rehearsals.LatestText(); RelayedInterrupt() != 0 && !text.empty()) {
+    SaveDraft(file, text, false);
+    std::cout << "\nwrote " << file << ", which is only a draft. Finish it by hand, and try it:\n  "
+              << CleaveAsCalled() << " doctor " << file << "\n";
+  }
+  return code;
 }
 
 }  // namespace cleave

@@ -19,6 +19,7 @@ struct NodeLayout {
   bool has_clients = true;
   ProgramKind kind = {};
   std::set<std::string> paths = {};  // those of its words that name a file or a folder that it uses
+  std::set<int> own_ports = {};      // on which it listens
 };
 
 struct StoreLayout {

@@ -141,6 +141,7 @@ std::string PrepareMounts() {
 /// The exit code of a relayed child.
 int ExitCode(int status, const char* who) {
   if (WIFEXITED(status)) return WEXITSTATUS(status);
+  if (WTERMSIG(status) == RelayedInterrupt()) return exit_code_of_crash;  // The user knows.
   fprintf(stderr, "cleave: %s was killed by signal %d (%s)\n", who, WTERMSIG(status),
           strsignal(WTERMSIG(status)));
   return exit_code_of_crash;

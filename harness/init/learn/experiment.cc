@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/experimental/awaitable_operators.hpp>
+#include <iostream>
 
+#include "harness/base/json_at.h"
+#include "harness/controller/screen/wrapped.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
 
@@ -69,8 +72,27 @@ class ClientExperiment {
   asio::awaitable<void> Call(Node& node, std::string key, Json value) {
     if (silent_.contains(&node) || std::ranges::count(stage_.serving, &node) == 0) co_return;
     const char* const function = value.is_null() ? "read" : "write";
+    const Clock::time_point began = Clock::now();
     const Completion done = co_await CallOnStage(stage_, node, function, key, value);
     if (done.error == "timeout") silent_.insert(&node);
+    NoteTimeOfCall(Clock::now() - began);
+  }
+
+  void NoteTimeOfCall(Clock::duration time) {
+    constexpr int kCallsToTell = 6;
+    constexpr std::chrono::milliseconds kSlowCall{400};
+    fastest_ = std::min(fastest_, time);
+    const UserDescription& file = stage_.store.file();
+    const Json& write = At(At(At(file.json, "client"), file.offers.front().interface), "write");
+    if (++timed_calls_ != kCallsToTell || fastest_ < kSlowCall || !write.contains("command"))
+      return;
+    std::cout << Wrapped(
+                     "note:  each call of your command takes " +
+                     std::to_string(fastest_ / std::chrono::milliseconds(1)) +
+                     " ms or more, as when it starts a JVM. So `init` needs minutes, and a test "
+                     "makes few requests. A client that keeps running is far faster: see "
+                     "`cleave init NAME --language java` and docs/your-own-client.md.\n")
+              << std::flush;
   }
 
   asio::awaitable<void> Read(Node& node, const std::string& key) { return Call(node, key, Json()); }
@@ -228,7 +250,8 @@ class ClientExperiment {
   std::set<Node*> silent_;              // a call has timed out there, in this phase
   std::string known_key_;               // the first that has shown
   std::string cut_off_;                 // the name of that node, during the partition
-  int keys_ = 0;
+  Clock::duration fastest_ = Clock::duration::max();
+  int keys_ = 0, timed_calls_ = 0;
   bool calm_ = false;
 };
 

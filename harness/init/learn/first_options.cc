@@ -1,6 +1,8 @@
 // Each trial starts the whole store, so the likely options come first, and only a few are tried.
 #include "harness/init/learn/first_options.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 namespace cleave {
@@ -13,6 +15,13 @@ bool HasOption(const NodeLayout& node, const std::string& name) {
          std::ranges::count(node.variables, name, NameOfOption) > 0;
 }
 
+/// A list of peers has other ports too.
+bool IsOwnAddress(const NodeLayout& node, const std::string& word) {
+  static const RE2 kAddress(R"((?:[^,]*[:=])?(\d{2,5})/?)");
+  int port = 0;
+  return RE2::FullMatch(word, kAddress, &port) && node.own_ports.contains(port);
+}
+
 struct OptionsOfStore {
   FirstOptions own;       // another node of the same program lacks them
   FirstOptions flags;     // all have them, and no value follows
@@ -20,7 +29,7 @@ struct OptionsOfStore {
 };
 
 /// The word after an option may be its value or an operand, so both are tried. A path is never left
-/// out, because the server would then use other data.
+/// out, because the server would then use other data. Nor is the node's own address.
 OptionsOfStore OptionsOfNodes(const std::vector<NodeLayout>& nodes) {
   OptionsOfStore options;
   for (const NodeLayout& node : nodes) {
@@ -37,6 +46,11 @@ OptionsOfStore OptionsOfNodes(const std::vector<NodeLayout>& nodes) {
       const std::string name = NameOfOption(words[i]);
       const bool whole = name == words[i];
       const bool followed = whole && i + 1 < words.size() && !words[i + 1].starts_with('-');
+      // The address may be an operand after a flag, or tell the first node to found the cluster.
+      const bool may_be_operand = followed && (i + 2 == words.size() || words[i + 2][0] != '-');
+      const bool may_found = &node == &nodes.front() && !HasOption(nodes.back(), name);
+      if (IsOwnAddress(node, words[followed ? i + 1 : i]) && !may_be_operand && !may_found)
+        continue;
       if (followed && !node.paths.contains(words[i + 1])) add({name, true}, false);
       add({name}, whole && !followed);
     }

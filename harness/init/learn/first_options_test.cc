@@ -52,6 +52,17 @@ TEST(FirstOptions, AreNoPathAndNoSettingThatLeadsToTheData) {
   EXPECT_EQ(ChosenOptions(kExits, {{"--dir+", kWhole}, {"--id+", kLosesData}}), "");
 }
 
+TEST(FirstOptions, AreNotTheNodesOwnAddresses) {
+  NodeLayout node = {9001, {"kv", "--http", ":9001", "--raft=127.0.0.1:7001", "--join=h:7002"}};
+  node.own_ports = {7001, 9001};
+  std::string tried;
+  LearnFirstOptions({node}, [&](const FirstOptions& once, bool) {
+    tried += OptionsInText(once);
+    return kExits;
+  });
+  EXPECT_EQ(tried, "--join");
+}
+
 TEST(FirstOptions, AreNotBlamedForAFailureByChance) {
   int trials = 0;
   const auto trial = [&](const FirstOptions&, bool) { return ++trials == 1 ? kBroken : kWhole; };

@@ -225,9 +225,10 @@ void NoteGuessedErrors(const ResponseEvidence& evidence, Draft* draft) {
   }
   draft->comments["guessed"] = "Write false if no other response acknowledges this request.";
   if (quotes.empty()) return;
-  draft->Note("Cleave guesses that a write is not acknowledged by " + quotes +
-              R"(. If that is right, change "guessed" to false in the file. Until then, a test )"
-              "whose verdict depends on it is unknown.");
+  draft->questions.push_back(
+      "Does " + quotes + " mean that the store has not acknowledged a write? If so, " +
+      R"(change "guessed" to false in the file. Until then, a test whose verdict depends on it )"
+      "is unknown.");
 }
 
 }  // namespace

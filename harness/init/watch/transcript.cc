@@ -111,8 +111,9 @@ class StartTranscript {
     if (std::ranges::count(seen_.programs, chosen.program, &SeenProgram::parent) == 0)
       node.kind = KindOfServer(program, {chosen.port});
     for (const SeenServer& server : seen_.servers) {
-      if (seen_.Descends(server.program, chosen.program))
-        node.kind = KindOfServer(seen_.programs[server.program], server.ports);
+      if (!seen_.Descends(server.program, chosen.program)) continue;
+      node.kind = KindOfServer(seen_.programs[server.program], server.ports);
+      node.own_ports = server.ports;
     }
     for (int i = chosen.program; i < std::ssize(seen_.programs); ++i) {
       if (seen_.Descends(i, chosen.program)) NotePaths(program, seen_.programs[i], &node);

@@ -28,6 +28,15 @@ std::string InOneLine(std::string why) {
   return first + " … " + last.substr(std::min(last.find_first_not_of(' '), last.size()));
 }
 
+/// A large server logs for many seconds before it serves.
+bool MakesProgress(const Node& node) {
+  constexpr std::chrono::seconds kLongestSilence{2};
+  std::error_code none;
+  const auto written = last_write_time(node.log_directory() / "server.log", none);
+  return !none && node.Running() &&
+         std::filesystem::file_time_type::clock::now() - written < kLongestSilence;
+}
+
 /// Indented lines about what the server does, and about the limit of the wait.
 std::string SceneOfWait(const Node& node, bool recovers, bool crashed) {
   std::string lines;
@@ -77,7 +86,8 @@ std::string StartNotice::Take(const Target& target, int64_t now, const CrashWatc
   if (!node.Running()) why = "its server does not run, and " + node.ExitDescription();
   const bool recovers = std::string_view(verb_) == "recover";
   const bool crashed = crashes != nullptr && crashes->LastStartCrashed(node);
-  const std::string scene = first || full ? SceneOfWait(node, recovers, crashed) : "";
+  const bool stuck = (first || full) && !MakesProgress(node);
+  const std::string scene = stuck ? SceneOfWait(node, recovers, crashed) : "";
   return Redact("still waiting for " + Join(WaitingNames()) + " to " + verb_ + " after " +
                 std::to_string(waited / kSecond) + " s. " + node.name() + ": " +
                 (full ? why : InOneLine(why)) + scene);

@@ -327,14 +327,14 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
 std::string NotShrunkWords(const RunGroup& group) {
   const auto shrunk = [&group](const NightRun* run) { return group.ShrunkIn(*run); };
   if (group.finding.runs.empty() || std::ranges::any_of(group.finding.runs, shrunk)) return "";
-  const std::string why = group.tests[0].test->explore.shrinks ? "had no time" : "was told not";
+  const std::string why = group.tests[0].test->explore.shrinks ? "had no time to" : "did not";
   const NightRun& run = *group.tests[0].runs[0];
   std::vector<std::string> words = {"cleave", "shrink", run.first.directory};
   if (run.first.anomalies.size() > 1) {
     words.insert(words.end(), {"--anomaly", WordForShrink(group.finding.In(run))});
   }
   return "The search " + why +
-         " to shrink this finding. In the search's folder, run: " + CommandLine(words);
+         " shrink this finding. In the search's folder, run: " + CommandLine(words);
 }
 
 const char* StatusHeading(RunStatus status) {

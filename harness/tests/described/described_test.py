@@ -326,6 +326,14 @@ class Restarts(Case):
         self.assertIn("server.log:\n    up\n", said)
         self.assertEqual(len(set(self.stored("nodes/n1/data/pids").split())), 2)
 
+    def test_a_start_that_goes_on_logging_gets_one_line(self):
+        store = self.STORE | {
+            "start": ["sh", "-c", "while sleep 0.1; do echo loading; done"], "probe_timeout": "5s",
+            "ready": ["grep", "-q", "still waiting", "{logs}/../../harness.log"]}
+        said = self.run_store(0, store, *self.ONE, "--nemesis", "none")
+        self.assertIn("still waiting for n1 to start", said)
+        self.assertNotIn("loading", said)
+
     def test_the_log_of_a_server_that_cannot_start_is_quoted_without_colours(self):
         store = self.STORE | {"ready": ["false"],
                               "start": ["sh", "-c", r"printf '\033[0;31mno disk\033[0m\n'; exit 1"]}

@@ -27,7 +27,7 @@ class Init(Case):
         self.assertIn("test kv.json", said)
         drafted = (self.folder / "kv.json").read_text()
         self.assertIn('"leader_only": true', drafted)
-        self.assertIn('change "guessed" to false', " ".join(said.split()))
+        self.assertIn('change "guessed" to false', " ".join(said.split("explore kv")[1].split()))
         self.write("kv.json", drafted.replace('"guessed": true', '"guessed": false'))
         self.cleave(0, "test", "kv.json", *CALM, "--ops", "200")
         self.assertNotIn(("write", "fail"), {(one["f"], one["type"]) for one in self.events()})

@@ -9,6 +9,7 @@ import sqlite3
 import subprocess
 import sys
 import time
+import textwrap
 import unittest
 
 from described_test import CALM, CLEAVE, HERE, Case, example
@@ -272,6 +273,18 @@ class Drafts(Project):
         self.write("kv.json", (self.folder / "kv.json").read_text().replace("40s", "50s"))
         self.assertIn("exists already", self.cleave(254, *self.words("", "j")))
 
+    def test_an_interruption_keeps_the_draft_for_the_next_init(self):
+        init = self.start(*self.words("", "journal"))
+        self.await_file(init, "tmp/cleave-*/start-2/nodes/n1/server.log")
+        init.send_signal(signal.SIGINT)
+        self.assertNotIn("killed", init.communicate()[0])
+        self.assertIn("replaces this draft", (self.folder / "kv.json").read_text())
+        self.assertIn('"journal"', (self.folder / "kv.json").read_text())
+
+    def test_the_counters_of_a_jvm_are_no_data(self):
+        counters = "mkdir -p /tmp/hsperfdata_made-up; echo 1 >/tmp/hsperfdata_made-up/7"
+        self.assertEqual(self.data_paths(counters, "wal"), ["wal"])
+
     def test_an_interruption_leaves_nothing(self):
         init = self.start(*self.words("sleep 1000", ""))
         self.await_file(init, "tmp/cleave-*/*/nodes/n1/server.log")
@@ -286,6 +299,22 @@ POINT = ("crash-point", {"how": "power-loss", "unsynced": "lost", "call": "write
 
 @unittest.skipUnless(HAS_FUSE, "this user cannot open /dev/fuse")
 class Disks(Project):
+    def test_damage_waits_for_a_slow_start_and_hits_only_data(self):
+        server = (self.folder / "journal_store.py").read_text()
+        self.write("journal_store.py", textwrap.dedent("""
+            import os, sys, time
+            os.makedirs("/tmp/hsperfdata_made-up", exist_ok=True)
+            open("/tmp/hsperfdata_made-up/7", "w").write("1" * 10**7)
+            if not os.path.exists("table"): open("table", "w").write("x" * 10**6)
+            if set(open("table", "rb").read()) != set(b"x"): time.sleep(7), sys.exit("corrupt")
+            """) + server)
+        for file in {}, {"file": "t*e"}:
+            steps = [{"at": 0.1, "f": "start-damage", "value": {"kind": "flip"} | file},
+                     {"after": {"ms": 10}, "f": "stop-damage"}]
+            self.run_store(0, store(), "--ops", "300", "--rate", "100", "--beyond-quorum",
+                           "--schedule", self.write("faults.json", {"faults": steps}))
+            self.assertIn('"refused"', self.stored("history.jsonl"))
+
     def test_a_loss_is_named_by_the_servers_path_and_its_copy_starts(self):
         first = "if [ -e old ]; then rm -r old; else touch {logs}/again; fi"
         self.strike(1, store(first, "data/journal lazy"), LOSS)
