@@ -177,6 +177,15 @@ const RunKind& RunKindNamed(const std::string& name) {
        .timeouts = {"2s"},
        .loads = {kSteadyLoad, kSteadyLoad, kIdleLoad, kBallastLoad},
        .slow_disk = 0.5},
+      // Clients pile up on a shard that is stuck, so there are many, and they give up soon. Only a
+      // read of a contended key shows that two groups serve it.
+      {.name = kMovesKind,
+       .workloads = {kQuick, kQuick, kAnyModel},
+       .thresholds = {kVaried, kSmall},
+       .nodes = {3, 5},
+       .rates = {300},
+       .clients = {20},
+       .timeouts = {"500ms"}},
       // It has no faults. The audit of a single node restores its backups.
       {.name = kRequestsKind,
        .workloads = {kApi},

@@ -20,7 +20,7 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
                       kRequestsKind[] = "requests", kStormKind[] = "storms",
                       kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
-                      kLargeValuesKind[] = "large-values";
+                      kLargeValuesKind[] = "large-values", kMovesKind[] = "moves";
 /// Each is also the selector of its storm.
 inline constexpr char kLeadersKind[] = "leaders", kSnapshotsKind[] = "snapshots";
 inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",

@@ -19,6 +19,7 @@
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm/storm.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/api/api_plan.h"
@@ -442,7 +443,7 @@ void SearchSpace::AddOrders() {
     why_not = Refusal("sequences", leaderless ? kLeaderlessSequences : "all");
   }
   for (const FaultSequence& sequence : FaultSequences()) {
-    if (sequence.leaderless != leaderless) continue;
+    if (sequence.leaderless != leaderless || sequence.name == kMovesSequence) continue;
     Add("sequence", sequence.name, 1,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
@@ -451,6 +452,7 @@ void SearchSpace::AddOrders() {
   }
   AddKind(kWrittenKind, !Values("sequence").empty());
   if (!Fixed("nemesis") && why_not.empty()) AddLargeValues();
+  AddKind(kMovesKind, why_not.empty() && CanStrikeMoves(*this));
   if (leaderless) return;  // The other kinds of run aim at leaders and their logs.
   AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
   if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
@@ -486,8 +488,8 @@ void SearchSpace::AddFocusedKinds() {
   AddKind(kPointsKind, std::ranges::any_of(Values("fault"), [](const auto& fault) {
             return StrikesAtPoints(*FindFault(fault.first));
           }));
-  AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& sequence) {
-            return FaultsFor(sequence, limits_).contains(kAnyAction);
+  AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& one) {
+            return one.name != kMovesSequence && FaultsFor(one, limits_).contains(kAnyAction);
           }));
   AddKind(kRecoveryKind, Has("sequence", kSequenceOfRecovery) &&
                              (base_.target->single_node || limits_.nodes == 1));

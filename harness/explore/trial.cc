@@ -220,6 +220,9 @@ class Trial {
 };
 
 std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
+  if (space.Has("order", kMovesKind) && MovesAreBehind(turns.tonight())) {
+    return turns.Pick(space, "order", [](const std::string& kind) { return kind == kMovesKind; });
+  }
   bool isolation = TraitsOfWorkload(space.base().options.workload).needs_no_faults;
   for (const auto& one : space.Values("workload")) {
     isolation = isolation || TraitsOfWorkload(one.first).needs_no_faults;

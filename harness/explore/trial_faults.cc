@@ -9,11 +9,13 @@
 #include "harness/controller/plan/plan_storm.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/nodes/shard_mover.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm/storm.h"
 
 namespace cleave {
@@ -54,6 +56,7 @@ class FaultChooser {
     if (kind == kComposedKind) AddComposed();
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
+    if (kind == kMovesKind) AddMoves();
     if (kind == kRecoveryKind) AddRecovery();
     if (kind == kLargeValuesKind) AddRestarts();
     if (kind == kStormKind) AddStorm();
@@ -325,6 +328,19 @@ class FaultChooser {
     run_.seconds = MostSeconds();
   }
 
+  /// A strike must outlast the timeouts between the groups, which are longer than an election.
+  void AddMoves() {
+    constexpr size_t kStrikesOfRun = 9;
+    faults_.push_back(Pick("action", [this](const std::string& name) {
+      return IsMove(*FindAction(space_.base().target->actions, name));
+    }));
+    for (const auto& [start, faults] : FaultsFor(SequenceNamed(kMovesSequence), space_.limits())) {
+      if (start != kAnyAction) faults_.insert(faults_.end(), faults.begin(), faults.end());
+    }
+    beat_ = std::max(beat_, kFirstBeat);
+    Play({kMovesSequence}, kStrikesOfRun, kBeatsPerSequence);
+  }
+
   void AddComposed() {
     if (Chooses()) {
       const std::set<std::string> possible = ComposableFaults(space_.limits());
@@ -387,6 +403,14 @@ TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& ki
   options.Add(TestOptionNamed("storm-without"),
               Join(std::vector(avoided.begin(), avoided.end()), ","));
   return options;
+}
+
+bool CanStrikeMoves(const SearchSpace& space) {
+  const auto is_usable_move = [&space](const StoreAction& action) {
+    return IsMove(action) && space.Has("action", action.name);
+  };
+  return std::ranges::any_of(space.base().target->actions, is_usable_move) &&
+         !FaultsFor(SequenceNamed(kMovesSequence), space.limits()).empty();
 }
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial) { return FaultChooser(trial).Choose(); }

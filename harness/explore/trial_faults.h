@@ -24,4 +24,7 @@ TrialFaults ChooseTrialFaults(const TrialSoFar& trial);
 /// What a run of kLeadersKind or kSnapshotsKind always has.
 TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind);
 
+/// Whether the search may use a move of the target, and the faults that strike it.
+bool CanStrikeMoves(const SearchSpace& space);
+
 }  // namespace cleave

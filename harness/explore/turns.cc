@@ -36,6 +36,18 @@ bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight) {
                              [&tonight](const auto& one) { return !tonight.Tried(one.first); });
 }
 
+bool MovesAreBehind(const ChoiceCounts& tonight) {
+  constexpr double kSecondsOfOpenRun = 30;
+  double lead = 0;
+  for (const auto& [choice, count] : tonight.choices) {
+    if (!choice.starts_with("order=")) continue;
+    const int open = count.begun - count.ended - count.missed;
+    const double seconds = count.seconds + kSecondsOfOpenRun * open;
+    lead += choice == std::string("order=") + kMovesKind ? seconds : -seconds;
+  }
+  return lead <= 0;
+}
+
 void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs) {
   const auto add = [&](ChoiceCounts::Count& count) {
     count.begun += runs;
@@ -119,7 +131,9 @@ std::string ChoiceTurns::PickListed(const SearchSpace& space, const std::string&
   std::erase_if(listed, [&](const std::string& value) {
     return !space.Has(dimension, value) || (fits && !fits(value));
   });
-  const size_t run = dimension == "order" ? tonight_.all.begun : RunsOfKind();
+  // Runs with moves come between the listed kinds, and take no turn of theirs.
+  const int listed_runs = tonight_.all.begun - CountIn(tonight_.all.by_kind, kMovesKind);
+  const size_t run = dimension == "order" ? listed_runs : RunsOfKind();
   // Each search has the same first kind. Then it goes on where the earlier ones have stopped.
   if (dimension == "order" && listed.size() > 1) {
     const auto done = static_cast<ptrdiff_t>(tonight_.earlier_runs % (listed.size() - 1));

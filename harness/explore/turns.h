@@ -35,6 +35,8 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs = 1);
 void CountOutcome(const NightRun& run, ChoiceCounts* counts);
 
 bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight);
+/// Whether runs that strike moves have had at most half of the time.
+bool MovesAreBehind(const ChoiceCounts& tonight);
 
 class ChoiceTurns {
  public:

@@ -8,6 +8,7 @@
 #include "harness/run/nodes/on_node.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/actions/membership.h"
+#include "nemesis/actions/moves.h"
 #include "nemesis/choice.h"
 
 namespace cleave {
@@ -24,7 +25,10 @@ class ActionFault : public Fault {
     if (parameters.is_null()) parameters = Json::object();
     std::vector<std::string_view> known = {"shape", "nodes", "instead-of", kEveryMs, kUndoAfterMs};
     if (ChangesMembers(context)) known.emplace_back(kAcrossElections);
+    const StoreAction* const action = ActionOf(context);
+    if (action == nullptr || IsMove(*action)) known.insert(known.end(), {"from", "to", "key"});
     RequireMembers(parameters, known);
+    if (action != nullptr) co_await ChooseMove(context, *action, &parameters);
     for (const char* time : {kEveryMs, kUndoAfterMs}) {
       if (!parameters.contains(time)) continue;
       CompleteNumber({time, 1, 1, kLongestActionRest}, context.random, &parameters);

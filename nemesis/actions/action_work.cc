@@ -8,6 +8,7 @@
 #include "harness/run/faults/finish_within.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
+#include "nemesis/actions/moves.h"
 #include "nemesis/choice.h"
 
 namespace cleave {
@@ -31,7 +32,8 @@ ActionWork::ActionWork(FaultContext& context, const StoreAction& action, const J
       node(&FindNode(context.cluster, parameters["nodes"][0].get<std::string>())),
       every(parameters.value(kEveryMs, int64_t{0})),
       random_(context.random.Next()),
-      undo_after_(parameters.value(kUndoAfterMs, kLongestActionRest)) {}
+      undo_after_(parameters.value(kUndoAfterMs, kLongestActionRest)),
+      move_(parameters) {}
 
 asio::awaitable<void> ActionWork::Run(std::shared_ptr<ActionWork> self) {
   if (self->runs == 0) co_await self->Do();
@@ -86,11 +88,19 @@ void ActionWork::BeginRun() {
 }
 
 asio::awaitable<ActionWork::Result> ActionWork::RunOnce(bool undo) {
-  const auto act = [this, undo]() -> asio::awaitable<std::string> {
-    co_return co_await context.target.Act(action, *node, undo);
+  Json told = Json::object();
+  const auto act = [this, undo, &told]() -> asio::awaitable<std::string> {
+    // The first run has taken its shard away, so each repetition needs its own choice.
+    if (runs > 0 && !undo) {
+      move_ = Json::object();
+      co_await ChooseMove(context, action, &move_);
+    }
+    co_return co_await ActOrMove(context, action, *node, move_, undo, &told);
   };
   const Result result = co_await Attempt(act());
-  Record(undo ? "undo" : "do", *node, result);
+  Json more = Json::object();
+  if (IsMove(action)) more["move"] = told;
+  Record(undo ? "undo" : "do", *node, result, more);
   co_return result;
 }
 

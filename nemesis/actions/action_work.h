@@ -63,6 +63,7 @@ class ActionWork {
   asio::awaitable<Result> RunOnce(bool undo);
 
   const std::chrono::milliseconds undo_after_;
+  Json move_;  // the parameters of the last run, which say what it moves
   bool hopeless_ = false;  // the undo has failed for a whole timeout, and no fault was to blame
 };
 

@@ -5,8 +5,10 @@
 
 #include "harness/base/check.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/run/nodes/shard_mover.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
+#include "nemesis/sequences/move_strikes.h"
 
 namespace cleave {
 
@@ -32,6 +34,7 @@ SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::
     // Changes of members are slow, so they stay out of other sequences if some are made for them.
     if (action->changes_members && unused_.contains(action->name)) continue;
     unused_.insert(action->name);
+    if (IsMove(*action)) moves_.push_back(action->name);
     Json& start = actions_.emplace_back(Json{{"start", action->name}});
     if (requested.shape) start["shape"] = *requested.shape;
     // About once a beat.
@@ -104,12 +107,40 @@ void SequenceOrder::AddComposed(std::deque<Json>* steps) {
   if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
 }
 
+size_t SequenceOrder::DrawStrike(const std::vector<std::string>& faults) {
+  if (strikes_.empty()) {
+    for (size_t i = 0; i < MoveStrikes().size(); ++i) {
+      const MoveStrike& strike = MoveStrikes()[i];
+      if (std::ranges::count(faults, strike.fault()) == 0) continue;
+      // The sequence's own step stands only for a single node.
+      const char* shape = strike.how == MoveStrike::kMute ? "leader-one-way"
+                          : !strike.whole_group           ? "one"
+                          : strike.how == MoveStrike::kKill ? "all"
+                                                            : "halves";
+      if (!IsAvoided(limits_.avoid, strike.fault(), shape)) strikes_.push_back(i);
+    }
+    random_.Shuffle(strikes_);
+  }
+  CHECK(!strikes_.empty()) << "no strike at a move is allowed";
+  const size_t strike = strikes_.back();
+  strikes_.pop_back();
+  return strike;
+}
+
 void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* steps) {
   std::map<std::string, std::string> chosen;
+  const bool of_moves = sequence.name == kMovesSequence;
+  size_t strike = 0;
   for (auto& [text, faults] : FaultsFor(sequence, limits_)) {
     random_.Shuffle(faults);
     const auto unused = std::ranges::find_first_of(faults, unused_);
     chosen[text] = unused != faults.end() ? *unused : faults[0];
+    if (of_moves && text == kAnyAction && unused == faults.end() && !moves_.empty()) {
+      chosen[text] = moves_[random_.Below(moves_.size())];
+    } else if (of_moves && Alternatives(text).size() > 1) {
+      strike = DrawStrike(faults);
+      chosen[text] = MoveStrikes()[strike].fault();
+    }
     unused_.erase(chosen[text]);
   }
   steps->push_back({{"recast", true}});
@@ -121,6 +152,7 @@ void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* ste
       const std::vector<std::string> choices = Alternatives(text);
       value = chosen.contains(text) ? chosen[text] : choices[random_.Below(choices.size())];
     }
+    if (of_moves && step.contains("nodes")) step["strike"] = strike;
     if (step.contains("start")) active.push_back(step.value("start", ""));
     std::erase(active, step.value("stop", ""));
     steps->push_back(std::move(step));

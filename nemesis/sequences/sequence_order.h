@@ -32,6 +32,8 @@ class SequenceOrder {
 
  private:
   void AddOnce(const FaultSequence& sequence, std::deque<Json>* steps);
+  /// Returns the index of the next of the MoveStrikes that these faults allow.
+  size_t DrawStrike(const std::vector<std::string>& faults);
   void AddComposed(std::deque<Json>* steps);
   /// Surrounds the steps with the action whose turn it is.
   void AddAction(std::deque<Json>* steps);
@@ -41,8 +43,10 @@ class SequenceOrder {
   Random random_;
   std::vector<const FaultSequence*> sequences_;
   std::vector<std::string> backgrounds_;
-  std::deque<Json> actions_;      // their starts, the next one first
-  std::set<std::string> unused_;  // faults; a run without one of them would be vacuous
+  std::deque<Json> actions_;        // their starts, the next one first
+  std::set<std::string> unused_;    // faults; a run without one of them would be vacuous
+  std::vector<std::string> moves_;  // the actions that move shards
+  std::vector<size_t> strikes_;     // at moves; each comes once before any is repeated
   size_t played_ = 0;
 };
 

@@ -4,14 +4,17 @@
 
 #include <optional>
 
+#include "harness/base/json_at.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/membership_action.h"
 #include "harness/run/generators/generator_parts.h"
 #include "harness/run/live/service_watch.h"
+#include "harness/run/nodes/shard_mover.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/group_turns.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedules/named_nodes.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequence_order.h"
 #include "nemesis/sequences/store_pace.h"
 
@@ -67,6 +70,7 @@ class SequencePlayer {
     const bool action = FindDeclaredAction(FaultOperation::Parse(event.f).value().fault) != nullptr;
     if (started == kMembership) names_leavers_ = !NamesOfStep(steps_.front()).empty();
     if (action && !(names_leavers_ && event.f.ends_with(kMembership))) FollowAction(event.value);
+    if (action) FollowMove(event.value, !started.empty());
     if (!action && !started.empty() && !met_.contains(started)) unmet_.insert(started);
     op_.reset();
     EndStep(event.time);
@@ -119,6 +123,34 @@ class SequencePlayer {
     has_cast_ = true;
   }
 
+  void FollowMove(const Json& value, bool starts) {
+    const Json& evidence = At(value, "evidence");
+    if (starts) move_ = value;
+    // A move that was struck says nothing about the time of the next one.
+    if (starts || order_.name() != kMovesSequence || std::exchange(move_struck_, false)) return;
+    if (At(evidence, "effective") != true) return;
+    move_time_ = static_cast<int64_t>(CountAt(evidence, "took-ms")) * kMillisecond;
+  }
+
+  /// The destination of the last move has a shard to give, and may still hold state of that move.
+  void MoveOnward(const std::string& action, Json* parameters) const {
+    parameters->erase("onward");
+    const StoreAction* const known = FindAction(stage_.actions, action);
+    if (known == nullptr || !IsMove(*known)) return;
+    if (move_.contains("to")) (*parameters)["from"] = move_.at("to");
+    if (move_.contains("key")) (*parameters)["key"] = move_.at("key");
+  }
+
+  Op StrikeAtMove(const Json& step) {
+    move_struck_ = true;
+    const StoreShape shape = stage_.shape
+                                 ? stage_.shape()
+                                 : StoreShape::OneGroup({stage_.nodes.begin(), stage_.nodes.end()});
+    const MoveStrike& strike = MoveStrikes().at(CountAt(step, "strike"));
+    return MakeOp(FaultOperation{true, strike.fault()}.name(),
+                  AimAtMove(strike, move_, shape, stage_.nodes, random_));
+  }
+
   void EndStep(int64_t now) {
     steps_.pop_front();
     since_ = now;
@@ -138,6 +170,13 @@ class SequencePlayer {
       if (limit_ < 0) limit_ = pace_.Fit(random_.Between(0, action_time_), now);
       return now - since_ >= limit_;
     }
+    if (step.value("wait", "") == "moving") {
+      if (limit_ < 0) {
+        const double time = ShareBeforeStrike(random_) * static_cast<double>(move_time_);
+        limit_ = pace_.Fit(static_cast<int64_t>(time), now);
+      }
+      return now - since_ >= limit_;
+    }
     if (step.contains("wait")) return WaitIsOver(step, now);
     if (StoreMustSettle(step, now)) return false;
     if (step.contains("recast")) {
@@ -151,10 +190,13 @@ class SequencePlayer {
         return false;
       unmet_.erase(fault);
       op_ = MakeOp(FaultOperation{false, fault}.name());
+    } else if (step.contains("strike")) {
+      op_ = StrikeAtMove(step);
     } else if (Cast(NamesOfStep(step), now)) {
       op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
                    ParametersOfStep(step, cast_, leader_));
       AddOtherGroups(step, &op_->value);
+      if (step.contains("onward")) MoveOnward(step.value("start", ""), &op_->value);
       for (const std::string& node : stage_.coordinators) {
         if (step.contains("isolate")) op_->value["groups"][1].push_back(node);
       }
@@ -285,6 +327,9 @@ class SequencePlayer {
   int64_t since_ = 0, limit_ = -1;  // when that step began, and how long its beats last
   std::shared_ptr<std::optional<std::string>> answer_;  // to the open question
   int64_t next_question_ = 0, action_time_ = 0;
+  Json move_ = Json::object();  // the parameters of the last action
+  int64_t move_time_ = kSecond / 2;
+  bool move_struck_ = false;
   SequenceStage::Turn turn_;
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon

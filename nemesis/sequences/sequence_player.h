@@ -6,6 +6,7 @@
 //   service   the clients of every running node get answers again; of one, with `leader_only`
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
 //   acting    a random part of the time has passed that the last action took
+//   moving    the same for the last move that succeeded: see move_strikes.h
 //   struck    no fault waits for a point or strikes one
 //
 // No wait is endless, because a store may be right not to react.
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "harness/history/event.h"
+#include "harness/history/store_shape.h"
 #include "harness/run/generator.h"
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
@@ -47,6 +49,8 @@ struct SequenceStage {
   };
   /// Gets the name of the sequence. From then on, `leader` is about this group. May be empty.
   std::function<Turn(const std::string& sequence)> next_turn = nullptr;
+  /// The groups and their leaders, as far as they are known. May be empty.
+  std::function<StoreShape()> shape = nullptr;
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

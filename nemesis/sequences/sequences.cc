@@ -20,6 +20,7 @@ namespace cleave {
 namespace {
 
 constexpr char kSequencesText[] =
+#include "nemesis/sequences/move_strikes.h"
 #include "sequences.inc"
     ;
 
@@ -197,7 +198,7 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
       const bool in_group = sequence.leaderless
                                 ? name == kLeaderlessSequences
                                 : name == "all" || (name == kUsualSequences && sequence.usual);
-      if (!named && !in_group) continue;
+      if (!named && (!in_group || sequence.name == kMovesSequence)) continue;
       if (!FaultsFor(sequence, limits).empty()) {
         chosen.push_back(&sequence);
       } else if (named) {

@@ -7,6 +7,7 @@
 #include "harness/run/audit/dump.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/group_teller.h"
+#include "harness/run/nodes/shard_mover.h"
 #include "harness/run/sleep.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
@@ -109,7 +110,7 @@ asio::awaitable<void> RehearseActions(const RehearsedStore& stage) {
   for (const StoreAction& action : file.actions) {
     const auto probe = file.action_commands.find(FieldOfAction(action, false));
     if (probe == file.action_commands.end() || !probe->second.forms || action.disrupts ||
-        action.undo) {
+        action.undo || IsMove(action)) {
       left_out.push_back(action.name);
       continue;
     }

@@ -7,6 +7,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/request/run_place.h"
+#include "nemesis/actions/moves.h"
 #include "nemesis/calm.h"
 #include "nemesis/choice.h"
 #include "nemesis/first_write.h"
@@ -134,6 +135,14 @@ void SetUpActions(const LiveRun& run) {
   };
   const auto hurry = [&run] { run.actions.hurry = IsLocal(run.plan.options); };
   run.setup.parts.push_back(PartOf({.after_faults = hold_actions, .hurry = hurry}));
+  if (std::ranges::none_of(run.actions.actions, IsMove)) return;
+  const auto note_key = [&run](const Event& event) {
+    if (event.type != EventType::kInvoke || event.key.is_null()) return;
+    ShardMover* const mover = MoverOf(run.setup.target);
+    if (mover == nullptr) return;
+    mover->key_in_use = event.key.is_string() ? event.key.get<std::string>() : DumpJson(event.key);
+  };
+  run.setup.parts.push_back(PartOf({.take = note_key}));
 }
 
 }  // namespace cleave

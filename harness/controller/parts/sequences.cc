@@ -62,6 +62,7 @@ void SetUpSequences(const LiveRun& run) {
     const std::vector<std::string> members(next.members.begin(), next.members.end());
     return SequenceStage::Turn{next.name, members, groups.within()};
   };
+  stage.shape = [&context] { return ShapeOfStore(context); };
   if (info.knows_snapshots) stage.needs_snapshot = question(false);
   stage.running = [setup](const std::string& node) {
     return FindNode(setup->cluster, node).Running();

@@ -8,6 +8,8 @@
 
 namespace cleave {
 
+class ShardMover;
+
 /// Target::group_teller.
 class GroupTeller {
  public:
@@ -15,6 +17,8 @@ class GroupTeller {
   /// The groups and their leaders as they are now, in the order of their names. Empty if it knows
   /// none. Silent nodes are no error: their groups keep their members, and have no leader.
   virtual asio::awaitable<std::vector<ReplicaGroup>> Groups() = 0;
+
+  ShardMover* mover = nullptr;  // if Cleave can tell the target what to move between the groups
 };
 
 }  // namespace cleave

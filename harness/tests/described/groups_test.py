@@ -59,6 +59,21 @@ class Faults(GroupCase):
         self.assertIn("no write to some keys", said)
         self.assertEqual(self.values("guessed-leader"), [])
 
+    def test_the_operation_gets_its_parties_and_a_strike_follows_the_second_move(self):
+        move = ["sh", "-c", "sleep 0.2; echo {from} {to} {to_node} {key}"]
+        groups = [{"name": "a", "members": ["n1"]}, {"name": "b", "members": ["n2"]}]
+        store = self.sharded("9001/9002", groups=groups, actions={"move": move})
+        self.run_store(0, store, "--nemesis", "move,delay,kill", "--sequences", "strike-moves",
+                       "--rounds", "1", "--nemesis-interval", "2s", "--no-audit")
+        first, second = self.values("action")
+        for event in first, second:
+            told = event["move"]
+            self.assertEqual({told["from"], told["to"]}, {"a", "b"})
+            node = {"a": "n1", "b": "n2"}[told["to"]]
+            self.assertEqual(event["output"], f"{told['from']} {told['to']} {node} {told['key']}")
+        self.assertEqual(second["move"]["from"], first["move"]["to"])
+        self.assertTrue(self.values("start-kill"))
+
 
 class Inits(GroupCase):
     def init(self, layout, *more):

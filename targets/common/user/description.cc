@@ -326,9 +326,13 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   };
   std::vector<std::string> of_change = all;
   for (const auto& [name, none] : ValuesOfChange(out, {}, {})) of_change.push_back(name);
+  std::vector<std::string> of_action = all;
+  for (const auto& [name, none] : ValuesOfMove(out, {}, {})) of_action.push_back(name);
   if (out.borrowed) require("client", {out.borrowed->text}, all);
   for (const NodeProbe* probe : out.Probes()) {
-    const auto& of_node = probe->field == "join" || probe->field == "leave" ? of_change : all;
+    const bool changes = probe->field == "join" || probe->field == "leave";
+    const bool acts = probe->field.starts_with("actions.");
+    const auto& of_node = changes ? of_change : acts ? of_action : all;
     require(probe->field, probe->command, of_node);
     for (const RequestForm& form : probe->requests()) {
       std::vector<std::string> known = of_node;
@@ -469,6 +473,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.groups = ReadGroups(in, probes, out.nodes);
   ReadNemesisInterval(in, &out);
   RequirePlaceholders(in, out);
+  MarkMoves(in, &out);
   return out;
 }
 

@@ -76,7 +76,7 @@ void RequirePrograms(const UserDescription& file, const DescribedCommands& comma
   }
 }
 
-class User : public DescribedStore, public MembershipRules {
+class User : public DescribedStore, public MembershipRules, public ShardMover {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
        std::vector<Placeholders> connected = {})
@@ -118,7 +118,7 @@ class User : public DescribedStore, public MembershipRules {
 
   asio::awaitable<void> Prepare(Cluster& cluster) override {
     cluster_ = &cluster;
-    groups_.emplace(*this, cluster, leaders_, told_leaders_);
+    groups_.emplace(*this, cluster, leaders_, told_leaders_).mover = this;
     servers_.PrepareNetwork(cluster);
     std::vector<NodePlace> places;
     for (const auto& node : cluster.nodes()) {
@@ -252,6 +252,18 @@ class User : public DescribedStore, public MembershipRules {
     const std::string field = FieldOfAction(action, undo);
     const ProbeAnswer result =
         co_await Ask(description_->action_commands.at(field), node, action.timeout);
+    co_return OutputOfSuccess(result);
+  }
+
+  std::set<std::string> LeftOpenBy(const StoreAction& action) const override {
+    return OpenPartsOfMove(*description_, action);
+  }
+  asio::awaitable<std::string> Move(const StoreAction& action, Node& node, ShardMove move,
+                                    bool undo) override {
+    Placeholders values = values_.at(node.name());
+    values.merge(ValuesOfMove(*description_, move, values_));
+    const NodeProbe& probe = description_->action_commands.at(FieldOfAction(action, undo));
+    const ProbeAnswer result = co_await commands_.Ask(node, probe, values, action.timeout);
     co_return OutputOfSuccess(result);
   }
 

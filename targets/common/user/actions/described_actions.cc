@@ -8,6 +8,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/membership_action.h"
+#include "targets/common/user/node_values.h"
 
 namespace cleave {
 namespace {
@@ -146,6 +147,54 @@ Placeholders ValuesOfChange(const UserDescription& description, Placeholders nod
   for (const auto& [name, port] : description.ports) names.push_back(name);
   for (const std::string& name : names) node["leader_" + name] = leader[name];
   return node;
+}
+
+void MarkMoves(const DescriptionReader& in, UserDescription* out) {
+  for (StoreAction& action : out->actions) {
+    const std::set<std::string> open = OpenPartsOfMove(*out, action);
+    if (open.empty()) continue;
+    if (!action.group.empty() && !IsMove(action)) {
+      in.Fail(Join({"\"actions.", action.name, "\" has {", *open.begin(),
+                    R"(}, so it is a move, and its "group" must be "moves")"},
+                   ""));
+    }
+    action.group = kMovesGroup;
+    // On a running store, the keys have a prefix that only the clients know.
+    if (open.contains("key")) action.on_running_store = false;
+  }
+}
+
+std::set<std::string> OpenPartsOfMove(const UserDescription& description,
+                                      const StoreAction& action) {
+  const Placeholders of_move = ValuesOfMove(description, {}, {});
+  std::set<std::string> open;
+  for (const bool undo : {false, true}) {
+    const auto probe = description.action_commands.find(FieldOfAction(action, undo));
+    if (probe == description.action_commands.end()) continue;
+    for (const std::string& text : probe->second.needs) {
+      for (const std::string& name : PlaceholdersIn(text)) {
+        if (of_move.contains(name)) open.insert(name.substr(0, name.find('_')));
+      }
+    }
+  }
+  return open;
+}
+
+Placeholders ValuesOfMove(const UserDescription& description, const ShardMove& move,
+                          const std::map<std::string, Placeholders>& values) {
+  Placeholders all = {{"from", move.from}, {"to", move.to}, {"key", move.key}};
+  std::vector<std::string> names = {"node", "id", "ip"};
+  for (const auto& [name, port] : description.ports) names.push_back(name);
+  for (const auto& [party, node] :
+       {std::pair("from_", move.from_node), std::pair("to_", move.to_node)}) {
+    Placeholders of_node = values.contains(node) ? values.at(node) : Placeholders();
+    for (const std::string& name : names) all[party + name] = of_node[name];
+  }
+  std::erase_if(all, [&description](const auto& one) {
+    return DefinesPlaceholder(description, one.first) ||
+           description.environment.contains(one.first);
+  });
+  return all;
 }
 
 void SetJoining(const UserDescription& description, const std::string& node,

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "harness/run/nodes/shard_mover.h"
 #include "targets/common/user/description.h"
 #include "targets/common/user/description_reader.h"
 
@@ -23,6 +25,17 @@ inline bool HasMembership(const UserDescription& description) {
 /// that is asked, such as {leader_ip}.
 Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
                             Placeholders leader);
+
+/// Puts the actions that leave something open into the group of moves. All placeholders that the
+/// file defines must have been read.
+void MarkMoves(const DescriptionReader& in, UserDescription* out);
+/// Which of "from", "to" and "key" the action's commands use. {from_ip} counts as "from". A
+/// placeholder that the file defines itself keeps its meaning.
+std::set<std::string> OpenPartsOfMove(const UserDescription& description,
+                                      const StoreAction& action);
+/// The placeholders that a move has beside those of its node. `values` may lack its nodes.
+Placeholders ValuesOfMove(const UserDescription& description, const ShardMove& move,
+                          const std::map<std::string, Placeholders>& values);
 
 /// Sets {joining} and {members} of the node: see Target::PrepareToJoin. `values` has all nodes.
 void SetJoining(const UserDescription& description, const std::string& node,
