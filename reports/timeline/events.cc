@@ -3,14 +3,18 @@
 
 #include <deque>
 #include <fstream>
+#include <map>
+#include <utility>
 
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
+#include "harness/history/store_shape.h"
 #include "harness/run/faults/link_gate.h"
 #include "harness/run/nodes/server_exit.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections/destroyed.h"
+#include "reports/timeline/recorded_moves.h"
 
 namespace cleave {
 namespace {
@@ -35,6 +39,29 @@ void AddFaultLines(const FaultSpan& fault, const Clock& clock, std::vector<Timed
   for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
     lines->push_back({at_once ? begin : end, at_once ? LineKind::kFault : LineKind::kHeal, node,
                       Shorten(losses[i], 300)});
+  }
+}
+
+void AddLinesOfGroups(const History& history, std::vector<TimedLine>* lines) {
+  const RecordedShape shape(history);
+  std::map<std::string, ReplicaGroup> known;
+  for (const RecordedShape::Change& change : shape.changes()) {
+    const ReplicaGroup& group = change.group;
+    const ReplicaGroup before = std::exchange(known[group.name], group);
+    if (group.members != before.members) {
+      const std::vector<std::string> members(group.members.begin(), group.members.end());
+      lines->push_back({change.time, LineKind::kLeader, "",
+                        group.name + (members.empty() ? " is gone" : " has " + Join(members))});
+    }
+    if (group.leader == before.leader && group.guessed == before.guessed) continue;
+    lines->push_back({change.time, LineKind::kLeader, group.leader,
+                      group.leader.empty() ? "no leader of " + group.name + " is known"
+                      : group.guessed      ? "seems to lead " + group.name + " (a guess)"
+                                           : "the store names it as leader of " + group.name});
+  }
+  for (const RecordedMove& move : RecordedMoves(history)) {
+    const std::string what = move.key.empty() ? "A shard" : "The shard of key " + move.key;
+    lines->push_back({move.end, LineKind::kFault, move.node, move.Words(what)});
   }
 }
 
@@ -90,6 +117,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     lines.push_back({time, LineKind::kLeader, node,
                      node.empty() ? "the store names no leader" : "the store names it as leader"});
   }
+  AddLinesOfGroups(history, &lines);
   if (!first) return lines;
   constexpr size_t kRoundsInLog = 60;
   std::ranges::move(RoundsBefore(input, first->moment, kRoundsInLog), std::back_inserter(lines));

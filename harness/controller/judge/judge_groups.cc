@@ -48,6 +48,22 @@ std::map<std::string, uint64_t> TurnsOfGroups(const std::vector<FaultSpan>& span
 
 }  // namespace
 
+ReplicaGroup GroupOfWrite(const History& history, const KeysOnDisks& disks,
+                          const RecordedShape& recorded, uint32_t write) {
+  const std::vector<StepOnDisk>* const steps = disks.StepsOf(write);
+  if (steps == nullptr) return {};
+  // Later writers may have got the key with its shard.
+  const Times open = history.times()[write];
+  NodeSet writers;
+  for (const StepOnDisk& step : *steps) {
+    if (step.step == KeyStep::kWritten && step.time <= open.ret) writers.insert(step.node);
+  }
+  StoreShape shape = recorded.At(open.ret);
+  if (shape.groups.empty()) shape = recorded.Last();
+  const ReplicaGroup* const group = writers.empty() ? nullptr : shape.GroupWith(writers);
+  return group == nullptr ? ReplicaGroup() : *group;
+}
+
 std::optional<CheckResult> JudgeGroups(const RunFacts& facts) {
   constexpr size_t kMostNamedGroups = 8;
   const RecordedShape recorded(facts.run.history);

@@ -1,7 +1,9 @@
-// Says which replica groups a run has attacked.
+// Says which replica groups a run has attacked, and which of them had a write.
 #pragma once
 
+#include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/run_checks.h"
+#include "harness/history/store_shape.h"
 
 namespace cleave {
 
@@ -9,5 +11,9 @@ namespace cleave {
 /// or if a fault has struck its leader. Any member stands in for a leader that is not known. Groups
 /// without a turn are listed as not checked. No result if the run has recorded no groups.
 std::optional<CheckResult> JudgeGroups(const RunFacts& facts);
+
+/// The group whose disks got the write. It has no name if they do not tell.
+ReplicaGroup GroupOfWrite(const History& history, const KeysOnDisks& disks,
+                          const RecordedShape& recorded, uint32_t write);
 
 }  // namespace cleave

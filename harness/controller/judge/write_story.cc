@@ -8,10 +8,12 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/judge_groups.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/write_fate.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
+#include "harness/history/store_shape.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
 #include "harness/run/record/anomaly_context.h"
@@ -19,6 +21,7 @@
 #include "reports/facts.h"
 #include "reports/run_summary.h"
 #include "reports/timeline/events.h"
+#include "reports/timeline/recorded_moves.h"
 
 namespace cleave {
 namespace {
@@ -48,16 +51,36 @@ struct StorySources {
   std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history);
   std::vector<FaultSpan> faults = FaultsAsStruck(history);
   int64_t end_of_watch = EndOfLeaderWatch(history);
+  RecordedShape shape = RecordedShape(history);
+  std::vector<RecordedMove> moves = RecordedMoves(history);
 };
+
+/// The leader of another group has nothing to do with a write. So a store with groups has no
+/// leaders in a story whose group is unknown.
+std::vector<LeaderInStory> LeadersOfGroup(const StorySources& run, const std::string& group) {
+  if (run.shape.changes().empty()) return run.leaders;
+  std::vector<LeaderInStory> leaders;
+  for (const RecordedShape::Change& change : run.shape.changes()) {
+    if (change.group.name != group) continue;
+    leaders.push_back({change.time, change.group.leader, change.group.guessed});
+  }
+  return leaders;
+}
 
 class WriteStory {
  public:
   WriteStory(const StorySources& run, const WriteFate& fate)
-      : run_(run), history_(run.history), fate_(fate), write_(history_.times()[fate.write]) {}
+      : run_(run),
+        history_(run.history),
+        fate_(fate),
+        write_(history_.times()[fate.write]),
+        group_(GroupOfWrite(history_, run.disks, run.shape, fate.write)),
+        leaders_(LeadersOfGroup(run, group_.name)) {}
 
   /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
     AddFaultsAndLeaders();
+    AddMoves();
     AddOperations();
     if (fate_.repeat) AddRepeat(*fate_.repeat);
     AddDisks();
@@ -161,7 +184,7 @@ class WriteStory {
   /// The node that the store has last named before this time; "" if it has named none.
   std::string NamedLeaderAt(int64_t time) const {
     std::string node;
-    for (const LeaderInStory& leader : run_.leaders) {
+    for (const LeaderInStory& leader : leaders_) {
       if (leader.time <= time && !leader.guessed && !leader.node.empty()) node = leader.node;
     }
     return node;
@@ -234,7 +257,7 @@ class WriteStory {
       return "";
     const bool replaced = reader != writer && NamedLeaderAt(read) == writer;
     std::string former;
-    for (const LeaderInStory& leader : run_.leaders) {
+    for (const LeaderInStory& leader : leaders_) {
       if (leader.time > read || leader.guessed || leader.node.empty()) continue;
       if (leader.node != writer) former = leader.node;
     }
@@ -260,8 +283,8 @@ class WriteStory {
 
   /// What follows the name of the node that got the write.
   std::string RoleAtCall() const {
-    const auto next = std::ranges::upper_bound(run_.leaders, write_.call, {}, &LeaderInStory::time);
-    if (next == run_.leaders.begin() || (next - 1)->node != NodeOf(fate_.write)) return "";
+    const auto next = std::ranges::upper_bound(leaders_, write_.call, {}, &LeaderInStory::time);
+    if (next == leaders_.begin() || (next - 1)->node != NodeOf(fate_.write)) return "";
     return (next - 1)->guessed ? ", which seemed to lead (a guess)" : ", the last known leader";
   }
 
@@ -273,6 +296,7 @@ class WriteStory {
          "client",
          "A client sent the write of " + WrittenValue() + " to " + node + RoleAtCall() + ".",
          !Acknowledged()});
+    if (!group_.name.empty()) steps_.back().text += " The key was in " + group_.name + ".";
     if (Acknowledged()) {
       std::string text = node + " acknowledged the write of " + WrittenValue() + " after " +
                          Duration(write_.ret - write_.call) + ".";
@@ -361,9 +385,11 @@ class WriteStory {
     const std::string old_leader = NamedLeaderAt(write_.call);
     const int64_t horizon = EndOfLeaders();
     bool changed = false;
-    for (const LeaderInStory& leader : run_.leaders) {
+    for (const LeaderInStory& leader : leaders_) {
       if (leader.node.empty() || leader.time <= write_.call || leader.time > horizon) continue;
-      std::string words = leader.guessed ? " seemed to lead (a guess)." : " was seen to lead.";
+      const std::string lead = group_.name.empty() ? " to lead" : " to lead " + group_.name;
+      std::string words = leader.guessed ? " seemed" + lead + " (a guess)." : " was seen" + lead;
+      if (!leader.guessed) words += ".";
       if (leader.time > run_.end_of_watch && leader.node != NamedLeaderAt(leader.time - 1)) {
         words +=
             " It may have led for up to " + Duration(leader.time - run_.end_of_watch) + " by then.";
@@ -373,6 +399,39 @@ class WriteStory {
     }
     std::ranges::stable_sort(steps_, {}, &Step::time);
     FoldSteps();
+  }
+
+  /// Whether Cleave has named the key, or a disk outside its group has got it during the move.
+  bool TookKeyAlong(const RecordedMove& move) const {
+    const auto key = history_.operations()[fate_.write].key;
+    if (!move.key.empty() && key != kNoKey) {
+      const Json name = history_.values().ToJson(history_.keys()[key]);
+      if (move.key == (name.is_string() ? name.get<std::string>() : DumpJson(name))) return true;
+    }
+    if (group_.name.empty()) return false;
+    return std::ranges::any_of(*run_.disks.StepsOf(fate_.write), [&](const StepOnDisk& step) {
+      return step.step == KeyStep::kWritten && !group_.members.contains(step.node) &&
+             move.begin <= step.time && step.time <= move.end;
+    });
+  }
+
+  /// Tells the first move that had the key, and the last one that began before the missing read.
+  void AddMoves() {
+    const int64_t miss = history_.times()[fate_.miss].ret;
+    const RecordedMove *own = nullptr, *last = nullptr;
+    for (const RecordedMove& move : run_.moves) {
+      if (move.begin > miss) continue;
+      // A move that failed may go on, long after its call.
+      if (move.succeeded && move.end < write_.call) last = nullptr;
+      if (!move.succeeded || move.end >= write_.call) last = &move;
+      if (own == nullptr && move.end >= write_.call && TookKeyAlong(move)) own = &move;
+    }
+    if (own != nullptr) {
+      steps_.push_back({own->begin, {own->node}, "fault", own->Words("The key's shard"), true});
+    }
+    if (last == nullptr || last == own) return;
+    const std::string what = TookKeyAlong(*last) ? "The key's shard" : "A shard";
+    steps_.push_back({last->begin, {last->node}, "fault", last->Words(what), own == nullptr});
   }
 
   /// Of many steps, those after the write and those before the read matter most.
@@ -395,6 +454,8 @@ class WriteStory {
   const History& history_;
   const WriteFate fate_;
   const Times write_;
+  const ReplicaGroup group_;
+  const std::vector<LeaderInStory> leaders_;
   std::vector<Step> steps_;
 };
 

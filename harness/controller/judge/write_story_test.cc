@@ -39,6 +39,16 @@ TEST(WriteStories, MarkAGuessedLeaderAsAGuess) {
                                               testing::HasSubstr("n2 was seen to lead.")));
 }
 
+TEST(WriteStories, NameAMoveAndNoLeaderOfAnUnknownGroup) {
+  const std::string story = StoryOfStaleRead(R"(nemesis: info leader {"node":"n1"}
+      nemesis: info group {"name":"g1","members":["n1"],"leader":"n1","source":"declared"}
+      p0@n1: w1 ok
+      nemesis: info action {"step":"do","node":"n1","succeeded":true,"move":{"from":"g1","to":"g2"}}
+      p1@n2: r=nil)");
+  EXPECT_THAT(story, testing::HasSubstr("A shard moved from g1 to g2"));
+  EXPECT_THAT(story, testing::Not(testing::HasSubstr("leader")));
+}
+
 TEST(WriteStories, DoNotCallALagPermanent) {
   const std::string fault = R"(nemesis: invoke start-pause {} | nemesis: info start-pause {}
       p0@n1: w1 ok | +5000ms | nemesis: invoke stop-pause {} | nemesis: info stop-pause {})";
