@@ -331,7 +331,7 @@ class Restarts(Case):
             "start": ["sh", "-c", "while sleep 0.1; do echo loading; done"], "probe_timeout": "5s",
             "ready": ["grep", "-q", "still waiting", "{logs}/../../harness.log"]}
         said = self.run_store(0, store, *self.ONE, "--nemesis", "none")
-        self.assertIn("still waiting for n1 to start", said)
+        self.assertIn("still waiting for n1, n2 to start", said)
         self.assertNotIn("loading", said)
 
     def test_the_log_of_a_server_that_cannot_start_is_quoted_without_colours(self):

@@ -309,10 +309,8 @@ class Disks(Project):
             if set(open("table", "rb").read()) != set(b"x"): time.sleep(7), sys.exit("corrupt")
             """) + server)
         for file in {}, {"file": "t*e"}:
-            steps = [{"at": 0.1, "f": "start-damage", "value": {"kind": "flip"} | file},
-                     {"after": {"ms": 10}, "f": "stop-damage"}]
-            self.run_store(0, store(), "--ops", "300", "--rate", "100", "--beyond-quorum",
-                           "--schedule", self.write("faults.json", {"faults": steps}))
+            self.strike(0, store(nodes=3, roles={"a": 1, "b": 2}, serves="a"),
+                        ("damage", {"kind": "flip"} | file))
             self.assertIn('"refused"', self.stored("history.jsonl"))
 
     def test_a_loss_is_named_by_the_servers_path_and_its_copy_starts(self):
