@@ -149,12 +149,16 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
   run->known = EntriesNeeded(expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
-  if (!run->alone || !OnlyDidNotRecover(*run)) return;
-  NightRun again;
-  ClassifyAttempt(expectation, *run->alone, &again);
+  if (!OnlyDidNotRecover(*run) || (!run->alone && !NeedsRepeatAlone(*run))) return;
   char load[64];
   std::snprintf(load, sizeof load, " The load was up to %.1f per core.", run->first.load);
   run->sentence += load;
+  if (!run->alone) {
+    run->sentence += " The run has not been repeated alone, so a busy machine may be the cause.";
+    return;
+  }
+  NightRun again;
+  ClassifyAttempt(expectation, *run->alone, &again);
   // A run is vacuous only if every node has recovered.
   const bool vacuous = again.status == RunStatus::kUndecided && run->alone->verdict == "vacuous";
   if (again.status > RunStatus::kKnown && !vacuous) {

@@ -73,6 +73,11 @@ ExploreQueue::ExploreQueue(const Suite& suite, size_t test, double most, const N
 
 bool ExploreQueue::Useless() const { return found_ || errors_ >= kMostErrorsInARow; }
 
+bool ExploreQueue::RepeatIsUrgent() const {
+  const auto waits = [this](size_t place) { return NeedsRepeatAlone(night_.runs[place]); };
+  return (test_.first_only || !has_repeated_) && std::ranges::any_of(failures_, waits);
+}
+
 double ExploreQueue::SecondsLeft() const { return Useless() ? 0 : seconds_ - age_.seconds(); }
 
 std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
@@ -125,6 +130,7 @@ std::optional<QueuedRun> ExploreQueue::Next(bool idle) {
 void ExploreQueue::Finished(size_t place, bool repeated) {
   NightRun& run = night_.runs[place];
   run.explored.spent = spent_ + age_.seconds();
+  has_repeated_ |= run.alone.has_value();
   if (!repeated) test_.search->Learn(&run);
   if (repeated) test_.search->LearnFromShrinking(run);
   errors_ = run.status == RunStatus::kError ? errors_ + 1 : 0;

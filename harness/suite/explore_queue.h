@@ -18,6 +18,9 @@ class ExploreQueue {
   std::optional<QueuedRun> Next(bool idle);
   /// Completes the run at this place of the night, before it is recorded.
   void Finished(size_t place, bool repeated);
+  /// Whether the other runs should be interrupted for a repetition. Without --first, only the first
+  /// repetition is urgent, because the interrupted runs are lost.
+  bool RepeatIsUrgent() const;
   /// It has found what it was asked for, or the environment keeps failing.
   bool Useless() const;
   /// 0 once it is useless to go on.
@@ -36,7 +39,7 @@ class ExploreQueue {
   std::deque<size_t> failures_;        // places of runs to repeat or shrink
   double shrink_budget_ = 0;           // seconds, for all findings
   int errors_ = 0, invalid_ = 0;       // runs; errors count only in a row
-  bool found_ = false;
+  bool found_ = false, has_repeated_ = false;
 };
 
 }  // namespace cleave

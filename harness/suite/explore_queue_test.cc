@@ -84,6 +84,22 @@ TEST_F(ShrinkingInASearch, ItWaitsUntilEverySequenceHasRun) {
   EXPECT_EQ(queue.Next(true).value().anomaly, "a");
 }
 
+TEST_F(ShrinkingInASearch, TheRepetitionOfAStandstillInterruptsTheOtherRuns) {
+  Night night = PlanNight(suite_, "1");
+  ExploreQueue queue(suite_, 0, test_.explore, nullptr, &night);
+  NightRun& run = night.runs.emplace_back();
+  run.test = "t";
+  run.first.verdict = "invalid";
+  run.first.jobs = 2;
+  run.first.anomalies.push_back({"majority-unavailable", "majority-unavailable", ""});
+  ClassifyRun(test_.expectation, &run);
+  EXPECT_FALSE(queue.RepeatIsUrgent());
+  queue.Finished(0, false);
+  EXPECT_TRUE(queue.RepeatIsUrgent());
+  EXPECT_TRUE(queue.Next(true).value_or(QueuedRun()).repeats.has_value());
+  EXPECT_FALSE(queue.RepeatIsUrgent());
+}
+
 TEST_F(ShrinkingInASearch, ItCanBeSwitchedOff) {
   test_.search_options.shrink_budget = "0";
   EXPECT_EQ(Shrunk({{"a"}}), "");

@@ -101,11 +101,21 @@ class NightRunner {
     pool_.Run([this] {
       interrupted_ |= options_.should_stop && options_.should_stop();
       if (interrupted_ || (SecondsLeft() <= 0 && !LetsRunsFinish())) pool_.Stop();
+      if (MustClearForRepeat()) {
+        cleared_for_repeat_ = true;
+        pool_.Stop();
+      }
       StartJobs();
       if (jobs_.empty()) return;
       if (options_.on_progress) options_.on_progress(Progress());
       if (unpublished_ && published_.seconds() > kSecondsBetweenPages) Publish(false);
     });
+  }
+
+  /// A storm can run for minutes, which the repetition of a standstill would have to wait for.
+  bool MustClearForRepeat() const {
+    return search_ && SecondsLeft() > 0 && search_->RepeatIsUrgent() && !pool_.Idle() &&
+           std::ranges::none_of(pool_.Running(), &RunningJob::alone);
   }
 
   /// The runs of a search end their main phase with its budget, and then get their verdicts. Only
@@ -132,7 +142,9 @@ class NightRunner {
     std::error_code ignored;
     std::filesystem::remove_all(directory_.path() / "running", ignored);
     search_ = std::make_unique<ExploreQueue>(suite_, test, share, options_.earlier, &night_);
-    Guarded([this] { RunJobs(); });
+    do {
+      Guarded([this] { RunJobs(); });
+    } while (std::exchange(cleared_for_repeat_, false) && !Halted());
     night_.tests[test].explore.finished = !Halted();
     search_.reset();
   }
@@ -291,7 +303,7 @@ class NightRunner {
   std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
   Stopwatch age_, published_;
   SpareCores spare_;
-  bool unpublished_ = false, interrupted_ = false;
+  bool unpublished_ = false, interrupted_ = false, cleared_for_repeat_ = false;
   std::list<Job> jobs_;
   RunPool pool_;
 };

@@ -1,8 +1,11 @@
 // See judge_storm.h.
 #include "harness/controller/judge/judge_storm.h"
 
+#include <algorithm>
+
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/controller/judge/failover_record.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/severity.h"
@@ -41,11 +44,49 @@ Anomaly UnavailableMajority(const Json& seen, Position event) {
   return anomaly;
 }
 
+/// A node without a vote would explain a stall, unless the same nodes have served alone before.
+std::optional<CheckResult> JudgeStalledFailovers(const RunFacts& facts) {
+  constexpr size_t kEnoughShortStalls = 3;
+  const int64_t limit = facts.test.options.recovery_time;
+  if (limit <= 0) return std::nullopt;
+  const FailoverRecord record =
+      RecordOfFailovers(facts.run.history, facts.test.options.nodes, limit);
+  if (record.stalled.empty()) return std::nullopt;
+  const StalledFailover worst = std::ranges::max(record.stalled, {}, [limit](const auto& one) {
+    return std::pair(one.served_before && one.asked_for > limit, one.asked_for);
+  });
+  const bool overdue = worst.asked_for > limit;
+  if (!overdue && record.stalled.size() < kEnoughShortStalls) return std::nullopt;
+  const std::string stall =
+      "without " + Join(std::vector<std::string>(worst.away.begin(), worst.away.end())) +
+      ", a connected majority acknowledged no write for " + Duration(worst.asked_for) + " from " +
+      Duration(worst.begun.time) + " on";
+  const std::string before = "no failover had needed more than " + Duration(record.slowest);
+  CheckResult result;
+  result.data = {{"rounds", 0}, {"served", 0}, {"stalled-failovers", record.stalled.size()}};
+  if (!overdue || !worst.served_before) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "the store stopped failing over in its last " +
+                    CountOf(record.stalled.size(), "attempt") + ": " + stall + ", although " +
+                    before + "; a replica may have halted, or a node may have no vote";
+    return result;
+  }
+  result.verdict = Verdict::kInvalid;
+  result.reason = "a connected majority did not serve";
+  result.anomaly_count = 1;
+  Anomaly& anomaly = result.anomalies.emplace_back();
+  anomaly.name = kMajorityUnavailable;
+  anomaly.explanation =
+      "W" + stall.substr(1) + ".\nIt had served alone before, and " + before + ".";
+  anomaly.detail = {{"event", worst.stopped.position}, {"time", worst.stopped.time}};
+  return result;
+}
+
 }  // namespace
 
 std::optional<CheckResult> JudgeMajorities(const RunFacts& facts) {
   const std::vector<FaultSpan> storms = LeaderStormsOf(facts.run.history);
-  if (storms.empty()) return std::nullopt;
+  if (storms.empty()) return JudgeStalledFailovers(facts);
   CheckResult result;
   uint64_t rounds = 0, served = 0;
   std::map<std::string, std::string> open;  // majorities, with the cause

@@ -6,7 +6,7 @@
 namespace cleave {
 
 /// Invalid if a connected majority has not served, although it had to. Vacuous if none has
-/// served. No result without such a storm.
+/// served. Without such a storm, there is a result only if the store has stopped failing over.
 std::optional<CheckResult> JudgeMajorities(const RunFacts& facts);
 
 /// Lists the storms and sequences that were meant to cause a snapshot and have shown none as not
