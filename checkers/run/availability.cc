@@ -40,11 +40,12 @@ int64_t StopOf(const FaultSpan& fault, int64_t end) {
 std::string Reason(const std::vector<FaultSpan>& spans, const ServiceTimes& all,
                    int64_t longest_gap, int64_t end) {
   std::map<std::string, uint64_t> kinds;
-  uint64_t faults = 0, silent = 0;
+  uint64_t faults = 0, silent = 0, storms = 0;
   int64_t time = 0, until = INT64_MIN;  // faults may overlap
   for (const FaultSpan& span : spans) {
     if (!WasInForce(span)) continue;
     ++faults;
+    storms += span.fault == "storm";
     const int64_t begun = span.begun.time, stopped = StopOf(span, end);
     if (stopped - begun < kShortestSilence || all.FirstAnswerSince(begun) <= stopped) continue;
     ++silent;
@@ -53,7 +54,8 @@ std::string Reason(const std::vector<FaultSpan>& spans, const ServiceTimes& all,
     until = std::max(until, stopped);
   }
   const std::string gap = "the longest downtime was " + Duration(longest_gap);
-  if (silent == 0) return gap + ", through " + NumberOf("fault", faults);
+  const std::string of_storms = storms > 0 ? ", counting each storm as one" : "";
+  if (silent == 0) return gap + ", through " + NumberOf("fault", faults) + of_storms;
   std::string by_kind;
   for (const auto& [kind, count] : kinds) {
     by_kind += (by_kind.empty() ? "" : ", ") + std::to_string(count) + " " + kind;

@@ -145,6 +145,7 @@ void AddTwoLeaders(const History& history, std::vector<Failover>* all) {
     int64_t first_of_new = INT64_MAX;
     int64_t first_call_of_old = 0, last_of_old = 0;  // of the writes that began after that
     bool old_during_fault = false;
+    bool nameless = false;  // Some write does not say which node has acknowledged it.
   };
   std::vector<Seen> seen(all->size());
   std::set<std::string> servers;  // before the first fault
@@ -162,16 +163,18 @@ void AddTwoLeaders(const History& history, std::vector<Failover>* all) {
     const size_t index = FailoverAt(*all, ret);
     const Failover& failover = (*all)[index];
     Seen& own = seen[index];
+    own.nameless = own.nameless || server.empty();
     if (server == failover.to) own.first_of_new = std::min(own.first_of_new, ret);
     if (server != failover.from) continue;
     if (call > own.first_of_new && own.last_of_old == 0) own.first_call_of_old = call;
     if (call > own.first_of_new) own.last_of_old = std::max(own.last_of_old, ret);
     if (ret > failover.changed && ret < failover.stopped) own.old_during_fault = true;
   }
-  const bool only_leader_answers = servers.size() == 1 && early >= kEnoughWrites;
+  const bool only_leader_answers =
+      servers.size() == 1 && !servers.contains("") && early >= kEnoughWrites;
   for (size_t i = 0; i < seen.size(); ++i) {
     Failover& failover = (*all)[i];
-    if (failover.to.empty()) continue;
+    if (failover.to.empty() || seen[i].nameless) continue;
     if (only_leader_answers) {
       failover.two_leaders = seen[i].last_of_old - seen[i].first_call_of_old;
     } else if (failover.changed < failover.stopped && !seen[i].old_during_fault) {

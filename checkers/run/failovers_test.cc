@@ -97,6 +97,26 @@ TEST(Failovers, RandomRunsHaveTheCostsThatTheyWereMadeWith) {
   }
 }
 
+TEST(Failovers, WritesWithoutANodeDoNotRuleOutTwoLeaders) {
+  FailoverScript script;
+  const auto add = [&script] {
+    for (int i = 0; i < 20; ++i)
+      script.text += "p0: a" + std::to_string(++script.element) + " ok\n";
+  };
+  const Json old = {{"nodes", Json::array({"n1"})}};
+  script.Fault("info", "leader", {{"node", "n1"}});
+  add();
+  for (const char* type : {"invoke", "info"}) script.Fault(type, "start-pause", old);
+  script.Fault("info", "leader", {{"node", "n2"}});
+  add();
+  for (const char* type : {"invoke", "info"}) script.Fault(type, "stop-pause", old);
+  const History history = script.End("n2");
+  const std::vector<Failover> all = FindFailovers(history, Leaders(history), true);
+  ASSERT_EQ(all.size(), 1U);
+  EXPECT_EQ(all[0].to, "n2");
+  EXPECT_FALSE(all[0].two_leaders.has_value());
+}
+
 /// A store whose followers pass writes on. A failover loses the newest writes of the old leader.
 /// Returns how many each one has lost.
 std::vector<uint64_t> PlayForwardingStore(Random& random, FailoverScript* script) {

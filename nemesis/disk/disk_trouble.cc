@@ -94,7 +94,8 @@ class DiskFault : public Fault {
       evidence[names_.counted][name] = struck;
       sum += struck;
       if (!node.Running()) ended[name] = node.ExitDescription();
-      if (struck == 0 || !injected_) continue;
+      // The disk also lists the failed reads that the kernel has hidden from the server.
+      if (!injected_ || (struck == 0 && kind_ != DiskTrouble::kErrors)) continue;
       const Json calls = co_await StruckCallsOn(node, kind_);
       if (!calls.empty()) evidence["calls"][name] = calls;
     }

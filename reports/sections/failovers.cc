@@ -21,7 +21,8 @@ Row FailoverCells(const Json& stored) {
     return At(row, key).is_number() ? ShortTime(At(row, key).get<double>()) : "–";
   };
   const std::string from = TextAt(row, "from"), to = TextAt(row, "to");
-  const std::string leader = !to.empty() ? from + " → " + to : from.empty() ? "–" : from;
+  std::string leader = !to.empty() ? from + " → " + to : from.empty() ? "–" : from;
+  if (row.contains("group")) leader = TextAt(row, "group") + ": " + leader;
   std::string lost = At(row, "lost").is_number() ? Grouped(CountAt(row, "lost")) : "–";
   if (CountAt(row, "lost") > 1) lost += " in " + time("lost-ms");
   const Json& both = At(row, "two-leaders-ms");

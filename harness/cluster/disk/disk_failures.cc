@@ -1,6 +1,8 @@
 // See disk_failures.h.
 #include "harness/cluster/disk/disk_failures.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <thread>
@@ -12,7 +14,9 @@ void DiskFailures::Begin(const DiskTrouble& trouble) {
   troubles_[trouble.kind] = trouble;
   calls_[trouble.kind].clear();
   began_[trouble.kind] = std::chrono::steady_clock::now();
-  if (trouble.kind == DiskTrouble::kErrors) random_ = Random(trouble.seed);
+  if (trouble.kind != DiskTrouble::kErrors) return;
+  random_ = Random(trouble.seed);
+  failed_pages_.clear();
 }
 
 void DiskFailures::End(DiskTrouble::Kind kind) {
@@ -56,6 +60,13 @@ bool DiskFailures::Full() const {
 
 const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& file,
                                          const DiskCall& call) {
+  const DiskTrouble* const trouble = Draws(kind, file, call);
+  if (trouble != nullptr) ++struck_[kind];
+  return trouble;
+}
+
+const DiskTrouble* DiskFailures::Draws(DiskTrouble::Kind kind, const Inode& file,
+                                       const DiskCall& call) {
   const auto& trouble = troubles_[kind];
   if (!trouble || file.OfOverlay()) return nullptr;
   if (!trouble->files.empty()) {
@@ -63,7 +74,6 @@ const DiskTrouble* DiskFailures::Strikes(DiskTrouble::Kind kind, const Inode& fi
     if (path.find(trouble->files) == std::string::npos) return nullptr;
   }
   if (trouble->share < 1 && !random_.Chance(trouble->share)) return nullptr;
-  ++struck_[kind];
   Note(kind, file, call);
   return &*trouble;
 }
@@ -82,6 +92,25 @@ int DiskFailures::Next(bool takes_space, const Inode& file, const DiskCall& call
   const std::lock_guard lock(mutex_);
   const int error = takes_space && Strikes(DiskTrouble::kFull, file, call) ? ENOSPC : 0;
   return Strikes(DiskTrouble::kErrors, file, call) ? EIO : error;
+}
+
+int DiskFailures::NextRead(const Inode& file, off_t offset, size_t size, bool direct) {
+  const DiskCall call = {"read", offset};
+  if (direct) return Next(false, file, call);
+  Delay(file, call);
+  const std::lock_guard lock(mutex_);
+  if (!troubles_[DiskTrouble::kErrors]) return 0;
+  const bool fails = Draws(DiskTrouble::kErrors, file, call) != nullptr;
+  const off_t page = getpagesize(), end = offset + static_cast<off_t>(size);
+  if (fails && failed_pages_.contains({&file, offset / page})) ++struck_[DiskTrouble::kErrors];
+  for (off_t each = offset / page; each * page < end; ++each) {
+    if (fails) {
+      failed_pages_.emplace(&file, each);
+    } else {
+      failed_pages_.erase({&file, each});
+    }
+  }
+  return fails ? EIO : 0;
 }
 
 bool DiskFailures::Lies(const Inode& file) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <mutex>
 #include <optional>
+#include <set>
 
 #include "harness/base/random.h"
 #include "harness/cluster/disk/inode.h"
@@ -31,6 +32,9 @@ class DiskFailures {
   /// What happens to the next operation, which is on this file: waits, and returns 0 or the error
   /// that it ends with.
   int Next(bool takes_space, const Inode& file, const DiskCall& call = {});
+  /// The same for a read. Unless it is `direct`, the kernel hides its failure and asks again for
+  /// each page that the program needs. So only a failure of that second request counts as struck.
+  int NextRead(const Inode& file, off_t offset, size_t size, bool direct);
   /// Only waits, for an operation that cannot fail.
   void Delay(const Inode& file, const DiskCall& call = {"sync"});
   /// Whether the disk only says that it syncs the file.
@@ -39,6 +43,8 @@ class DiskFailures {
  private:
   /// The trouble if there is one of this kind and it strikes the next operation.
   const DiskTrouble* Strikes(DiskTrouble::Kind kind, const Inode& file, const DiskCall& call);
+  /// The same, but it only notes the operation, and does not count it.
+  const DiskTrouble* Draws(DiskTrouble::Kind kind, const Inode& file, const DiskCall& call);
   void Note(DiskTrouble::Kind kind, const Inode& file, const DiskCall& call);
 
   mutable std::mutex mutex_;
@@ -46,6 +52,7 @@ class DiskFailures {
   std::array<uint64_t, DiskTrouble::kKinds> struck_ = {};
   std::array<std::vector<Json>, DiskTrouble::kKinds> calls_;
   std::array<std::chrono::steady_clock::time_point, DiskTrouble::kKinds> began_;
+  std::set<std::pair<const Inode*, off_t>> failed_pages_;  // whose last read has failed
   Random random_{0};
 };
 

@@ -42,6 +42,22 @@ TEST_F(FailingDisk, DataThatIsWrittenAgainAfterAFailedSyncIsSaved) {
   EXPECT_EQ(Read("log"), "new");
 }
 
+TEST_F(FailingDisk, AFailedReadCountsOnlyIfTheProgramSeesIt) {
+  Write("log", 0, "old", fsync);
+  disk_->failures().Begin({.kind = DiskTrouble::kErrors, .share = 0.4});
+  int errors = 0;
+  for (int i = 0; i < 100; ++i) {
+    const ScopedFd file = OpenLog();
+    const uint64_t before = disk_->failures().Struck(DiskTrouble::kErrors);
+    char byte = 0;
+    const bool failed = pread(file.get(), &byte, 1, 0) < 0;
+    errors += failed;
+    EXPECT_TRUE(failed || disk_->failures().Struck(DiskTrouble::kErrors) == before);
+  }
+  EXPECT_GT(errors, 0);
+  EXPECT_GT(disk_->failures().Struck(DiskTrouble::kErrors), 0U);
+}
+
 TEST_F(FailingDisk, EachOpenFileLearnsOnceOfAFailedSync) {
   const ScopedFd first = OpenLog(), second = OpenLog();
   EXPECT_EQ(WritePage(second, 0), 0);

@@ -70,8 +70,9 @@ void FileSystem::Release(fuse_req_t request, fuse_ino_t inode, fuse_file_info* h
 }
 
 void FileSystem::Read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t offset,
-                      fuse_file_info*) {
-  if (const int error = failures_.Next(false, *At(inode), {"read", offset})) ThrowErrno("", error);
+                      fuse_file_info* file) {
+  const bool direct = (file->flags & O_DIRECT) != 0;
+  if (const int error = failures_.NextRead(*At(inode), offset, size, direct)) ThrowErrno("", error);
   std::vector<char> data(size);
   const ssize_t read = pread(At(inode)->Contents(), data.data(), size, offset);
   if (read < 0) ThrowErrno("");

@@ -92,9 +92,10 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
 std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
   Recovery recovery = facts.test.recovery;
   if (recovery.waited < 0 && recovery.untested.empty() && UnfinishedOfRecovery(recovery).empty()) {
-    if (facts.test.options.recovery_time != 0) return {};
+    const bool is_off = facts.test.options.recovery_time == 0;
+    if (!is_off && facts.test.violation.empty()) return {};
     const Unchecked off = {CheckEnding::kDoesNotApply, "whether the store recovers",
-                           "--recovery-time is 0"};
+                           is_off ? "--recovery-time is 0" : "the run had failed already"};
     return CheckResult{.checker = "recovery",
                        .reason = "not checked: " + off.Words(),
                        .anomalies = {},

@@ -83,6 +83,17 @@ TEST(FinalReadsOfRun, AreASampleIfTheHistoryHasKeysThatTheWorkloadDidNotCount) {
               testing::HasSubstr("a sample of all ages, 1 of 3 keys"));
 }
 
+TEST(FinalReadsOfRun, ARecoveryThatAFailedRunDidNotAwaitIsNotChecked) {
+  TestRecord test;
+  test.options.recovery_time = 1;
+  test.violation = "stale-read";
+  const RecordedRun run = {"", ParseNotation("p0: w1 ok"), test, Json()};
+  const CheckResult result =
+      JudgeRecoveryOfRun({run, test, Judges(), Judgement()}).value_or(CheckResult());
+  EXPECT_EQ(result.unchecked.size(), 1U);
+  EXPECT_THAT(result.reason, testing::HasSubstr("the run had failed already"));
+}
+
 TEST(LostAgent, MakesEveryVerdictUnknownButAViolation) {
   for (const Verdict before : {Verdict::kValid, Verdict::kVacuous, Verdict::kInvalid}) {
     TestRecord test;

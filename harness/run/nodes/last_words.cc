@@ -72,6 +72,31 @@ size_t PlaceOfCause(const std::vector<std::string>& lines) {
   return lines.size();
 }
 
+/// Shortens the stacks before the line `end`, so that a quote reaches the errors above them. A
+/// stack of frames "at …" keeps its innermost ones. Other stacks may have those at either end.
+std::vector<std::string> WithShortStacks(const std::vector<std::string>& lines, size_t end) {
+  constexpr size_t kKeptAtEnd = 5;
+  const auto indented = [](const std::string& line) {
+    return line.starts_with(' ') || line.starts_with('\t');
+  };
+  std::vector<std::string> kept;
+  for (size_t first = 0, next = 0; first < lines.size(); first = next) {
+    while (next < end && indented(lines[next])) ++next;
+    next = std::max(next, first + 1);
+    const size_t word = lines[first].find_first_not_of(" \t");
+    const bool frames = word != std::string::npos && lines[first].compare(word, 3, "at ") == 0;
+    const bool shortens = next - first > (frames ? kKeptAtEnd + 1 : kQuotedLines - kKeptAtEnd);
+    for (size_t i = first; i < next; ++i) {
+      if (!shortens || i < first + kKeptAtEnd || (!frames && i + kKeptAtEnd >= next)) {
+        kept.push_back(lines[i]);
+      } else if (i == first + kKeptAtEnd) {
+        kept.emplace_back("\t…");
+      }
+    }
+  }
+  return kept;
+}
+
 }  // namespace
 
 uint64_t SizeOfLog(const std::filesystem::path& log) {
@@ -92,7 +117,8 @@ std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from) {
 }
 
 std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin) {
-  const std::vector<std::string> lines = LastWords(log, begin, kLongestDump);
+  std::vector<std::string> lines = LastWords(log, begin, kLongestDump);
+  if (lines.size() > kQuotedLines) lines = WithShortStacks(lines, PlaceOfCause(lines));
   const size_t cause = PlaceOfCause(lines);
   std::vector<std::string> quote;
   if (cause + kQuotedLines < lines.size()) {

@@ -4,9 +4,10 @@
 #include <map>
 
 #include "harness/base/json_at.h"
-#include "harness/history/store_shape.h"
 #include "harness/history/faults/fault_spans.h"
+#include "harness/history/store_shape.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/replica_marks.h"
 
 namespace cleave {
 namespace {
@@ -38,8 +39,7 @@ void ForEachAccessOf(const History& history, const Operation& op, const Take& ta
   }
 }
 
-void CountWritesReadBack(const History& history, const std::map<Position, std::string>& answered_by,
-                         RunEffort* effort) {
+void CountWritesReadBack(const History& history, const FinalReplicas& replicas, RunEffort* effort) {
   const Position final = FinalPhase(history);
   const auto ops = history.operations();
   // Each node has a bit. It has returned keys with values, and with their elements.
@@ -47,8 +47,7 @@ void CountWritesReadBack(const History& history, const std::map<Position, std::s
   std::map<std::pair<ValueId, ValueId>, uint64_t> returned;
   uint64_t all = 0;
   const auto bit_of = [&](size_t i) -> uint64_t {
-    const auto mark = answered_by.upper_bound(ops[i].call);
-    const std::string node = mark == answered_by.end() ? OnNode(history, i) : mark->second;
+    const std::string& node = replicas.NodeOf(history, i);
     return node.empty() ? 0 : nodes.try_emplace(node, 1ULL << nodes.size() % 64).first->second;
   };
   // It goes backwards, so that the final reads come before the writes.
@@ -93,13 +92,9 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
   RunEffort effort = {.nodes = static_cast<uint64_t>(nodes)};
   bool counted = false;
   std::map<std::string, std::string> leaders;  // by replica group
-  std::map<Position, std::string> answered_by;
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
     if (event.value == kNoValue) continue;
-    if (name == kAnsweredByMark) {
-      answered_by[event.position] = TextAt(history.values().ToJson(event.value), "node");
-    }
     const bool of_group = name == kGroupMark;
     if (name != "phase" && name != "leader" && name != kGuessedLeaderMark && !of_group) continue;
     const Json value = history.values().ToJson(event.value);
@@ -112,7 +107,7 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
     leader = node;
   }
   if (!counted) return std::nullopt;
-  CountWritesReadBack(history, answered_by, &effort);
+  CountWritesReadBack(history, FinalReplicasOf(history, nodes), &effort);
   return effort;
 }
 
