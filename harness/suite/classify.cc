@@ -8,6 +8,7 @@
 #include "harness/run/record/severity.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/results/refused_workload.h"
+#include "harness/suite/results/standstill.h"
 
 namespace cleave {
 namespace {
@@ -137,11 +138,6 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
       "This is " + attempt.store_version + ". " + VersionsInWords(expectation.versions));
 }
 
-bool OnlyDidNotRecover(const NightRun& run) {
-  return run.status == RunStatus::kFailed && !run.causes.empty() &&
-         std::ranges::all_of(run.causes, IsStandstill);
-}
-
 }  // namespace
 
 void ClassifyRun(const Expectation& expectation, NightRun* run) {
@@ -149,14 +145,10 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
   run->known = EntriesNeeded(expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
-  if (!OnlyDidNotRecover(*run) || (!run->alone && !NeedsRepeatAlone(*run))) return;
+  if (!run->alone || !OnlyStoodStill(*run)) return;
   char load[64];
   std::snprintf(load, sizeof load, " The load was up to %.1f per core.", run->first.load);
   run->sentence += load;
-  if (!run->alone) {
-    run->sentence += " The run has not been repeated alone, so a busy machine may be the cause.";
-    return;
-  }
   NightRun again;
   ClassifyAttempt(expectation, *run->alone, &again);
   // A run is vacuous only if every node has recovered.
@@ -170,8 +162,6 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   run->sentence += " Repeated alone, every node recovered.";
 }
 
-bool NeedsRepeatAlone(const NightRun& run) {
-  return !run.alone && OnlyDidNotRecover(run) && (run.first.jobs > 1 || run.first.load > 1);
-}
+bool NeedsRepeatAlone(const NightRun& run) { return !run.alone && StoodStillOnBusyMachine(run); }
 
 }  // namespace cleave

@@ -94,8 +94,6 @@ TEST_F(Classify, DidNotRecoverOnABusyMachineIsRepeatedAndNeverPasses) {
   EXPECT_FALSE(NeedsRepeatAlone(run_));
   run_.first.load = 3;
   EXPECT_TRUE(NeedsRepeatAlone(run_));
-  Of({"did-not-recover"});
-  EXPECT_THAT(run_.sentence, testing::HasSubstr("3.0 per core. The run has not been repeated"));
   Of({"did-not-recover", "lost"});
   EXPECT_FALSE(NeedsRepeatAlone(run_));
   run_.alone = run_.first;

@@ -37,6 +37,14 @@ TEST(NightGaps, AnAcceptedRunThatStoppedEarlyIsNoWholeTest) {
   ExpectInEveryOutput(night, "Never took effect: kill.");
 }
 
+TEST(NightGaps, AStandstillThatWasNotRepeatedNamesTheLoad) {
+  Night night = SampleNight({"f"});
+  night.runs[0].causes = {"majority-unavailable"};
+  night.runs[0].first.load = 3;
+  ExpectInEveryOutput(night, "Not repeated alone: 1 run");
+  ExpectInEveryOutput(night, "The load was up to 3.0 per core");
+}
+
 TEST(NightGaps, AFaultIsUntriedOnlyIfNoRunHadIt) {
   Night night = SampleNight({"p", "p"});
   night.runs[0].first.left_out = Omissions{.untried = {"kill", "clock"}};

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdio>
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict.h"
 #include "harness/history/verdict_words.h"
 #include "harness/suite/results/digest.h"
+#include "harness/suite/results/standstill.h"
 
 namespace cleave {
 namespace {
@@ -37,6 +39,7 @@ class GapCollector {
     const std::string& name = test.test->name;
     std::ranges::copy(test.test->explore.impossible, std::inserter(missing_, missing_.end()));
     for (const NightRun* run : test.runs) {
+      if (!run->alone && StoodStillOnBusyMachine(*run)) unrepeated_.push_back(run);
       const std::optional<Omissions>& own = run->first.left_out;
       if (!own) continue;
       missing_.insert(own->impossible.begin(), own->impossible.end());
@@ -70,6 +73,7 @@ class GapCollector {
     gaps_.lines = WordsOfMissing(sum.impossible);
     if (gaps_.LacksRequired()) gaps_.lines.emplace_back("With CLEAVE_NO_SKIP=1, that is no pass.");
     if (sum.cut_short) gaps_.lines.push_back(CutShortWords());
+    if (!unrepeated_.empty()) gaps_.lines.push_back(UnrepeatedWords());
     AddLine("Never took effect: ", idle_);
     AddLine("Not checked: ", unchecked_);
     std::vector<std::string> never = sum.untried;
@@ -105,6 +109,16 @@ class GapCollector {
                                                : Join({tests.begin(), tests.end()}));
   }
 
+  std::string UnrepeatedWords() const {
+    double most = 0;
+    for (const NightRun* run : unrepeated_) most = std::max(most, run->first.load);
+    char load[32];
+    std::snprintf(load, sizeof load, "%.1f", most);
+    return "Not repeated alone: " + CountOf(unrepeated_.size(), "run") +
+           " in which the store stood still. The load was up to " + load +
+           " per core, which may be the cause.";
+  }
+
   std::string CutShortWords() const {
     const auto mean = [this](double sum) {
       return std::to_string(std::lround(sum / static_cast<double>(cut_runs_)));
@@ -130,6 +144,7 @@ class GapCollector {
   }
 
   NightGaps gaps_;
+  std::vector<const NightRun*> unrepeated_;
   std::set<MissingFault> missing_;
   std::optional<std::vector<std::string>> untried_;
   std::map<std::string, GapNames> idle_, unchecked_;  // each with its tests
