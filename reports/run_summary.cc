@@ -54,7 +54,8 @@ std::string WhatWasTested(const ReportInput& input, const StoredResults& results
     const auto ops = input.history.operations();
     const auto end = std::ranges::lower_bound(ops, FinalPhase(input.history), {}, &Operation::call);
     const int64_t time = end == ops.begin() ? 0 : clock.Call(end - ops.begin() - 1) - clock.Call(0);
-    parts.push_back(Grouped(std::max<int64_t>(1, (time + 500'000'000) / 1'000'000'000)) + " s");
+    const int64_t seconds = (time + 500'000'000) / 1'000'000'000;
+    parts.push_back(seconds == 0 ? "under 1 s" : Grouped(seconds) + " s");
   }
   parts.push_back("seed " + std::to_string(options.seed));
   return Join(parts);

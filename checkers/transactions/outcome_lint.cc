@@ -327,7 +327,7 @@ class OutcomeLint {
       text +=
           "A wrong classification is likelier: every write with this error that could be read was.";
     } else if (f.seen_after == 0) {
-      text += "A dirty read is likelier: no read showed it once the failure was known.";
+      text += "A dirty read is likelier: no read that began after the failure showed it.";
     } else if (f.seen < f.readable) {
       text += "A dirty read is likelier: the others with this error left no trace.";
     } else {

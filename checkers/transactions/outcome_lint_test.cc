@@ -91,7 +91,7 @@ TEST(OutcomeLint, AnErrorWhoseWritesAreAllReadIsNotDefinite) {
 
 TEST(OutcomeLint, AWriteThatIsGoneOnceItsFailureIsKnownWasADirtyRead) {
   EXPECT_THAT(LintRegisters("p0: wx1 | p1: rx=1 ok | p0: fail busy | p1: rx ok"),
-              HasSubstr("A dirty read is likelier: no read showed it"));
+              HasSubstr("A dirty read is likelier: no read that began after the failure"));
 }
 
 TEST(OutcomeLint, AnErrorThatOtherwiseLeavesNoTraceIsDefinite) {

@@ -50,9 +50,10 @@ class RunScreen : public testing::Test {
 TEST_F(RunScreen, AValidRunNamesItsFaultsAndWhatItHasNotTried) {
   const std::string screen = ScreenOf(std::string("p0@n1: w1 ok\n") + kCutOffLeader +
                                       "p1@n2: r=1 | nemesis: info stop-partition {}");
-  EXPECT_THAT(screen, StartsWith("VALID: raft stayed linearizable.\n"
-                                 "  Tested: raft 1.2, workload register, 3 nodes, 1 s, seed 1.\n"
-                                 "  2 operations met a partition.\n"));
+  EXPECT_THAT(screen,
+              StartsWith("VALID: raft stayed linearizable.\n"
+                         "  Tested: raft 1.2, workload register, 3 nodes, under 1 s, seed 1.\n"
+                         "  2 operations met a partition.\n"));
   for (const std::string& text : {screen, banner_}) {
     EXPECT_THAT(text,
                 HasSubstr("the faults kill, pause, shutdown, power-loss, disk-errors, clock"));
