@@ -158,14 +158,19 @@ class FaultChooser {
     Scatter(kBeatsPerFault * beat_);
   }
 
-  TrialFaults ChooseLeaderStorm() {
-    // A short search must outlast a majority that is stuck. A slow store still gets several times
-    // its longest election, and ten times its start.
-    constexpr double kRecoverySeconds = 20, kFailoversPerRecovery = 10, kMostSecondsOfRound = 30;
-    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name);
-    if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(turns_.Length().rounds));
+  /// A short search must outlast a majority or a shard that is stuck. A slow store still gets
+  /// several times its longest election, and ten times its start.
+  void ShortenRecovery() {
+    constexpr double kRecoverySeconds = 20, kFailoversPerRecovery = 10;
     const double recovery = std::max(kRecoverySeconds, kFailoversPerRecovery * trial_.failover);
     Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
+  }
+
+  TrialFaults ChooseLeaderStorm() {
+    constexpr double kMostSecondsOfRound = 30;
+    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name);
+    if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(turns_.Length().rounds));
+    ShortenRecovery();
     SetInterval(0.5);
     run_.seconds = kMostSecondsOfRound * turns_.Length().rounds;
     return run_;
@@ -338,6 +343,8 @@ class FaultChooser {
       if (start != kAnyAction) faults_.insert(faults_.end(), faults.begin(), faults.end());
     }
     beat_ = std::max(beat_, kFirstBeat);
+    // A store that only converges gets the time for that instead.
+    if (!OnlyConverges(space_.base().options.consistency)) ShortenRecovery();
     Play({kMovesSequence}, kStrikesOfRun, kBeatsPerSequence);
   }
 
