@@ -102,9 +102,10 @@ int DiskFailures::NextRead(const Inode& file, off_t offset, size_t size, bool di
   if (!troubles_[DiskTrouble::kErrors]) return 0;
   const bool fails = Draws(DiskTrouble::kErrors, file, call) != nullptr;
   const off_t page = getpagesize(), end = offset + static_cast<off_t>(size);
-  if (fails && failed_pages_.contains({&file, offset / page})) ++struck_[DiskTrouble::kErrors];
+  const bool reported = fails && failed_pages_.contains({&file, offset / page});
+  if (reported) ++struck_[DiskTrouble::kErrors];
   for (off_t each = offset / page; each * page < end; ++each) {
-    if (fails) {
+    if (fails && !reported) {
       failed_pages_.emplace(&file, each);
     } else {
       failed_pages_.erase({&file, each});
