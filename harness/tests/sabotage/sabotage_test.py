@@ -54,6 +54,9 @@ ROWS = {
     "client": ("memory", 1, {}, [*CALM, "--audit"]),
     "ready": ("never-ready", 1, {"audit": {"restart": "kill"}}, CALM),
     "leader": ("memory", 1, {"leader": ["true"]}, ["--nemesis", "kill:leader", *BUSY]),
+    "groups.ask": ("memory", 1, {"groups": {"ask": [
+        "echo", '[{"name": "g", "members": ["n1"], "leader": "n1"}]']}},
+                   ["--nemesis", "kill:leader", *BUSY]),
     "actions.do": ("plain", 1, {"actions": {"tidy": {"do": FORGET, "timeout": "300ms"}}},
                    ["--nemesis", "tidy", *BUSY]),
     "join": ("plain", 3, MEMBERS | {"join": HARM_N1}, CHANGES),
@@ -138,8 +141,9 @@ def sabotage(store, key, line):
         place, name = store["audit"]["backups"], "old"
     elif key == "facts.ask":
         place, name = store["facts"][0], "ask"
-    elif key.startswith("audit."):
-        place, name = store["audit"], key.removeprefix("audit.")
+    elif "." in key:
+        outer, name = key.split(".")
+        place = store[outer]
     place[name] = [*shell(line), "-", *place[name]]
 
 
