@@ -122,7 +122,7 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
 
 TestOptions ToTestOptions(const TestRequest& typed) {
   if (!typed.Has(&TestOptions::target)) throw UsageError("target is required");
-  const auto target = RequireTarget(typed.options().target);
+  const auto target = RequireTarget(typed.options());
   const TestRequest request = WithoutJepsenNames(typed, *target);
   TestOptions options = WithAbsoluteFolders(request, request).options();
   if (!request.Has(&TestOptions::workload)) options.workload = target->workload;

@@ -109,6 +109,7 @@ struct StoreAction {
   bool on_running_store = false;  // the target of ConnectInfo can do it, too
   std::chrono::milliseconds timeout{30'000};
   bool changes_members = false;  // it is MembershipAction(), which never calls Target::Act
+  bool moves = false;            // a shard from one replica group to another
 };
 
 /// Asks a cluster to add a node to its members, or to remove it.
@@ -349,6 +350,8 @@ struct TargetInfo {
   Storms storms = {};
   /// What a plan may know of Target::Traits before it makes the target.
   TargetTraits traits = {};
+  /// Makes this row for other values of the flags. Empty if no flag changes it.
+  std::function<TargetInfo(const std::map<std::string, std::string>& flags)> with_flags = {};
 };
 
 }  // namespace cleave

@@ -58,7 +58,7 @@ std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
 int Explore(const ExploreArguments& arguments) {
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
-  const auto target = RequireTarget(arguments.test.options().target);
+  const auto target = RequireTarget(arguments.test.options());
   test.request = WithAbsoluteFolders(WithoutJepsenNames(arguments.test, *target), arguments.test);
   test.search_options = arguments.search;
   test.name = target->name;

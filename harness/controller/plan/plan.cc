@@ -256,12 +256,19 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   return WithActionsDeclared({std::shared_ptr<const TargetInfo>(), target});  // not owned
 }
 
+std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options) {
+  std::shared_ptr<const TargetInfo> usual = RequireTarget(options.target);
+  if (!usual->with_flags) return usual;
+  return WithActionsDeclared(
+      std::make_shared<const TargetInfo>(usual->with_flags(options.target_flags)));
+}
+
 Plan MakePlan(const TestOptions& options_given) {
   TestOptions options = options_given;
   if (options.schedule == "-") options.schedule = "/dev/stdin";
   RequireRanges(options);
   Plan plan;
-  plan.target = RequireTarget(options.target);
+  plan.target = RequireTarget(options);
   plan.schedule = TakeFaultsFromSchedule(*plan.target, &options);
   TakeClusterFile(&options);
   // An absolute path, so that the recorded command works in every directory.

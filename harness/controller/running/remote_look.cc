@@ -233,7 +233,7 @@ const ClusterFile& MachinesOfStore(const TestOptions& options) {
                     });
   const bool pods = IsPod(file.machines[0]);
   if (!file.running() || !(pods ? find : file.whole_project)) return file;
-  const std::shared_ptr<const TargetInfo> target = RequireTarget(options.target);
+  const std::shared_ptr<const TargetInfo> target = RequireTarget(options);
   if (!target->connect.make || !target->roles.empty()) return file;
   static std::map<std::string, ClusterFile> stores;
   const std::string key =

@@ -8,9 +8,9 @@
 
 namespace cleave {
 
-/// The admin operations with this StoreAction::group are moves.
+/// The StoreAction::group of a move, unless its target file names another.
 inline constexpr char kMovesGroup[] = "moves";
-inline bool IsMove(const StoreAction& action) { return action.group == kMovesGroup; }
+inline bool IsMove(const StoreAction& action) { return action.moves; }
 
 /// What Cleave chooses for one move. An operation that does not name a value ignores it.
 struct ShardMove {

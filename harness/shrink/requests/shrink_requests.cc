@@ -289,7 +289,7 @@ std::optional<Json> ShrinkRequests(Original original, const NightDirectory& dire
     for (const char* used : {"runs", "tried", kRequestFile}) remove_all(directory.path() / used);
     return std::nullopt;
   }
-  return shrinker.Finish(rerun->redact, *RequireRequestsFile(*RequireTarget(options.target), word));
+  return shrinker.Finish(rerun->redact, *RequireRequestsFile(*RequireTarget(options), word));
 }
 
 }  // namespace cleave

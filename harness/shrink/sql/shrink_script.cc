@@ -209,7 +209,7 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
   const TestOptions& options = request.options();
   const std::string level =
       options.consistency.empty()
-          ? PromiseOf(*RequireTarget(options.target), MakeSql({}).interface, options.target_flags)
+          ? PromiseOf(*RequireTarget(options), MakeSql({}).interface, options.target_flags)
           : options.consistency;
   predicates::ScriptShrinker shrinker(request,
                                       level == "linearizable" ? "strict-serializable" : level,

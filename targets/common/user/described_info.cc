@@ -5,6 +5,7 @@
 #include "targets/common/programs.h"
 #include "targets/common/tuning/described_tuning.h"
 #include "targets/common/user/actions/described_actions.h"
+#include "targets/common/user/chosen_keys.h"
 #include "targets/common/user/described_traits.h"
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/running.h"
@@ -36,15 +37,21 @@ TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescripti
 
 }  // namespace
 
-TargetInfo UserTarget(const std::filesystem::path& file) {
-  const auto description = std::make_shared<const UserDescription>(ReadUserDescription(file));
+TargetInfo UserTarget(const std::filesystem::path& file,
+                      const std::map<std::string, std::string>& settings) {
+  const auto description =
+      std::make_shared<const UserDescription>(ReadUserDescription(file, settings));
   TargetInfo info;
   info.name = description->name;
   info.summary = description->summary;
   info.offers = description->offers;
   info.flags = description->settings;
-  for (TargetFlag& setting : info.flags) setting.may_differ = true;
   const DescriptionReader in(file, description->json);
+  const std::set<std::string> choosing = SettingsThatChooseKeys(in);
+  for (TargetFlag& setting : info.flags) setting.may_differ = !choosing.contains(setting.name);
+  if (!choosing.empty()) {
+    info.with_flags = [file](const auto& flags) { return UserTarget(file, flags); };
+  }
   ReadTuning(in, &info.flags);
   info.paths = ReadRarePaths(in);
   info.single_node = in.Flag("single_node");

@@ -10,6 +10,7 @@
 #include "harness/base/words.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
+#include "targets/common/user/chosen_keys.h"
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/near_placeholders.h"
 #include "targets/common/user/node_starts.h"
@@ -392,7 +393,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "client_chooses_node", "as_user", "env_file", "test_double_of", "script",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
-      "nemesis_interval"};
+      "nemesis_interval", "when"};
   // clang-format on
   return kFields;
 }
@@ -403,9 +404,10 @@ const std::vector<std::string>& UserPlaceholders() {
   return kPlaceholders;
 }
 
-UserDescription ReadUserDescription(const std::filesystem::path& file) {
+UserDescription ReadUserDescription(const std::filesystem::path& file,
+                                    const std::map<std::string, std::string>& settings) {
   UserDescription out;
-  out.json = ReadDescriptionFile(file);
+  out.json = WithChosenKeys(file, ReadDescriptionFile(file), settings);
   out.file = DescriptionPath(file);
   out.script = ReadStartScript(DescriptionReader(file, out.json));
   const Json json = out.script ? WithLaunchers(*out.script, out.json) : out.json;
@@ -473,7 +475,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file) {
   out.groups = ReadGroups(in, probes, out.nodes);
   ReadNemesisInterval(in, &out);
   RequirePlaceholders(in, out);
-  MarkMoves(in, &out);
+  MarkMoves(&out);
   return out;
 }
 

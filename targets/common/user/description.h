@@ -123,6 +123,8 @@ const std::vector<std::string>& UserDescriptionFields();
 const std::vector<std::string>& UserPlaceholders();
 
 /// Throws DescriptionError. For an unknown field, the message suggests the most similar field.
-UserDescription ReadUserDescription(const std::filesystem::path& file);
+/// `settings` choose among the entries of "when".
+UserDescription ReadUserDescription(const std::filesystem::path& file,
+                                    const std::map<std::string, std::string>& settings = {});
 
 }  // namespace cleave

@@ -9,6 +9,7 @@ namespace cleave {
 
 /// The target that the file describes. The file's settings are the target's flags. Throws
 /// DescriptionError.
-TargetInfo UserTarget(const std::filesystem::path& file);
+TargetInfo UserTarget(const std::filesystem::path& file,
+                      const std::map<std::string, std::string>& settings = {});
 
 }  // namespace cleave

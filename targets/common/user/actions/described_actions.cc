@@ -149,16 +149,11 @@ Placeholders ValuesOfChange(const UserDescription& description, Placeholders nod
   return node;
 }
 
-void MarkMoves(const DescriptionReader& in, UserDescription* out) {
+void MarkMoves(UserDescription* out) {
   for (StoreAction& action : out->actions) {
     const std::set<std::string> open = OpenPartsOfMove(*out, action);
-    if (open.empty()) continue;
-    if (!action.group.empty() && !IsMove(action)) {
-      in.Fail(Join({"\"actions.", action.name, "\" has {", *open.begin(),
-                    R"(}, so it is a move, and its "group" must be "moves")"},
-                   ""));
-    }
-    action.group = kMovesGroup;
+    action.moves = !open.empty() || action.group == kMovesGroup;
+    if (action.moves && action.group.empty()) action.group = kMovesGroup;
     // On a running store, the keys have a prefix that only the clients know.
     if (open.contains("key")) action.on_running_store = false;
   }

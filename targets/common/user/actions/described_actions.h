@@ -26,9 +26,9 @@ inline bool HasMembership(const UserDescription& description) {
 Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
                             Placeholders leader);
 
-/// Puts the actions that leave something open into the group of moves. All placeholders that the
-/// file defines must have been read.
-void MarkMoves(const DescriptionReader& in, UserDescription* out);
+/// Marks the actions that leave something open as moves. All placeholders that the file defines
+/// must have been read.
+void MarkMoves(UserDescription* out);
 /// Which of "from", "to" and "key" the action's commands use. {from_ip} counts as "from". A
 /// placeholder that the file defines itself keeps its meaning.
 std::set<std::string> OpenPartsOfMove(const UserDescription& description,
