@@ -64,10 +64,16 @@ def precompiled_headers(units: dict[str, list[Path]], build: Path) -> dict[str, 
     names = {unit: next((used[file] for file in members if file in used), "pch_core")
              for unit, members in units.items()}
     compiler = [f"clang++-{CLANG}", *compile_flags(build), "-fpch-instantiate-templates"]
-    if failures([[*compiler, "-xc++-header", f"harness/cmake/{name}.h", "-o", f"{build}/{name}.pch"]
-                 for name in set(names.values())]):
+    # Ninja keeps each header until its command, or a file that it has read, changes.
+    folder = build.resolve() / "pch"
+    folder.mkdir(exist_ok=True)
+    command = f"{shlex.join(compiler)} -xc++-header {shlex.quote(str(HERE.parents[1]))}/cmake/"
+    (folder / "build.ninja").write_text(
+        f"rule pch\n  command = {command.replace('$', '$$')}$out.h -o $out -MD -MF $out.d\n"
+        "  depfile = $out.d\n" + "".join(f"build {name}: pch\n" for name in set(names.values())))
+    if not passes(["ninja", "-C", str(folder)]):
         sys.exit("cleave: clang cannot compile the precompiled headers")
-    return {unit: build / f"{name}.pch" for unit, name in names.items()}
+    return {unit: folder / name for unit, name in names.items()}
 
 
 def clang_tidy(files: list[Path], build: Path) -> list[Command]:
