@@ -15,6 +15,8 @@ from typing import NoReturn
 HERE = Path(__file__).resolve().parent
 TIERS = ["quick", "slow", "night"]
 MARKS = ["unsanitized", "sweep", "no-tsan"]
+# For the rows that run outside their turn, in the seconds of tiers.txt.
+BUDGET_OF_CHANGED, UNMEASURED = 600, 30
 BAD_USAGE, FAILURE = 254, 255
 # The verdict as Cleave prints it, also inside a quoted output, and as its JSON has it. A word with
 # a quote on each side is what a test expected.
@@ -27,6 +29,7 @@ class Row:
     pattern: re.Pattern[str]
     labels: set[str]
     folders: list[str]
+    seconds: int = UNMEASURED
 
 
 def stop(code: int, message: str) -> NoReturn:
@@ -41,7 +44,9 @@ def parse_row(line: str) -> Row:
         return row
     if mark not in TIERS:
         raise ValueError(f"'{mark}' is no tier")
-    share, _, server, turn, *rest = columns
+    share, seconds, server, turn, *rest = columns
+    if seconds != "-":
+        row.seconds = int(seconds)
     row.labels |= {f"share-{share}", server}
     if turn.isdigit():
         row.labels.add(f"turn-{turn}")
@@ -116,10 +121,24 @@ def second_attempts(log: str, rows: list[Row]) -> dict[int, str]:
     return failed if all("server" in labels_of(name, rows) for name in failed.values()) else {}
 
 
-def choose(options: argparse.Namespace, rows: list[Row]) -> dict[int, str]:
-    for row in rows:
-        if options.since and row.folders and has_changed(row.folders, options.since):
+def bring_forward(rows: list[Row], commit: str, wanted: set[str]) -> None:
+    """Makes the rows due whose folders have changed. The shortest come first, so that most fit."""
+    changed = [row for row in rows
+               if row.folders and not row.labels & wanted and has_changed(row.folders, commit)]
+    seconds, left = 0, []
+    for row in sorted(changed, key=lambda row: row.seconds):
+        seconds += row.seconds
+        if seconds <= BUDGET_OF_CHANGED:
             row.labels.discard("rotates")
+        else:
+            left.append(row.pattern.pattern)
+    if left:
+        print("cleave: these changed rows wait for their turn:", *left, file=sys.stderr)
+
+
+def choose(options: argparse.Namespace, rows: list[Row]) -> dict[int, str]:
+    if options.since:
+        bring_forward(rows, options.since, {*options.any})
     tests = list_tests(options.build)
     names = {*tests.values()}
     # The numbers of such a list may be others, so only its names count.

@@ -19,4 +19,5 @@ curl:probes stores that a file describes
 python3:clients of stores that a file describes
 python3-jsonschema:tests the JSON Schemas
 git:tells the project's files from yours
+iproute2:a test adds an address in its own namespace
 procps:tests look for processes that were left"

@@ -100,6 +100,9 @@ class Selftest(unittest.TestCase):
         self.write("harness/run/runner.cc", "")
         subprocess.check_call(["git", "add", "harness/run"], cwd=self.root)
         self.assertEqual(self.runs("--turn", "1", "--since", before), SLOW + ["Seeds"])
+        self.write("harness/tools/tiers.txt", TABLE.replace("9 -      2 :/", "9999 -   2 :/"))
+        self.assertEqual(self.runs("--turn", "1", "--since", before), SLOW[:2] + ["Seeds"])
+        self.assertIn("wait for their turn: Long.Two", self.output)
 
     def test_plain_ctest_runs_only_the_quick_tests(self):
         subprocess.run(["ctest"], cwd=self.root / "build/release", check=True,
