@@ -31,7 +31,7 @@ bool NamesMajority(const std::string& word, int nodes) {
   return role || NodesTaken(*shape, nodes) > LargestMinority(nodes);
 }
 
-bool SchedulesMajority(const Schedule& schedule, int nodes, const std::string& fault,
+bool SchedulesMajority(const Schedule& schedule, int nodes, int tolerated, const std::string& fault,
                        const std::vector<std::string>& others) {
   std::map<std::pair<std::string, std::string>, int> active;
   for (const ScheduledFault& step : schedule.faults) {
@@ -45,7 +45,7 @@ bool SchedulesMajority(const Schedule& schedule, int nodes, const std::string& f
       all += count;
       if (name.first == fault) own += count;
     }
-    if (own > 0 && all > LargestMinority(nodes)) return true;
+    if (own > 0 && all > std::max(1, tolerated)) return true;
   }
   return false;
 }

@@ -14,7 +14,8 @@ namespace cleave {
 bool NamesMajority(const std::string& word, int nodes);
 
 /// Whether the schedule may have `fault` on a majority, together with the `others` that are active.
-bool SchedulesMajority(const Schedule& schedule, int nodes, const std::string& fault,
+/// Any `tolerated` nodes leave each replica group its majority.
+bool SchedulesMajority(const Schedule& schedule, int nodes, int tolerated, const std::string& fault,
                        const std::vector<std::string>& others);
 
 /// Throws FaultError if the nodes in `parameters`, together with those that do not serve, are more

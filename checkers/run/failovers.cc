@@ -31,7 +31,9 @@ const FaultSpan* CauseOfChange(const std::vector<FaultSpan>& spans, const Leader
     if ((--span)->asked.time < since) break;
     const bool near = HealedAt(*span) + kLongestAftermath > time;
     if (near && other == nullptr && span->asked.time > old.time) other = &*span;
-    if (std::ranges::count(span->nodes, old.node) == 0) continue;
+    // The node of a move only takes the call.
+    const bool moves = span->action && span->injected.contains("to");
+    if (moves || std::ranges::count(span->nodes, old.node) == 0) continue;
     if (own == nullptr ? near : HealedAt(*span) > own->asked.time) own = &*span;
   }
   return own != nullptr ? own : other;

@@ -97,6 +97,28 @@ TEST(Failovers, RandomRunsHaveTheCostsThatTheyWereMadeWith) {
   }
 }
 
+TEST(Failovers, AMoveIsNotTheCauseBecauseTheLeaderTookItsCall) {
+  FailoverScript script;
+  script.Fault("info", "leader", {{"node", "n1"}});
+  const auto act = [&script](const std::string& name, Json value) {
+    script.Wait(5000);
+    script.Add(20, "n1");
+    value["evidence"]["action"] = true;
+    for (const char* step : {"start-", "stop-"}) {
+      for (const char* type : {"invoke", "info"}) script.Fault(type, step + name, value);
+    }
+  };
+  act("move", {{"nodes", Json::array({"n1"})}, {"to", "g2"}});
+  act("promote", {{"nodes", Json::array({"n2"})}});
+  script.Fault("info", "leader", {{"node", "n2"}});
+  const History history = script.End("n2");
+  std::vector<std::string> causes;
+  for (const Failover& failover : FindFailovers(history, Leaders(history), false)) {
+    if (!failover.to.empty()) causes.push_back(failover.cause);
+  }
+  EXPECT_EQ(causes, std::vector<std::string>{"promote"});
+}
+
 TEST(Failovers, WritesWithoutANodeDoNotRuleOutTwoLeaders) {
   FailoverScript script;
   const auto add = [&script] {

@@ -315,6 +315,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   const auto is_transaction = [](const Operation& op) { return op.function == kTxn; };
   original.has_keys = stored.history.keys().size() > 1 ||
                       std::ranges::any_of(stored.history.operations(), is_transaction);
+  original.shape = RecordedShape(stored.history).Last();
   original.has_roles = !stored.test->roles.empty();
   original.about_time = IsStandstill(name);
   ReadRoundsAndStalls(stored, phase, &original);

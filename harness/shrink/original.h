@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "harness/history/faults/log_stalls.h"
+#include "harness/history/store_shape.h"
 #include "harness/shrink/scenario.h"
 #include "harness/suite/results/night.h"
 
@@ -26,6 +27,7 @@ struct Original {
   std::vector<int64_t> accused;  // times of the anomaly's operations in the main phase; not empty
   std::vector<int64_t> rounds;   // when those of its storms began, on the same clock
   std::vector<LogStall> stalls;  // on that clock too
+  StoreShape shape;              // it has no group unless the run has recorded some
   /// Runs that share machines or a store need consent and come one at a time. They keep their
   /// nodes, and get no more load.
   bool shared = false;

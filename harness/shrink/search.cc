@@ -35,7 +35,7 @@ Scenarios Joined(Scenarios first, const Scenarios& second) {
 bool IsClearlySlower(double seconds, double other) { return seconds > 1.25 * other + 1; }
 
 Tolerance ToleranceOf(const Original& original) {
-  Tolerance tolerance;
+  Tolerance tolerance(original.shape);
   for (const Scenario& whole : WholeRuns(original)) tolerance.Include(whole);
   return tolerance;
 }

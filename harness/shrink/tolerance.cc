@@ -29,16 +29,24 @@ std::set<std::string> NodesTakenAway(const Schedule& schedule, size_t start) {
   return nodes;
 }
 
-/// By the name of the fault; "" stands for all faults at once.
-std::map<std::string, int> HarmOf(const Schedule& schedule, bool without_links) {
+int LevelOfHarm(int taken, int nodes) {
+  return taken == 0 ? 0 : taken <= MinorityOf(nodes) ? 1 : taken < nodes ? 2 : 3;
+}
+
+/// By the name of the fault; "" stands for all faults at once. A further entry for each says what
+/// it does to a group, if that is worse than the loss of a minority.
+std::map<std::string, int> HarmOf(const Schedule& schedule, const StoreShape& shape,
+                                  bool without_links) {
   constexpr int64_t kToRejoin = 500 * kMillisecond;
   std::map<std::string, int> harm;
-  const auto note = [&](const std::string& fault, size_t taken) {
-    const size_t nodes = schedule.nodes;
-    harm[fault] = std::max(harm[fault], taken == 0          ? 0
-                                        : 2 * taken < nodes ? 1
-                                        : taken < nodes     ? 2
-                                                            : 3);
+  const auto note = [&](const std::string& fault, const NodeSet& taken) {
+    const int count = static_cast<int>(taken.size());
+    harm[fault] = std::max(harm[fault], LevelOfHarm(count, schedule.nodes));
+    for (const ReplicaGroup& group : shape.groups) {
+      if (group.Among(taken) <= LargestMinority(group.size())) continue;
+      int& worst = harm[fault + " in a group"];
+      worst = std::max(worst, LevelOfHarm(group.Among(taken), group.size()));
+    }
   };
   std::map<std::string, int64_t> away_until;
   for (const Episode& episode : Episodes(schedule)) {
@@ -48,8 +56,10 @@ std::map<std::string, int> HarmOf(const Schedule& schedule, bool without_links) 
     std::erase_if(away_until, [&](const auto& away) { return away.second <= start.at; });
     const std::set<std::string> nodes = NodesTakenAway(schedule, episode.start);
     for (const std::string& node : nodes) away_until[node] = std::max(away_until[node], back);
-    note(InfoOf(start).name, nodes.size());
-    note("", away_until.size());
+    note(InfoOf(start).name, nodes);
+    NodeSet away;
+    for (const auto& [node, until] : away_until) away.insert(node);
+    note("", away);
   }
   return harm;
 }
@@ -57,7 +67,7 @@ std::map<std::string, int> HarmOf(const Schedule& schedule, bool without_links) 
 }  // namespace
 
 void Tolerance::Include(const Scenario& original) {
-  for (const auto& [fault, harm] : HarmOf(original.schedule, false)) {
+  for (const auto& [fault, harm] : HarmOf(original.schedule, shape_, false)) {
     harm_[fault] = std::max(harm_[fault], harm);
   }
   // A storm cuts any links, and some storms kill single nodes.
@@ -75,7 +85,8 @@ void Tolerance::Include(const Scenario& original) {
 }
 
 bool Tolerance::Allows(const Scenario& scenario) const {
-  return std::ranges::all_of(HarmOf(scenario.schedule, cuts_all_links_), [this](const auto& harm) {
+  const std::map<std::string, int> all = HarmOf(scenario.schedule, shape_, cuts_all_links_);
+  return std::ranges::all_of(all, [this](const auto& harm) {
     return harm_.contains(harm.first) && harm.second <= harm_.at(harm.first);
   });
 }

@@ -3,7 +3,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/run/clients/node_clients.h"
+#include "harness/run/live/store_view.h"
 #include "nemesis/choice.h"
 #include "nemesis/leaders/script.h"
 #include "nemesis/storm/storm.h"
@@ -31,9 +31,8 @@ class LeaderStorm : public Fault {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     const auto executor = co_await asio::this_coro::executor;
     if (context.leader_storm == nullptr) throw FaultError("this storm needs the clients of a test");
-    if (context.node_clients->nodes().size() < kFewestNodesOfStorm) {
-      throw FaultError(kTooFewForStorm);
-    }
+    co_await context.view->groups().Ask();
+    if (NodesOfStorm(context).size() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
     const std::chrono::milliseconds timeout(CountAt(parameters, "timeout-ms"));
     script_ =
         std::make_unique<LeaderScript>(context, executor, ReadLeaderStorm(parameters), timeout);

@@ -74,11 +74,17 @@ std::vector<Op> StormLoad::DeletesOfOldKeys(Random& random) const {
   return ops;
 }
 
+Node& StormLoad::EntryFor(int node) const {
+  Node* const own = context_.cluster.nodes()[node].get();
+  const std::vector<Node*>& entries = context_.node_clients->nodes();
+  return std::ranges::count(entries, own) > 0 ? *own : *entries[node % entries.size()];
+}
+
 asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose) {
   constexpr int64_t kBulkPerFinalRead = 25;
   // A leader may acknowledge a write after the election that has overwritten it.
   op.timeout = std::min<StormTime>(10 * election_, 10s).count();
-  Node& asked = *context_.cluster.nodes()[node];
+  Node& asked = EntryFor(node);
   Completion done = co_await context_.node_clients->Ask(asked, op, Recorded::kYes);
   if (done.outcome == Outcome::kFail) co_return done;
   const std::string key = op.key;
@@ -115,8 +121,8 @@ asio::awaitable<int> StormLoad::Ask(int node, std::vector<Op> ops, Purpose purpo
 
 void StormLoad::Connect(int node, int count) {
   if (work_.over() || written_.empty()) return;
-  work_.Begin(context_.node_clients->Connect(*context_.cluster.nodes()[node],
-                                             std::min(count, stage_.width), ReadOfNewest()[0]));
+  work_.Begin(context_.node_clients->Connect(EntryFor(node), std::min(count, stage_.width),
+                                             ReadOfNewest()[0]));
 }
 
 asio::awaitable<void> StormLoad::Probe(int node, std::shared_ptr<Poll> poll) {
@@ -135,7 +141,7 @@ asio::awaitable<void> StormLoad::Probe(int node, std::shared_ptr<Poll> poll) {
     done = co_await Request(node, write, Purpose::kBulk);
     own.may_write = StormClock::now() + election_ / 4;
     for (const auto& [member, state] : poll->nodes) {
-      const bool answered = done.node.empty()
+      const bool answered = done.node.empty() || done.node == EntryFor(node).name()
                                 ? member == node
                                 : done.node == context_.cluster.nodes()[member]->name();
       if (answered && done.outcome == Outcome::kOk && poll->server < 0) poll->server = member;

@@ -49,6 +49,8 @@ class StormLoad {
  private:
   struct Poll;
   struct Sample;
+  /// The node itself, or a router if it takes no requests.
+  Node& EntryFor(int node) const;
   asio::awaitable<Completion> Request(int node, Op op, Purpose purpose);
   asio::awaitable<void> Count(int node, Op op, Purpose purpose, SharedBatch batch);
   asio::awaitable<void> Probe(int node, std::shared_ptr<Poll> poll);

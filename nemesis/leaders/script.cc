@@ -15,15 +15,33 @@ namespace {
 
 using namespace std::chrono_literals;
 
-NodeGroup MembersOfStorm(const FaultContext& context) {
+NodeGroup IndexesOfMembers(const FaultContext& context, const ReplicaGroup& group) {
   NodeGroup members;
-  for (const Node* node : context.node_clients->nodes()) {
-    members.insert(NodeIndex(context.cluster, node->name()));
-  }
+  for (const std::string& name : group.members) members.insert(NodeIndex(context.cluster, name));
   return members;
 }
 
+/// A round needs a majority without the leader. Its requests go to the members themselves, or else
+/// through nodes outside the group, which no round cuts off.
+bool CanHaveRounds(const FaultContext& context, const ReplicaGroup& group) {
+  NodeSet with_clients;
+  for (const Node* node : context.node_clients->nodes()) with_clients.insert(node->name());
+  const int asked = group.Among(with_clients);
+  return MinorityOf(group.size()) > 0 && (asked == 0 || asked == group.size());
+}
+
 }  // namespace
+
+NodeGroup NodesOfStorm(const FaultContext& context) {
+  NodeGroup nodes;
+  for (const Node* node : context.node_clients->nodes()) {
+    nodes.insert(NodeIndex(context.cluster, node->name()));
+  }
+  for (const ReplicaGroup& group : context.view->groups().shape().groups) {
+    if (CanHaveRounds(context, group)) nodes.merge(IndexesOfMembers(context, group));
+  }
+  return nodes;
+}
 
 LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& executor,
                            LeaderStormPlan plan, StormTime timeout)
@@ -39,7 +57,7 @@ LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& e
                if (signs_) signs_->Restarts(node);
                steps_.push_back(words);
              }),
-      nodes_(MembersOfStorm(context)),
+      nodes_(NodesOfStorm(context)),
       file_(context.directory / kRoundsFile, std::ios::app) {
   PlayAmong(nodes_);
 }
@@ -53,16 +71,14 @@ void LeaderScript::PlayAmong(const NodeGroup& members) {
   leader_ = -1;
 }
 
-/// A round needs members that take requests, and a majority without their leader. A store that has
-/// no such group gets its rounds among all nodes.
+/// If no group can have rounds, they are played among all nodes.
 void LeaderScript::TakeNextGroup() {
   ShapeWatch& groups = context_.view->groups();
   for (size_t left = groups.shape().groups.size(); left > 0; --left) {
     groups.NextTurn("the storm of leaders");
     const ReplicaGroup& group = groups.turn();
-    NodeGroup members;
-    for (const std::string& name : group.members) members.insert(NodeIndex(context_.cluster, name));
-    if (MinorityOf(group.size()) == 0 || !std::ranges::includes(nodes_, members)) continue;
+    const NodeGroup members = IndexesOfMembers(context_, group);
+    if (!CanHaveRounds(context_, group) || !std::ranges::includes(nodes_, members)) continue;
     // The first round of a turn has no absent node, so it must not be that of a long absence.
     const int64_t length = 2 * int64_t{group.size()};
     turn_ends_ = (played_ + 1) / length * length + length - 1;
@@ -91,7 +107,6 @@ asio::awaitable<void> LeaderScript::End() {
 asio::awaitable<void> LeaderScript::PlayAll() {
   std::exception_ptr error;
   try {
-    co_await context_.view->groups().Ask();
     while (!work_.over() && !stage_.winds_down) {
       if (context_.view->groups().shape().grouped() && played_ >= turn_ends_) TakeNextGroup();
       auto next = leader_ < 0 ? Reunite() : Play();

@@ -13,13 +13,16 @@
 
 namespace cleave {
 
+/// The nodes that take requests, and the replica groups behind them.
+NodeGroup NodesOfStorm(const FaultContext& context);
+
 class LeaderScript {
  public:
   /// `timeout` is the store's election timeout; 0: it is measured on the way.
   LeaderScript(FaultContext& context, const asio::any_io_executor& executor, LeaderStormPlan plan,
                StormTime timeout);
 
-  /// The nodes that take requests. Their links must go through `links` before Begin.
+  /// The links of these nodes must go through `links` before Begin.
   const NodeGroup& nodes() const { return nodes_; }
   const std::shared_ptr<SwitchedLinks>& links() const { return links_; }
 

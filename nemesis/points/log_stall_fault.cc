@@ -145,7 +145,8 @@ class StallCourse {
   PointBook& book_;
   const Json asked_;
   const PointFault::Amend amend_;
-  const int most_at_once_ = MostStallsAtOnce(context_.StoreNodes());
+  /// A race needs a majority that goes on without the stalled nodes.
+  const int most_at_once_ = std::max(1, ShapeOfStore(context_).Tolerates());
   StallChoice choice_;
   std::string error_;
   int64_t rested_ = 0;  // when the last rest of all nodes ends

@@ -20,8 +20,6 @@ int64_t LongestStall(int64_t timeout) {
 
 }  // namespace
 
-int MostStallsAtOnce(int nodes) { return std::max(1, (nodes - 1) / 2); }
-
 StallCounts StallChoice::Passes() const {
   constexpr size_t kMostPasses = 2;
   Random random = Random::For(seed, DumpJson(taken));

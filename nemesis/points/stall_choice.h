@@ -13,9 +13,6 @@ namespace cleave {
 
 using StallCounts = std::map<std::string, int64_t>;  // by kind of line
 
-/// A race needs a majority that goes on without the stalled nodes.
-int MostStallsAtOnce(int nodes);
-
 /// All times are milliseconds. A `timeout` is how long the store takes to miss a silent node.
 struct StallChoice {
   /// How often each kind that has stalled in this run passes before it stalls again. Otherwise the

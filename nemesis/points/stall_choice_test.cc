@@ -69,11 +69,6 @@ TEST(StallChoice, EachLineOfAProcedureGetsItsTurn) {
   for (const std::string& line : procedure) EXPECT_GE(choice.taken[line], 10) << line;
 }
 
-TEST(StallChoice, AMajorityGoesOnIfThereIsOne) {
-  for (const int nodes : {1, 2, 3, 4}) EXPECT_EQ(MostStallsAtOnce(nodes), 1);
-  EXPECT_EQ(MostStallsAtOnce(5), 2);
-}
-
 TEST(StallChoice, AllNodesRestForAsLongAsEachHasStalled) {
   StallChoice choice;
   for (const int64_t rest : {0, 0, 0, 0, 1500, 0}) EXPECT_EQ(choice.RestAfter(1000, 3, 100), rest);

@@ -124,6 +124,7 @@ struct ProtocolInfo {
   std::string workload = "register";  // unless --workload names another one
   /// Slow nodes may need a snapshot, which Status() shows by "last_index" and "log_entries".
   bool sends_snapshots = false;
+  bool sharded = false;  // each node has its own keys, and so is a replica group
 };
 
 }  // namespace cleave::embedded

@@ -50,7 +50,10 @@ def collections() -> Iterator[tuple[Any, Any]]:
 
 
 def objects() -> Iterator[dict[str, Any]]:
-    times = server.admin.command("replSetGetStatus")["optimes"]
+    status = server.admin.command("replSetGetStatus")
+    if status["set"] != "cleave":
+        yield {"shard": status["set"]}
+    times = status["optimes"]
     applied = times["appliedOpTime"]["ts"]
     yield {"position": applied.time << 32 | applied.inc}
     if times["durableOpTime"]["ts"] < applied:

@@ -1,7 +1,7 @@
 """client.py SERVER INTERFACE W READ TXN_READ: a client of MongoDB.
 
 It uses the server that its own node takes for the primary, like an application on that side of a
-partition. The driver's own discovery would see both sides.
+partition. The driver's own discovery would see both sides. A router finds the primaries by itself.
 """
 import functools
 import sys
@@ -29,7 +29,8 @@ def assign(value: int) -> object:
 
 class Client:
     def __init__(self) -> None:
-        primary = server(home).admin.command("hello").get("primary")
+        hello = server(home).admin.command("hello")
+        primary = home if hello.get("msg") == "isdbgrid" else hello.get("primary")
         if not primary or not server(primary).admin.command("hello")["isWritablePrimary"]:
             raise Fail("temporarily-unavailable", "no primary")
         self.server, self.data = server(primary), server(primary).cleave.data

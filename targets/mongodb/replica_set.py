@@ -1,24 +1,38 @@
 """replica_set.py WHAT SERVER [MEMBERS ELECTION_MS]: the setup, the probes and the actions."""
 import sys
 import time
+from typing import Any
 
 import pymongo
 
-action, address = sys.argv[1:3]
-admin = pymongo.MongoClient(address, directConnection=True).admin
+
+def admin_of(address: str) -> Any:
+    return pymongo.MongoClient(address, directConnection=True,
+                               serverSelectionTimeoutMS=100_000).admin
+
+
+def initiate(name: str, members: list[str], election_ms: int, **more: Any) -> None:
+    for member in members:
+        admin_of(member).command("ping")  # All must listen.
+    admin_of(members[0]).command("replSetInitiate", {
+        "_id": name, "members": [{"_id": i, "host": host} for i, host in enumerate(members)],
+        "settings": {"electionTimeoutMillis": election_ms,
+                     "heartbeatIntervalMillis": min(election_ms // 4, 2000)}, **more})
+
+
+def await_votes(members: list[str]) -> None:
+    """A new member has no vote until the primary has seen it catch up."""
+    first = admin_of(members[0])
+    while first.command("replSetGetStatus")["votingMembersCount"] < len(members):
+        time.sleep(0.2)
 
 
 def set_up(members: list[str], election_ms: int) -> None:
-    admin.command("replSetInitiate", {
-        "_id": "cleave", "members": [{"_id": i, "host": host} for i, host in enumerate(members)],
-        "settings": {"electionTimeoutMillis": election_ms,
-                     "heartbeatIntervalMillis": min(election_ms // 4, 2000)}})
+    initiate("cleave", members, election_ms)
     database = pymongo.MongoClient(members, w=len(members), serverSelectionTimeoutMS=100_000).cleave
     database.setup.insert_one({})  # The driver retries this across an election.
     database.create_collection("data")
-    # A new member has no vote until the primary has seen it catch up.
-    while admin.command("replSetGetStatus")["votingMembersCount"] < len(members):
-        time.sleep(0.2)
+    await_votes(members)
 
 
 def probe() -> None:
@@ -27,6 +41,8 @@ def probe() -> None:
             hello = admin.command("hello")
     except pymongo.errors.PyMongoError as error:
         sys.exit(str(error)[:200])
+    if hello.get("msg") == "isdbgrid":  # a router
+        return
     if hello["isWritablePrimary"]:
         print(int.from_bytes(hello["electionId"].binary[4:], "big"))  # the term
     elif action == "leader" or not (hello["secondary"] and "primary" in hello):
@@ -48,13 +64,15 @@ def maintain() -> None:
             admin.command("fsyncUnlock")
 
 
-if action == "setup":
-    set_up(sys.argv[3].split(","), int(sys.argv[4]))
-elif action in ("ready", "leader"):
-    probe()
-else:
-    try:
-        with pymongo.timeout(15):
-            maintain()
-    except pymongo.errors.PyMongoError as error:
-        sys.exit(str(error)[:200])
+if __name__ == "__main__":
+    action, admin = sys.argv[1], admin_of(sys.argv[2])
+    if action == "setup":
+        set_up(sys.argv[3].split(","), int(sys.argv[4]))
+    elif action in ("ready", "leader"):
+        probe()
+    else:
+        try:
+            with pymongo.timeout(15):
+                maintain()
+        except pymongo.errors.PyMongoError as error:
+            sys.exit(str(error)[:200])

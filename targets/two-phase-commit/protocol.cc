@@ -11,6 +11,7 @@ embedded::ProtocolInfo Info() {
   info.name = "two-phase-commit";
   info.summary = "each key is on one node, and transactions over several nodes are atomic";
   info.workload = "append";
+  info.sharded = true;
   info.bugs = {
       {kNoDecisionLog, "the coordinator tells its decisions, but does not write them to its log"},
       {kCommitsAlone, "a node that waits too long for a decision commits by itself"},

@@ -1,7 +1,7 @@
-"""admin.py TASK IP PORT PEERS [MARK MIGRATION INTERFACE]: what the operator of a cluster does.
+"""admin.py TASK IP PORT PEERS [MARK MIGRATION INTERFACE KEY]: what the operator of a cluster does.
 
-TASK is create, reshard, finish-reshard, failover or rewrite-aof. Each waits for its result.
-The file MARK exists while a classic migration is unfinished.
+TASK is create, reshard, move-slot, finish-reshard, failover or rewrite-aof. Each waits for its
+result. The file MARK exists while a classic migration is unfinished.
 """
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 from typing import Callable
 
-from wire import TAGS, Server, ServerError
+from wire import TAGS, Server, ServerError, tag_of
 
 SLOTS, PRIMARIES = 16384, 3
 TASK, HOME, PORT, PEERS = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4].split(",")
@@ -105,17 +105,33 @@ def move_atomically(slot: int, source: str, target: str) -> bool:
     return True
 
 
+def slot_of(tag: str) -> int:
+    return binascii.crc_hqx(tag.encode(), 0) % SLOTS
+
+
 def reshard() -> None:
     """Moves a slot with data to this node's shard, or away if that has them all."""
-    unfinished, migration, interface = Path(sys.argv[5]), sys.argv[6], sys.argv[7]
-    slots = [binascii.crc_hqx(tag.encode(), 0) % SLOTS for tag in TAGS]
-    owners = {slot: owner(slot, HOME) for slot in slots[:None if interface == "register" else 1]}
+    slots = [slot_of(tag) for tag in TAGS]
+    owners = {slot: owner(slot, HOME) for slot in slots[:None if sys.argv[7] == "register" else 1]}
     target = info(HOME, "replication").get("master_host", HOME)
     if set(owners.values()) == {target}:
         primaries = {shard[2][0] for shard in at(HOME).call("CLUSTER", "SLOTS")}
         target = random.choice(sorted(primaries - {target}))
     slot = random.choice([slot for slot in owners if owners[slot] != target])
-    source = owners[slot]
+    move(slot, owners[slot], target)
+
+
+def move_slot() -> None:
+    """Moves the key's slot to this node's shard."""
+    slot = slot_of(tag_of(sys.argv[8], sys.argv[7]))
+    source, target = owner(slot, HOME), info(HOME, "replication").get("master_host", HOME)
+    if source == target:
+        sys.exit(f"{target} has slot {slot} already")
+    move(slot, source, target)
+
+
+def move(slot: int, source: str, target: str) -> None:
+    unfinished, migration = Path(sys.argv[5]), sys.argv[6]
     if owner(slot, source) != source:
         sys.exit(f"{HOME} has not heard yet that slot {slot} has left {source}")
     atomic = migration == "atomic" and move_atomically(slot, source, target)
@@ -166,6 +182,6 @@ def rewrite_aof() -> None:
 
 try:
     {"create": create, "reshard": reshard, "finish-reshard": finish_reshard, "failover": failover,
-     "rewrite-aof": rewrite_aof}[TASK]()
+     "move-slot": move_slot, "rewrite-aof": rewrite_aof}[TASK]()
 except (OSError, ServerError) as problem:
     sys.exit(f"{TASK}: {problem}")

@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import json
 import sys
-import zlib
 from typing import Any
 
 from cleave_client import Fail, serve
-from wire import TAGS, Command, Server, ServerError
+from wire import Command, Server, ServerError, tag_of
 
 HOME, PORT, INTERFACE = sys.argv[1], int(sys.argv[2]), sys.argv[3]
 MOST_REDIRECTIONS = 4
@@ -23,9 +22,7 @@ return found"""
 
 
 def name_of(key: object) -> str:
-    """The keys of a transaction must share a slot. Registers are spread over all primaries."""
-    spread = zlib.crc32(str(key).encode()) % len(TAGS) if INTERFACE == "register" else 0
-    return f"{{{TAGS[spread]}}}{key}"
+    return f"{{{tag_of(key, INTERFACE)}}}{key}"
 
 
 def decoded(answer: Any) -> Any:

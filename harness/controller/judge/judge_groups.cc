@@ -83,8 +83,8 @@ std::optional<CheckResult> JudgeGroups(const RunFacts& facts) {
     if (count == 0) spared.push_back(group.name);
     if (count > 0) attacked.push_back(group.name + " had " + CountOf(count, "turn"));
   }
-  result.reason = CountOf(shape.groups.size(), "replica group") +
-                  (learnt ? ", learnt from the disks" : "");
+  result.reason =
+      CountOf(shape.groups.size(), "replica group") + (learnt ? ", learnt from the disks" : "");
   if (!attacked.empty() && attacked.size() <= kMostNamedGroups) {
     result.reason += "; " + Join(attacked);
   }
@@ -93,8 +93,8 @@ std::optional<CheckResult> JudgeGroups(const RunFacts& facts) {
     spared.resize(kMostNamedGroups);
     spared.back() = "and " + Grouped(all - kMostNamedGroups + 1) + " more";
   }
-  result.unchecked = {{CheckEnding::kDoesNotApply, "failovers of " + Join(spared),
-                       "no fault gave them a turn"}};
+  result.unchecked = {
+      {CheckEnding::kDoesNotApply, "failovers of " + Join(spared), "no fault gave them a turn"}};
   if (spared.size() == 1) result.unchecked[0].cause = "no fault gave it a turn";
   result.reason += "; not checked: " + result.unchecked[0].Words();
   return result;

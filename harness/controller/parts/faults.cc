@@ -137,10 +137,13 @@ void SetUpActions(const LiveRun& run) {
   run.setup.parts.push_back(PartOf({.after_faults = hold_actions, .hurry = hurry}));
   if (std::ranges::none_of(run.actions.actions, IsMove)) return;
   const auto note_key = [&run](const Event& event) {
-    if (event.type != EventType::kInvoke || event.key.is_null()) return;
+    static const Json::json_pointer kFirstKey("/0/1");
     ShardMover* const mover = MoverOf(run.setup.target);
-    if (mover == nullptr) return;
-    mover->key_in_use = event.key.is_string() ? event.key.get<std::string>() : DumpJson(event.key);
+    if (event.type != EventType::kInvoke || mover == nullptr) return;
+    const bool has_steps = event.f == "txn" && event.value.contains(kFirstKey);
+    const Json& key = has_steps ? event.value.at(kFirstKey) : event.key;
+    if (key.is_null()) return;
+    mover->key_in_use = key.is_string() ? key.get<std::string>() : DumpJson(key);
   };
   run.setup.parts.push_back(PartOf({.take = note_key}));
 }

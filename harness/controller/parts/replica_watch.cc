@@ -8,6 +8,7 @@
 #include "harness/controller/judge/rule_check.h"
 #include "harness/controller/judge/term_check.h"
 #include "harness/controller/parts/parts.h"
+#include "harness/run/live/replica_nodes.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/server_logs.h"
@@ -42,6 +43,8 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   asio::awaitable<void> BeforeClients() override {
     setup_.target.ReportTermsTo(recorder_);
     if (sources_.empty()) co_return;
+    const GroupTeller* const groups = setup_.target.group_teller();
+    if (groups != nullptr && groups->ListsMembers()) co_await setup_.view->groups().Ask();
     file_.open(setup_.directory.path() / kFactsFile);
     for (const FactSource& source : sources_) {
       if (!source.rules.Names().empty()) WriteForRules(LineOfRules(source.field, source.rules));
@@ -49,7 +52,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     const auto executor = co_await asio::this_coro::executor;
     for (const FactSource& source : sources_) {
       if (source.ask.empty()) continue;
-      for (Node* node : NodesWithClients(setup_)) {
+      for (Node* node : ReplicaNodes(setup_, NodesWithClients(setup_))) {
         Spawn(executor, "the watch of a replica", KeepAsking(shared_from_this(), *node, source));
       }
     }
@@ -91,7 +94,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
   asio::awaitable<void> AtRest(const LastPhase&, Rest rest, TestOutcome*) override {
     if (rest != kBeforeLastWrites) co_return;
     for (const FactSource& source : sources_) {
-      for (Node* node : NodesWithClients(setup_)) {
+      for (Node* node : ReplicaNodes(setup_, NodesWithClients(setup_))) {
         if (source.ask.empty() || !paces_.at(&source).Asks(node->name())) continue;
         if (node->Running()) co_await Ask(*node, source);
       }
@@ -215,11 +218,19 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     if (FactLeaders* leaders = teller_->leaders()) leaders->Forget(node.name());
   }
 
+  /// Facts that name no group are about that of their node, because each group has its own terms.
+  std::string OnlyGroupOf(const Node& node) const {
+    const StoreShape shape = ListedShape(setup_);
+    const ReplicaGroup* const group = shape.GroupWith({node.name()});
+    return group == nullptr ? "" : group->name;
+  }
+
   /// `may_be_late`: a line of the last life may arrive in this one.
-  void Record(const Node& node, const ToldFacts& told, bool may_be_late) {
+  void Record(const Node& node, ToldFacts told, bool may_be_late) {
     RecordState(node, told, may_be_late);
     if (told.empty()) return;
     if (FactLeaders* leaders = teller_->leaders()) leaders->Take(told);
+    if (told.stream.group.empty()) told.stream.group = OnlyGroupOf(node);
     const bool sure = told.term && !(told.delayed && told.term_inferred);
     // The only node needs no vote, so it may lead before its term is on the disk.
     if (sure && setup_.cluster.nodes().size() > 1) {

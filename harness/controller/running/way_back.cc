@@ -13,6 +13,8 @@
 #include "nemesis/majority.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "targets/common/described_targets.h"
+#include "targets/common/user/description.h"
 
 namespace cleave {
 namespace {
@@ -28,12 +30,26 @@ bool Concerns(const FaultRisk& risk, const FaultInfo& fault) {
   return std::ranges::count(MechanismsOnMachines(fault), risk.faults) > 0;
 }
 
+/// Until the run has asked the probe for the groups, any two nodes may be the majority of one.
+int ToleratedBeforeRun(const Plan& plan) {
+  const TargetInfo& target = *plan.target;
+  DescribedGroups groups;
+  if (!target.file.empty() && target.steps.empty()) {
+    const std::string& word = plan.options.target;
+    const std::string file = IsTargetFile(word) ? word : target.file.string();
+    groups = ReadUserDescription(file, plan.options.target_flags).groups;
+  }
+  if (groups.fixed.empty() && groups.ask.empty()) return MinorityOf(plan.options.nodes);
+  return StoreShape{groups.fixed}.Tolerates();
+}
+
 /// Whether the user has asked for this fault on a majority, by a shape, a schedule or a sequence.
 bool AsksForMajority(const Plan& plan, const std::string& fault,
                      const std::vector<std::string>& ending) {
   const TestOptions& options = plan.options;
   if (options.nodes == 1) return true;
-  if (SchedulesMajority(plan.schedule, options.nodes, fault, ending)) return true;
+  const int tolerated = ToleratedBeforeRun(plan);
+  if (SchedulesMajority(plan.schedule, options.nodes, tolerated, fault, ending)) return true;
   for (const std::string& word : options.nemesis) {
     if (RequestedFault(word).fault == fault && NamesMajority(word, options.nodes)) return true;
   }

@@ -15,8 +15,8 @@
 #include "harness/run/audit/replicas.h"
 #include "harness/run/audit/restart_at_rest.h"
 #include "harness/run/audit/waking_write.h"
+#include "harness/run/live/replica_nodes.h"
 #include "harness/run/logins/secrets.h"
-#include "harness/run/nodes/nodes.h"
 
 namespace cleave {
 namespace {
@@ -166,7 +166,7 @@ class StepsOnStore : public AuditSteps {
       if (dumps_.contains(node.name())) answer.kind = AuditAnswer::kFailed;
       failures[node.name()] = answer;
     };
-    co_await ForEachNode(setup_.cluster, ask);
+    co_await ForAllButRouters(setup_, ask);
     left_out_.TakeTransient(dumps);
     NoteUnchecked(restarted ? "the restart" : "the data", failures);
     co_return dumps;
@@ -287,7 +287,7 @@ class StepsOnStore : public AuditSteps {
       const AuditAnswer answer = co_await Ask(plan_.integrity, node, nullptr);
       answers[node.name()] = answer;
     };
-    co_await ForEachNode(setup_.cluster, ask);
+    co_await ForAllButRouters(setup_, ask);
     std::vector<std::string> sound;
     for (const auto& [node, answer] : std::exchange(answers, {})) {
       if (answer.kind == AuditAnswer::kDone) {

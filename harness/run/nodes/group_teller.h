@@ -18,6 +18,9 @@ class GroupTeller {
   /// none. Silent nodes are no error: their groups keep their members, and have no leader.
   virtual asio::awaitable<std::vector<ReplicaGroup>> Groups() = 0;
 
+  /// Whether the members are listed, and not just those that were heard of.
+  virtual bool ListsMembers() const { return true; }
+
   ShardMover* mover = nullptr;  // if Cleave can tell the target what to move between the groups
 };
 

@@ -38,6 +38,14 @@ class Storms(GroupCase):
         said = self.cut_in_rounds(1, store, "--recovery-time", "6s")
         self.assertRegex(said, r"n[45] and n6 were a connected majority of 1, and served only some")
 
+    def test_a_group_behind_a_router_gets_its_rounds(self):
+        store = self.sharded("9001,9002,9003", when={"topology=routed": {
+            "ports": {"port": [9001, 9002, 9003, 9004]}, "roles": {"member": 3, "router": 1},
+            "serves": "router", "groups": [{"name": "a", "members": ["n1", "n2", "n3"]}]}},
+            settings={"topology": ["plain", "routed"]})
+        self.cut_in_rounds(0, store, "--topology", "routed", "--rounds", "3")
+        self.assertEqual(self.evidence()["rounds-by-group"], {"a": 3})
+
     def test_a_store_is_not_blamed_for_the_slow_links_of_the_storm(self):
         # The links are slower than the store's deadline. This seed draws them for an early round.
         storm = {"shape": "leaders", "seed": 1617625610, "timeout-ms": 4000, "without": ONLY_CUTS}
@@ -58,6 +66,19 @@ class Faults(GroupCase):
         self.assertIn("rto-exceeded", said)
         self.assertIn("no write to some keys", said)
         self.assertEqual(self.values("guessed-leader"), [])
+
+    def test_the_leaders_of_two_listed_groups_may_have_the_same_term(self):
+        facts = [{"ask": ["printf", "role=leader\\nterm=1\\n"]}]
+        groups = [{"name": "a", "members": ["n1"]}, {"name": "b", "members": ["n2"]}]
+        store = self.sharded("9001/9002", groups=groups, facts=facts)
+        said = self.run_store(0, store, "--nemesis", "none", "--ops", "50")
+        self.assertIn("one leader in each of 2 observed terms", said)
+
+    def test_each_node_of_two_phase_commit_is_a_group(self):
+        self.cleave(0, "test", "two-phase-commit", "--nodes", "3", "--nemesis", "none",
+                    "--ops", "200")
+        self.assertEqual([group["members"] for group in self.check("groups")["data"]["groups"]],
+                         [["n1"], ["n2"], ["n3"]])
 
     def test_the_operation_gets_its_parties_and_a_strike_follows_the_second_move(self):
         move = ["sh", "-c", "sleep 0.2; echo {from} {to} {to_node} {key}"]

@@ -132,7 +132,8 @@ TEST_P(ShippedEndToEnd, IsInstalledAndValid) {
 
 std::vector<std::string> ShippedStores() {
   std::vector<std::string> tests = {"nats --workload set", "nats --workload queue",
-                                    "mongodb --workload append", "mongodb --workload set"};
+                                    "mongodb --workload append", "mongodb --workload set",
+                                    "mongodb --topology sharded --workload append"};
   for (const TargetInfo& target : Targets()) {
     if (target.make && target.steps.empty() && !target.connect.only) tests.push_back(target.name);
   }

@@ -18,8 +18,8 @@ ReplicaGroup ReadFixedGroup(const JsonReader& in, int nodes) {
   in.RequireKeys({"name", "members"}, {"name", "members"});
   ReplicaGroup group = {in.Text("name"), {}};
   const Json& members = At(in.json(), "members");
-  const std::string what = R"(a list of different nodes, from "n1" to "n)" +
-                           std::to_string(nodes) + '"';
+  const std::string what =
+      R"(a list of different nodes, from "n1" to "n)" + std::to_string(nodes) + '"';
   static const RE2 kNode("n([1-9][0-9]*)");
   for (const std::string& node : in.Words("members", what, members)) {
     int id = 0;

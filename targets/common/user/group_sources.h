@@ -36,6 +36,10 @@ class GroupSources : public GroupTeller {
     co_return groups;
   }
 
+  bool ListsMembers() const override {
+    return !file_.groups.fixed.empty() || !file_.groups.ask.empty();
+  }
+
   /// For callers that know only one leader.
   asio::awaitable<std::optional<std::string>> FirstLeader() {
     const std::vector<ReplicaGroup> groups = co_await Groups();

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <stdexcept>
 
+#include "harness/run/nodes/group_teller.h"
 #include "harness/run/nodes/nodes.h"
 #include "targets/common/access_by_url.h"
 #include "targets/common/node_programs.h"
@@ -58,7 +59,7 @@ asio::awaitable<std::optional<Json>> Get(std::string address, std::string path,
   co_return answer;
 }
 
-class Embedded : public Target {
+class Embedded : public Target, public GroupTeller {
  public:
   Embedded(const embedded::ProtocolInfo& protocol, const TargetOptions& options)
       : protocol_(protocol), options_(options) {}
@@ -69,6 +70,7 @@ class Embedded : public Target {
     server_ = FindServer();
     for (const auto& node : cluster.nodes()) {
       addresses_.push_back(node->address());
+      names_.insert(node->name());
       if (!members_.empty()) members_ += ',';
       members_ += node->name() + "=" + Endpoint(node->address(), kPeerPort);
     }
@@ -150,6 +152,13 @@ class Embedded : public Target {
     co_return leader;
   }
 
+  GroupTeller* group_teller() override { return protocol_.sharded ? this : nullptr; }
+  asio::awaitable<std::vector<ReplicaGroup>> Groups() override {
+    std::vector<ReplicaGroup> groups;
+    for (const std::string& node : names_) groups.push_back({node, {node}});
+    co_return groups;
+  }
+
   asio::awaitable<std::vector<std::string>> NeedSnapshot() override {
     const std::vector<Json> statuses = co_await Statuses();
     co_return NodesThatNeedASnapshot(statuses, addresses_.size());
@@ -195,6 +204,7 @@ class Embedded : public Target {
   TargetOptions options_;
   std::filesystem::path server_;
   std::vector<std::string> addresses_;
+  NodeSet names_;
   std::string members_;  // --cluster
   int opened_ = 0;
   std::shared_ptr<OpenSegments> segments_ = std::make_shared<OpenSegments>();
