@@ -16,6 +16,11 @@ from scripted_test import ROOT, main, needs_namespaces, run  # noqa: E402
 
 CLEAVE = Path(sys.argv.pop(1)).absolute()
 SCHEMA = Draft7Validator(json.loads((ROOT / "targets/schemas/result.schema.json").read_text()))
+# Users' scripts must accept further keys, but this release must describe all of its own.
+OF_RUN = Draft7Validator(json.loads(
+    (ROOT / "targets/schemas/run-results.schema.json").read_text(),
+    object_hook=lambda part: {"additionalProperties": False, **part} if "properties" in part
+    else part))
 BRIEF = ["--nodes", 1, "--nemesis", "none", "--rate", 200, "--ops", 100]
 # The limit holds only inside the new user namespace.
 NO_NAMESPACES = ["unshare", "-r", "sh", "-c",
@@ -62,6 +67,8 @@ class Result(unittest.TestCase):
         self.assertEqual(valid["anomalies"], [])
         bug = ["raft", "--bug", "lost-update-cas", "--nodes", 3]
         failed = self.expect("invalid", 1, "test", *bug, "--nemesis", "none")
+        for result in valid, failed:
+            OF_RUN.validate(json.loads(Path(result["directory"], "results.json").read_text()))
         again = self.expect("invalid", 1, "replay", failed["directory"], "--runs", 2)
         found = self.expect("invalid", 1, "explore", *bug, "--first", "--no-shrink",
                             "--workload", "register", "--jobs", 1)
