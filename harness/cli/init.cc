@@ -54,13 +54,13 @@ const std::vector<ClientLanguage>& ClientLanguages() {
        {{"src/main.rs", "client.rs"},
         {"Cargo.toml", "Cargo.toml"},
         {"src/cleave_client.rs", "../cleave_client.rs"}}},
-      // A client waits most of its time, so these options trade its top speed for a quick start.
       {"java",
-       R"("java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xlog:disable",
+       R"("java", "@{dir}/cleave/lean.options",
              "-cp", "{dir}/classes:{dir}/lib/*", "cleave.CleaveClient", "Client")",
        "javac -cp 'lib/*' -d classes *.java cleave/*.java",
        {{"Client.java", "client.java"},
         {"cleave/CleaveClient.java", "../cleave_client.java"},
+        {"cleave/lean.options", "../lean.options"},
         {"cleave/Json.java", "../cleave_json.java"}}}};
   return languages;
 }

@@ -25,6 +25,7 @@ void AddInstall(CLI::App& app, Action* action) {
       "~/.cache/cleave/programs. `cleave test --bin DIR` takes any other build.\n"
       "A named release is only unpacked, into ~/.cache/cleave/releases, and needs no root.\n"
       "`cleave test --release VERSION` runs it.\n"
+      "A target file with \"maven\" gets its releases through your mvn and its settings.\n"
       "If a JSON file describes the target, its \"install\" command runs too, unless\n"
       "its \"check\" succeeds already. When the check still fails, its \"hint\" says what to do.\n"
       "With CLEAVE_NO_INSTALL=1 it only says what is missing.\n"

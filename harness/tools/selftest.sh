@@ -25,6 +25,7 @@ rustfmt:lints them
 librust-serde-json-dev:their JSON
 libgoogle-glog-dev:builds a program whose crash must be named
 default-jdk-headless:builds another one, and the clients in Java
+maven:fetches releases in a test
 junit5:runs the example for JUnit
 memcached:a real store in the tests
 slapd:a shipped target

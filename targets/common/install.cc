@@ -17,6 +17,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "targets/common/cache.h"
+#include "targets/releases/maven.h"
 #include "targets/releases/releases.h"
 
 namespace cleave {
@@ -180,6 +181,28 @@ int InstallFromSystemOrConda(const TargetInfo& target) {
   return 0;
 }
 
+/// The release comes last, because its training needs all that a test needs.
+int InstallWithMaven(const TargetInfo& target, const MavenRecipe& maven,
+                     const std::string& version) {
+  const std::string folder = ReleaseFolder(target, version);
+  if (!target.packages.empty() && InstallPackages(target) != 0) return kFailed;
+  if (OnlyReports()) {
+    if (maven.IsBuilt(version)) return 0;
+    std::cerr << "cleave: missing " << maven.store << " " << version << " in " << folder << "\n";
+    return kFailed;
+  }
+  if (!FindsItsPrograms(target)) {
+    for (const CondaPackages& conda : target.conda) {
+      if (InstallFromConda(conda) != 0) return kFailed;
+    }
+    if (RunInstallCommands(target) != 0) return kFailed;
+  }
+  if (Run(maven.BuildCommand(version), false) != 0) return kFailed;
+  if (version == maven.release) target.require_installed();
+  std::cerr << "cleave: " << maven.store << " " << version << " is in " << folder << "/bin\n";
+  return 0;
+}
+
 }  // namespace
 
 int InstallPackages(const TargetInfo& target, const std::filesystem::path& policy) {
@@ -228,6 +251,7 @@ int RunInstallCommands(const TargetInfo& target) {
 }
 
 int InstallTarget(const TargetInfo& target) {
+  if (const auto maven = MavenOf(target)) return InstallWithMaven(target, *maven, maven->release);
   int exit_code = target.conda.empty() ? InstallPackages(target) : InstallFromSystemOrConda(target);
   if (exit_code != 0 || !target.require_installed) return exit_code;
   if (!FindsItsPrograms(target)) {
@@ -240,6 +264,7 @@ int InstallTarget(const TargetInfo& target) {
 }
 
 int InstallRelease(const TargetInfo& target, const std::string& version) {
+  if (const auto maven = MavenOf(target)) return InstallWithMaven(target, *maven, version);
   const std::filesystem::path folder = ReleaseFolder(target, version);
   const ReleaseSources& sources = target.releases;
   if (ReleaseOrigin(target, version).empty()) {

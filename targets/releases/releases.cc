@@ -1,4 +1,4 @@
-// See releases.h. fetch.sh fills the folders.
+// See releases.h. fetch.sh and maven.sh fill the folders.
 #include "targets/releases/releases.h"
 
 #include <re2/re2.h>
@@ -11,6 +11,7 @@
 #include "targets/common/cache.h"
 #include "targets/common/programs.h"
 #include "targets/registry.h"
+#include "targets/releases/maven.h"
 
 namespace cleave {
 
@@ -36,13 +37,26 @@ std::filesystem::path ReleaseFolder(const TargetInfo& target, const std::string&
         "target " + target.name + " has no --release" +
         (target.file.empty() ? "" : ": " + target.file.string() + " needs \"releases\" for that"));
   }
-  static const RE2 kVersion("[0-9][0-9A-Za-z._~]{0,40}");
-  if (!RE2::FullMatch(version, kVersion)) {
+  return ReleaseFolder(target.releases.store, version);
+}
+
+bool IsReleaseVersion(const std::string& text) {
+  static const RE2 kVersion("[0-9][0-9A-Za-z._~-]{0,40}");
+  return RE2::FullMatch(text, kVersion);
+}
+
+std::string NameForInstall(const std::string& name, const std::filesystem::path& file) {
+  const TargetInfo* const named = FindTarget(name);
+  return file.empty() || (named != nullptr && named->file == file) ? name : file.string();
+}
+
+std::filesystem::path ReleaseFolder(const std::string& store, const std::string& version) {
+  if (!IsReleaseVersion(version)) {
     throw UsageError("--release takes a version such as 3.4.16, not '" + version + "'");
   }
   const std::filesystem::path releases = CachePath("releases");
   if (releases.empty()) throw std::runtime_error("there is no cache folder: set XDG_CACHE_HOME");
-  return releases / target.releases.store / version;
+  return releases / store / version;
 }
 
 std::string ReleaseOrigin(const TargetInfo& target, const std::string& version) {
@@ -73,11 +87,10 @@ std::map<std::string, std::string> WithReleaseFolder(const TargetInfo& target,
                                                      std::map<std::string, std::string> flags) {
   const std::string version = ReleaseIn(target, flags);
   if (version.empty()) return flags;
+  if (const auto maven = MavenOf(target)) maven->RequireBuilt(version);
   if (ReleaseOrigin(target, version).empty()) {
-    const TargetInfo* const named = FindTarget(target.name);
-    const bool shipped = target.file.empty() || (named != nullptr && named->file == target.file);
     throw NotInstalled(target.releases.store + " " + version,
-                       (shipped ? target.name : target.file.string()) + " --release " + version);
+                       NameForInstall(target.name, target.file) + " --release " + version);
   }
   flags["bin"] = ReleaseFolder(target, version) / "bin";
   return flags;

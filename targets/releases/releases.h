@@ -18,6 +18,11 @@ std::string ReleaseIn(const TargetInfo& target, const std::map<std::string, std:
 /// Where the release lies once it is fetched. Its programs are in bin/. Throws UsageError if the
 /// target has no releases, or if the text is no version.
 std::filesystem::path ReleaseFolder(const TargetInfo& target, const std::string& version);
+std::filesystem::path ReleaseFolder(const std::string& store, const std::string& version);
+bool IsReleaseVersion(const std::string& text);
+
+/// The argument of `cleave install`: the name of a shipped target, or else its file.
+std::string NameForInstall(const std::string& name, const std::filesystem::path& file);
 
 /// Where a fetched release came from, in one line; "" if it was not fetched.
 std::string ReleaseOrigin(const TargetInfo& target, const std::string& version);

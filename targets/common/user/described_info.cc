@@ -10,6 +10,7 @@
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/user_target.h"
+#include "targets/releases/maven.h"
 #include "targets/releases/releases.h"
 
 namespace cleave {
@@ -58,7 +59,8 @@ TargetInfo UserTarget(const std::filesystem::path& file,
   info.console = ReadConsole(in, *description);
   info.storms = ReadStorms(in, *description);
   AddBinFlag(&info, true);
-  AddReleaseFlag(&info, ReadReleaseSources(in, info.name));
+  const bool from_maven = ReadMaven(file, description->json).has_value();
+  AddReleaseFlag(&info, from_maven ? ReleaseSources{info.name} : ReadReleaseSources(in, info.name));
   info.packages = description->packages;
   if (!description->install.empty())
     info.install = {{description->install, description->file.parent_path(), info.name}};

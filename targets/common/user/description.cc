@@ -386,6 +386,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "serves", "ports", "peers", "settings", "environment", "log", "stop", "not_root", "leader",
       "check", "hint", "version", "setup", "up", "probe_timeout", "conda", "survives", "avoid",
       "variants", "packages", "install", "replace", "exits", "failures", "cleanup", "releases",
+      "maven",
       "api", "rare_variants", "files", "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",

@@ -31,6 +31,8 @@
 #include "targets/common/user/requests/table_client.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/server_start.h"
+#include "targets/releases/maven.h"
+#include "targets/releases/releases.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -82,10 +84,14 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
        std::vector<Placeholders> connected = {})
       : description_(std::move(description)),
         connected_(std::move(connected)),
-        environment_(DescribedEnvironment(description_->environment, description_->name,
-                                          BinFolder(options, description_->settings))),
-        commands_(description_->file, environment_, description_->hint),
-        bin_(BinFolder(options, description_->settings)) {
+        default_release_(BinFolder(options, description_->settings).empty()
+                             ? ReadMaven(description_->file, description_->json)
+                             : std::nullopt),
+        bin_(default_release_
+                 ? (ReleaseFolder(description_->name, default_release_->release) / "bin").string()
+                 : BinFolder(options, description_->settings)),
+        environment_(DescribedEnvironment(description_->environment, description_->name, bin_)),
+        commands_(description_->file, environment_, description_->hint) {
     common_ = CommonValues(*description_, options);
     AddSecretSettings();
     if (const auto& files = description_->private_files) {
@@ -136,6 +142,7 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
 
   /// Throws with the file's hint if a program is missing or "check" fails.
   asio::awaitable<void> RequireInstallation(std::vector<NodePlace> places) {
+    if (default_release_) default_release_->RequireBuilt(default_release_->release);
     places_ = places;
     for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(i);
     if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
@@ -444,9 +451,10 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
   const std::shared_ptr<const UserDescription> description_;
   std::vector<NodePlace> places_;
   std::vector<Placeholders> connected_;  // see MakeDescribedStore
+  const std::optional<MavenRecipe> default_release_;  // without --release and --bin
+  const std::string bin_;
   const std::map<std::string, std::string> environment_;
   DescribedCommands commands_;
-  const std::string bin_;
   UserClients clients_;
   std::optional<BorrowedClients> borrowed_;
   std::map<std::string, TableClients> tables_;  // by data type
