@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <fstream>
 #include <future>
 
 namespace cleave {
@@ -43,8 +44,32 @@ ScopedFd FilterSocketCalls() {
       what)));
 }
 
+/// A new thread inherits its creator's name, which thus marks all threads of a client's driver.
+/// Runtimes rename their threads with prctl, so that call does nothing. Modules write to /proc.
+void KeepThreadNames() {
+  sock_filter rules[] = {
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, kDivertedArchitecture, 0, 5),
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_prctl, 0, 3),
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PR_SET_NAME, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO),  // with 0, which is success
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+  };
+  const sock_fprog program = {static_cast<uint16_t>(std::size(rules)), rules};
+  Checked(syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &program), "seccomp");
+}
+
 std::string CallersFile(const seccomp_notif& call, const std::string& name) {
   return "/proc/" + std::to_string(call.pid) + "/" + name;
+}
+
+std::optional<std::string> NodeOfCaller(const seccomp_notif& call) {
+  std::string name;
+  std::getline(std::ifstream(CallersFile(call, "comm")), name);
+  if (!name.starts_with(kClientThreadPrefix)) return std::nullopt;
+  return name.substr(kClientThreadPrefix.size());
 }
 
 /// 0 if there is no socket.
@@ -55,9 +80,10 @@ ino_t SocketInode(const std::string& path) {
 
 }  // namespace
 
-DivertedPrograms::DivertedPrograms(ClientLink* link)
-    : link_(link), stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
+DivertedPrograms::DivertedPrograms(ClientRelay* relay, std::optional<std::string> node)
+    : relay_(relay), node_(std::move(node)), stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
   Start([this] { calls_ = FilterSocketCalls(); });
+  if (!node_) Start(KeepThreadNames);
   server_ = std::thread([this] { Serve(); });
 }
 
@@ -123,13 +149,16 @@ std::optional<int> DivertedPrograms::Connect(const seccomp_notif& call) {
   sockaddr_storage address = {};
   const auto size = static_cast<socklen_t>(call.data.args[2]);
   if (!lent || call.data.nr != SYS_connect || size > sizeof address) return {};
+  const std::optional<std::string> node = node_ ? node_ : NodeOfCaller(call);
+  if (!node) return {};
   const ScopedFd memory(open(CallersFile(call, "mem").c_str(), O_RDONLY | O_CLOEXEC));
   const ssize_t got = pread(memory.get(), &address, size, static_cast<off_t>(call.data.args[1]));
   // After a signal the caller may have gone on, and its memory may hold something else.
   if (got != ssize_t{size} || ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &call.id) < 0) {
     return {};
   }
-  return link_->Connect(lent.mapped().socket.get(), reinterpret_cast<sockaddr*>(&address), size);
+  return relay_->Connect(*node, lent.mapped().socket.get(), reinterpret_cast<sockaddr*>(&address),
+                         size);
 }
 
 }  // namespace cleave

@@ -12,13 +12,15 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/client_link.h"
+#include "nemesis/clients/client_relay.h"
 
 namespace cleave {
 
 class DivertedPrograms {
  public:
-  /// Throws if this machine forbids the filter. `link` must outlive this object.
-  explicit DivertedPrograms(ClientLink* link);
+  /// Throws if this machine forbids the filter. `relay` must outlive this object. Without a `node`,
+  /// the name of the connecting thread tells it: see kClientThreadPrefix.
+  DivertedPrograms(ClientRelay* relay, std::optional<std::string> node);
   ~DivertedPrograms();
 
   /// Calls `start` on a thread that has the filter, which its children inherit.
@@ -34,7 +36,8 @@ class DivertedPrograms {
   bool Lend(const seccomp_notif& call);
   std::optional<int> Connect(const seccomp_notif& call);
 
-  ClientLink* const link_;
+  ClientRelay* const relay_;
+  const std::optional<std::string> node_;
   asio::thread_pool starter_{1};
   ScopedFd calls_, stop_;
   std::map<ino_t, Lent> lent_;  // sockets that the programs have not connected yet

@@ -17,20 +17,25 @@ import java.lang.reflect.Method;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -133,24 +138,89 @@ public final class CleaveClient {
    * on goes to standard error.
    */
   public static void serve(Callable<? extends Connection> connect) {
+    CleaveClient client = new CleaveClient(connect);
+    readLines(line -> {
+      if (!line.startsWith("{")) {
+        throw new IllegalStateException("with \"shared_client\", call serveAll, and not serve");
+      }
+          client.respond("", (Map<?, ?>) Json.parse(line));
+    });
+  }
+
+  /** Connects one client. It gets the words of "shared_client" for its node. */
+  public interface Connector {
+    Connection connect(List<String> words) throws Exception;
+  }
+
+  /**
+   * Like serve, but for all clients at once. Client faults reach the sockets of the threads that a
+   * Connection starts, so Connections must not share a driver's threads.
+   */
+  public static void serveAll(Connector connector) {
+    Map<String, BlockingQueue<Map<?, ?>>> clients = new HashMap<>();
+    readLines(line -> {
+      if (line.startsWith("{")) {
+        throw new IllegalStateException("serveAll needs \"shared_client\" in the target file");
+      }
+      String prefix = line.substring(0, line.indexOf(' ') + 1);
+          Map<?, ?> message = (Map<?, ?>) Json.parse(line.substring(prefix.length()));
+          if (message.get("open") instanceof List<?> given) {
+            List<String> words = given.stream().map(Object::toString).toList();
+            CleaveClient client = new CleaveClient(() -> connector.connect(words));
+            BlockingQueue<Map<?, ?>> inbox = new LinkedBlockingQueue<>();
+            clients.put(prefix, inbox);
+            String name = (String) message.get("thread");
+            new Thread(() -> client.serveOne(prefix, name, inbox)).start();
+          } else if (message.containsKey("close")) {
+            clients.remove(prefix).add(message);
+          } else {
+            clients.get(prefix).add(message);
+          }
+    });
+  }
+
+  private void serveOne(String prefix, String thread, BlockingQueue<Map<?, ?>> inbox) {
+    try {
+      Path name = Path.of("/proc/thread-self/comm");
+      if (Files.exists(name)) {
+        Files.writeString(name, thread);
+      }
+      for (Map<?, ?> next = inbox.take(); !next.containsKey("close"); next = inbox.take()) {
+        respond(prefix, next);
+      }
+      dropConnection(); // Idle workers end by themselves.
+    } catch (IOException | InterruptedException | RuntimeException | Error mistake) {
+      exitFor(mistake);
+    }
+  }
+
+  private interface LineHandler {
+    void take(String line) throws IOException, InterruptedException;
+  }
+
+  private static void readLines(LineHandler handler) {
     try {
       reserveOutput();
-      CleaveClient client = new CleaveClient(connect);
       BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = requests.readLine(); line != null; line = requests.readLine()) {
-        Map<?, ?> request = (Map<?, ?>) Json.parse(line);
-        double nanos = ((Number) request.get("timeout_ms")).doubleValue() * 1e6 * SHARE_OF_TIMEOUT;
-        String key = request.get("key") == null ? "" : request.get("key").toString();
-        long deadline = System.nanoTime() + (long) nanos;
-        Map<String, Object> response = new LinkedHashMap<>(Map.of("id", request.get("id")));
-        response.putAll(
-            client.answer(new Op((String) request.get("f"), key, request.get("value"), deadline)));
-        responses.write((Json.write(response) + "\n").getBytes(UTF_8));
+        handler.take(line);
       }
     } catch (IOException | InterruptedException | RuntimeException | Error mistake) {
       exitFor(mistake);
     }
     Runtime.getRuntime().halt(0); // The threads and hooks of a driver may never end.
+  }
+
+  private void respond(String prefix, Map<?, ?> request) throws IOException, InterruptedException {
+    double nanos = ((Number) request.get("timeout_ms")).doubleValue() * 1e6 * SHARE_OF_TIMEOUT;
+    String key = request.get("key") == null ? "" : request.get("key").toString();
+    long deadline = System.nanoTime() + (long) nanos;
+    Map<String, Object> response = new LinkedHashMap<>(Map.of("id", request.get("id")));
+    response.putAll(answer(new Op((String) request.get("f"), key, request.get("value"), deadline)));
+    byte[] line = (prefix + Json.write(response) + "\n").getBytes(UTF_8);
+    synchronized (CleaveClient.class) {
+      responses.write(line);
+    }
   }
 
   private static void exitFor(Throwable mistake) {

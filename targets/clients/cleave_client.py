@@ -11,8 +11,9 @@ import json
 import os
 import signal
 import sys
+import threading
 import time
-from typing import Any, Callable, Mapping, TextIO
+from typing import Any, Callable, Iterable, Mapping, TextIO
 
 # Cleave replaces a client that answers late, so the answer must leave before the time is over.
 _SHARE_OF_TIMEOUT = 0.85
@@ -23,6 +24,14 @@ _OWN_FUNCTIONS = "CLEAVE_OWN_FUNCTIONS" in os.environ
 # Mistakes in the client end it. Cleave then shows their traceback instead of blaming the store.
 _MISTAKES = (AttributeError, ImportError, NameError, TypeError)
 
+
+class _State(threading.local):
+    end: float | None = None  # of the operation, under `serve_all`
+    news: Any = None  # a queue to the thread that waits for this one, under `serve_all`
+    loop: Any = None
+
+
+state = _State()
 _armed = False
 _end = 0.0
 _logged: set[type] = set()
@@ -43,11 +52,14 @@ class Deadline(BaseException):
 
 def seconds_left() -> float:
     """The time until the current operation is interrupted."""
-    return max(0.0, _end - time.monotonic())
+    return max(0.0, (state.end or _end) - time.monotonic())
 
 
 def interrupt_in(seconds: float) -> None:
     """Gives the operation's next step only this long, within the time that is left."""
+    if state.news:
+        state.news.put(("limit", time.monotonic() + min(seconds, seconds_left())))
+        return
     # The alarm repeats, because a driver may wait again while it cleans up.
     signal.setitimer(signal.ITIMER_REAL, max(min(seconds, seconds_left()), 0.001), 0.05)
 
@@ -69,10 +81,10 @@ def _within(seconds: float, call: Callable[[], Any]) -> Any:
         signal.setitimer(signal.ITIMER_REAL, 0)
 
 
-@functools.lru_cache(maxsize=None)
 def _event_loop() -> Any:
     import asyncio  # Most clients need not pay for this import.
-    return asyncio.new_event_loop()
+    state.loop = state.loop or asyncio.new_event_loop()
+    return state.loop
 
 
 def awaited(result: Any) -> Any:
@@ -132,12 +144,28 @@ def serve(connect: Callable[[], Any], definite: Mapping[type, str] | None = None
     `close()` and `served_by`. All may be async. `definite` has the error codes of the exceptions
     after which an operation certainly did not happen.
     """
-    def outcome(error: BaseException, sent: bool) -> dict[str, Any]:
-        if isinstance(error, _MISTAKES) and seconds_left() > 0:
-            raise error
-        return outcome_of(error, sent, definite or {})
+    answer_requests(sys.stdin, reserve_output(), connect, _invoke,
+                    functools.partial(_outcome, definite or {}))
 
-    answer_requests(sys.stdin, reserve_output(), connect, _invoke, outcome)
+
+def serve_all(connect: Callable[[list[str]], Any],
+              definite: Mapping[type, str] | None = None) -> None:
+    """Like `serve`, but for all clients at once. `connect` gets the words of "shared_client"."""
+    import cleave_shared  # Most clients need not pay for this import.
+
+    def serve_one(words: list[str], requests: Any, write: Any, within: Any) -> None:
+        client = _converse(requests, write, lambda: connect(words), _invoke,
+                           functools.partial(_outcome, definite or {}), within)
+        _close(client, within)
+
+    _freeze()
+    cleave_shared.dispatch(serve_one)
+
+
+def _outcome(definite: Mapping[type, str], error: BaseException, sent: bool) -> dict[str, Any]:
+    if isinstance(error, _MISTAKES) and seconds_left() > 0:
+        raise error
+    return outcome_of(error, sent, definite)
 
 
 def reserve_output() -> TextIO:
@@ -154,24 +182,42 @@ def answer_requests(requests: TextIO, answers: TextIO, connect: Callable[[], Any
                     outcome: Callable[[BaseException, bool], dict[str, Any]]) -> None:
     """The loop of `serve`, which the clients of workloads share."""
     signal.signal(signal.SIGALRM, _interrupt)
-    client: Any = None
+    _freeze()
+    _converse(map(_parse, requests), lambda line: print(line, file=answers, flush=True),
+              connect, invoke, outcome, _within)
 
-    def send() -> dict[str, Any]:
-        nonlocal client
-        if client is None:
-            client = awaited(connect())
-        return invoke(client, request)
 
-    def close() -> None:
-        awaited(client.close())
+def _parse(line: str) -> Any:
+    if line[0].isdigit():
+        sys.exit('with "shared_client", call serve_all, and not serve')
+    return json.loads(line)
 
+
+def _freeze() -> None:
     if hasattr(gc, "freeze"):  # PyPy lacks it.
         gc.freeze()  # Otherwise each collection below walks through all modules.
-    for line in requests:
-        request = json.loads(line)
+
+
+def _close(client: Any, within: Callable[[float, Callable[[], Any]], Any]) -> None:
+    with contextlib.suppress(Exception, Deadline):
+        within(_CLOSE_SECONDS, lambda: awaited(client.close()))
+
+
+def _converse(requests: Iterable[Any], write: Callable[[str], None], connect: Callable[[], Any],
+              invoke: Callable[[Any, dict[str, Any]], dict[str, Any]],
+              outcome: Callable[[BaseException, bool], dict[str, Any]],
+              within: Callable[[float, Callable[[], Any]], Any]) -> Any:
+    """Answers the requests of one client, and returns its last connection."""
+    client: Any = None
+    for request in requests:
         reconnect = False
+        seconds = request["timeout_ms"] / 1000 * _SHARE_OF_TIMEOUT
         try:
-            answer = _within(request["timeout_ms"] / 1000 * _SHARE_OF_TIMEOUT, send)
+            # These are two calls, so that a connection that comes too late sends nothing.
+            if client is None:
+                client = within(seconds, lambda: awaited(connect()))
+                seconds = seconds_left()
+            answer = within(seconds, functools.partial(invoke, client, request))
         except Fail as failure:
             answer, reconnect = failure.answer, failure.reconnect
         except (Exception, Deadline) as error:
@@ -180,9 +226,9 @@ def answer_requests(requests: TextIO, answers: TextIO, connect: Callable[[], Any
             answer["host"] = getattr(client, "served_by")
         if answer["type"] == "info":
             answer["reusable"] = True
-        print(json.dumps({"id": request["id"], **answer}), file=answers, flush=True)
+        write(json.dumps({"id": request["id"], **answer}))
         if reconnect and client is not None:
-            with contextlib.suppress(Exception, Deadline):
-                _within(_CLOSE_SECONDS, close)
+            _close(client, within)
             client = None
             gc.collect()  # This closes the sockets that `close` left open.
+    return client

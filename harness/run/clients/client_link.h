@@ -7,9 +7,14 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 namespace cleave {
+
+/// In a program that serves the clients of several nodes, each client's thread has this name, with
+/// its node behind it.
+inline constexpr std::string_view kClientThreadPrefix = "cleave:";
 
 class ClientLink : public std::enable_shared_from_this<ClientLink> {
  public:
@@ -18,6 +23,8 @@ class ClientLink : public std::enable_shared_from_this<ClientLink> {
   virtual std::optional<int> Connect(int socket, const sockaddr* address, socklen_t size) = 0;
   /// Calls `start`. The programs that it starts connect over this link.
   virtual void StartPrograms(const std::function<void()>& start) = 0;
+  /// The same, but each connection belongs to the node in the name of the thread that opens it.
+  virtual void StartSharedProgram(const std::function<void()>& start) { StartPrograms(start); }
 };
 
 /// The link of the client whose code runs on this thread now, or nullptr.
@@ -39,9 +46,10 @@ class OnClientLink {
 };
 
 /// Calls `start`, which starts the program of a client.
-inline void StartClientProgram(const std::function<void()>& start) {
+inline void StartClientProgram(const std::function<void()>& start, bool shared = false) {
   ClientLink* const link = CurrentClientLink();
-  link == nullptr ? start() : link->StartPrograms(start);
+  if (link == nullptr) return start();
+  shared ? link->StartSharedProgram(start) : link->StartPrograms(start);
 }
 
 }  // namespace cleave

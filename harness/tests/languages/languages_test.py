@@ -26,6 +26,8 @@ def require(result, code=0):
 
 
 class Conformance:
+    prefix = ""
+
     def setUp(self):
         for name in "connections", "refuse", "stall":
             Path(name).unlink(missing_ok=True)
@@ -39,8 +41,8 @@ class Conformance:
     def ask(self, f, key="k", value=None, timeout_ms=60_000):
         self.id += 1
         request = {"id": self.id, "f": f, "key": key, "value": value, "timeout_ms": timeout_ms}
-        print(json.dumps(request), file=self.client.stdin, flush=True)
-        response = json.loads(self.client.stdout.readline() or "null")
+        print(self.prefix + json.dumps(request), file=self.client.stdin, flush=True)
+        response = json.loads(self.client.stdout.readline().removeprefix(self.prefix) or "null")
         self.assertTrue(response is None or response["id"] == self.id)
         return response
 
@@ -178,6 +180,33 @@ class Java(Compiled, unittest.TestCase):
     def kept(cls, name):
         classes = os.path.abspath(shutil.copytree("mine/classes", f"{name}-classes"))
         return ["java", "-XX:TieredStopAtLevel=1", "-cp", classes, "cleave.CleaveClient", "Client"]
+
+
+class Shared(Conformance):
+    """The client under test shares its process with one that hangs."""
+    prefix = "2 "
+
+    def setUp(self):
+        super().setUp()
+        for number in 1, 2:
+            print(number, '{"open":[],"thread":"cleave:n1"}', file=self.client.stdin, flush=True)
+        self.prefix = "1 "
+        self.expect("ok 1", "read")
+        print('1 {"id":2,"f":"write","key":"hang","timeout_ms":600000}', file=self.client.stdin)
+        del self.prefix
+        Path("connections").unlink()
+
+
+class SharedPython(Shared, unittest.TestCase):
+    command = [*Python.command, "shared"]
+
+
+class SharedJava(Shared, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        shutil.rmtree("conformance-classes", ignore_errors=True)
+        Java.setUpClass()
+        cls.command = [*Java.command, "shared"]
 
 
 main()

@@ -1,10 +1,8 @@
-// One process for each client. Invariants: an answer counts only for the operation with its number,
+// Asks a client's program. Invariants: an answer counts only for the operation with its number,
 // only while that operation is open, and only once. Lines that were written before an operation was
 // sent never answer it. A process that breaks the protocol is replaced.
 #include "targets/common/user/client.h"
 
-#include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 
 #include <csignal>
@@ -12,128 +10,27 @@
 #include <optional>
 #include <vector>
 
-#include "harness/base/child_process.h"
-#include "harness/base/line_buffer.h"
-#include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "harness/run/clients/client_link.h"
 #include "harness/run/faults/first_fault.h"
 #include "targets/common/user/answer.h"
+#include "targets/common/user/shared_program.h"
 
 namespace cleave {
 namespace {
 
-using asio::posix::stream_descriptor;
-using boost::system::error_code;
 using std::chrono::steady_clock;
 
 /// At most this many unread lines are skipped when an operation begins, and while it is open.
 constexpr int kMostUnread = 1000;
-/// A process that has said nothing for this long is no longer considered to be starting.
-constexpr std::chrono::seconds kStartTime{30};
-/// How long a process may take for its first answer, once it is known to have read a request.
-constexpr std::chrono::seconds kFirstAnswerTime{10};
 constexpr std::chrono::milliseconds kSlowStart{100};
-constexpr size_t kReadSize = 64 << 10;
-
-/// A process of the user's program, and the pipes to and from it.
-class Conversation {
- public:
-  Conversation(const asio::any_io_executor& executor, const UserClientOptions& options)
-      : to_(executor), from_(executor) {
-    const ScopedFd log(Checked(
-        open(options.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644), options.log));
-    const ChildOptions child{options.argv, options.environment, options.directory, -1, -1,
-                             log.get()};
-    StartClientProgram([&] { process_.emplace(child); });
-    to_.assign(process_->to.Release());
-    from_.assign(process_->from.Release());
-    from_.non_blocking(true);
-  }
-
-  /// Writes `text`. Returns the error, if any, and the number of bytes that were written.
-  asio::awaitable<std::pair<error_code, size_t>> Write(const std::string& text) {
-    auto [error, size] = co_await asio::async_write(to_, asio::buffer(text), kAwaitTuple);
-    written_ += size;
-    co_return std::pair(error, size);
-  }
-  /// Waits until the process has read all requests, or has ended. Returns false if cancelled.
-  asio::awaitable<bool> Drained() {
-    asio::steady_timer timer(to_.get_executor());
-    pollfd closed = {to_.native_handle(), 0, 0};
-    while (BytesInPipe() > 0 && poll(&closed, 1, 0) <= 0) {
-      timer.expires_after(std::chrono::milliseconds(5));
-      const auto [error] = co_await timer.async_wait(kAwaitTuple);
-      if (error) co_return false;
-    }
-    co_return true;
-  }
-  /// Whether the process has begun to read its requests.
-  bool Reads() { return BytesInPipe() < written_; }
-  /// Whether the process has had enough time for its first answer. Call it at every timeout. A
-  /// process that has not read its first request yet is still starting.
-  bool HadTime() {
-    const auto now = steady_clock::now();
-    if (!reads_since_ && Reads()) reads_since_ = now;
-    return now - began >= kStartTime || (reads_since_ && now - *reads_since_ >= kFirstAnswerTime);
-  }
-  /// Reads the next line, without its newline. The error is not_found when the line is too long,
-  /// and eof when the process has closed its output.
-  asio::awaitable<std::pair<error_code, std::string>> ReadLine() {
-    std::pair<error_code, std::string> result;
-    for (bool ended = false; !result.first;) {
-      if (std::optional<std::string> line = WrittenLine(&ended)) {
-        if (line->size() >= kMaxAnswerBytes) result.first = asio::error::not_found;
-        result.second = std::move(*line);
-        break;
-      }
-      if (ended || unread_.rest().size() >= kMaxAnswerBytes) {
-        result.first = ended ? asio::error::eof : asio::error::not_found;
-        break;
-      }
-      std::tie(result.first) = co_await from_.async_wait(stream_descriptor::wait_read, kAwaitTuple);
-    }
-    co_return result;
-  }
-  /// Returns the next line that was already written, or nullopt when there is no complete line.
-  /// `ended` says whether the process has closed its output.
-  std::optional<std::string> WrittenLine(bool* ended) {
-    char buffer[kReadSize];
-    error_code error;
-    std::optional<std::string> line = unread_.Take();
-    while (!line && !error && unread_.rest().size() < kMaxAnswerBytes) {
-      unread_.Append({buffer, from_.read_some(asio::buffer(buffer), error)});
-      line = unread_.Take();
-    }
-    *ended = error && error != asio::error::would_block;
-    return line;
-  }
-  /// Kills the process and returns how it ended, such as "exited with 1".
-  const std::string& End() { return process_->End(); }
-
-  int64_t id = 0;         // of the last operation
-  bool answered = false;  // it has answered, so it is no longer starting
-  const steady_clock::time_point began = steady_clock::now();
-
- private:
-  size_t BytesInPipe() {
-    stream_descriptor::bytes_readable bytes;
-    to_.io_control(bytes);
-    return bytes.get();
-  }
-
-  std::optional<PipedProcess> process_;
-  stream_descriptor to_, from_;
-  LineBuffer unread_;
-  size_t written_ = 0;
-  std::optional<steady_clock::time_point> reads_since_;
-};
 
 }  // namespace
 
 struct UserClients::State {
   ClientTally tally;
   std::map<std::string, std::vector<std::unique_ptr<Conversation>>> starting;  // see Spare
+  std::map<std::string, std::shared_ptr<SharedProgram>> shared;                // see Share
   std::function<void()> after_slow_start;  // empty once a program has started
 };
 
@@ -157,7 +54,18 @@ class UserClient : public Client {
   std::vector<std::unique_ptr<Conversation>>& Spare() {
     std::string key = options_.node + " " + Join(options_.argv, " ");
     for (const auto& variable : options_.environment) key += " " + variable.second;
+    if (options_.shared) key += " " + Join(*options_.shared, " ");
     return state_->starting[key];
+  }
+
+  /// Clients share a process if they would start the same one, and faults reach all or none.
+  std::unique_ptr<Conversation> Share(const asio::any_io_executor& executor) {
+    std::string key = Join(options_.argv, " ") + (CurrentClientLink() == nullptr ? "" : " relayed");
+    for (const auto& variable : options_.environment) key += " " + variable.second;
+    std::shared_ptr<SharedProgram>& program = state_->shared[key];
+    if (!program || !program->Usable())
+      program = std::make_shared<SharedProgram>(executor, options_);
+    return program->Open(options_);
   }
 
   void Start(const asio::any_io_executor& executor) {
@@ -168,7 +76,8 @@ class UserClient : public Client {
       return;
     }
     try {
-      conversation_ = std::make_unique<Conversation>(executor, options_);
+      conversation_ =
+          options_.shared ? Share(executor) : std::make_unique<ClientProcess>(executor, options_);
     } catch (const std::exception& error) {
       throw EnvironmentError("the client of " + options_.node + ": " + error.what());
     }
@@ -252,7 +161,7 @@ class UserClient : public Client {
       if (conversation_->HadTime()) tally_->ThrowIfSilent();
     }
     const auto age = steady_clock::now() - conversation_->began;
-    if (asked && !conversation_->answered && age < kStartTime) {
+    if (asked && !conversation_->answered && age < kClientStartTime) {
       Spare().push_back(std::move(conversation_));
     }
     conversation_.reset();
@@ -309,7 +218,10 @@ UserClients::UserClients() : state_(std::make_shared<State>()) {
   (void)ignored;
 }
 
-UserClients::~UserClients() { state_->starting.clear(); }
+UserClients::~UserClients() {
+  state_->starting.clear();
+  state_->shared.clear();
+}
 
 std::unique_ptr<Client> UserClients::Open(UserClientOptions options) {
   return std::make_unique<UserClient>(std::move(options), state_);

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ struct UserClientOptions {
   std::filesystem::path log;                       // gets its standard error; appended to
   std::string interface;                           // the data type; it sets the form of answers
   std::map<std::string, std::string> hosts;        // node names, by name or address
+  /// With these words of its own, the client shares its process, and is closed instead of killed.
+  std::optional<std::vector<std::string>> shared = {};
 };
 
 /// The clients of a run. Clients may outlive this object. Its destructor kills the programs that

@@ -52,7 +52,7 @@ bool UsesPlaceholder(const Command& texts, const std::string& name) {
 bool ClientGetsPrefix(const UserDescription& description, const std::string& interface) {
   if (!HasPrefixOfRun(description)) return false;
   if (!description.table.empty()) return TableGetsPrefix(description.table, interface);
-  return CommandGetsPrefix(description, description.client);
+  return CommandGetsPrefix(description, description.NeedsOfClients());
 }
 
 UserDescription ForRunningStore(UserDescription description, const std::string& interface) {

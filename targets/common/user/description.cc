@@ -353,6 +353,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   require("start", out.start, of_start);
   require("replace", out.replace, of_start);
   require("client", out.client, all);
+  if (out.shared_client) require("shared_client", *out.shared_client, all);
   require("audit", WordsOfAudit(in), all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
@@ -373,6 +374,7 @@ std::vector<const NodeProbe*> UserDescription::Probes() const {
 
 Command UserDescription::NeedsOfClients() const {
   Command texts = client;
+  if (shared_client) texts.insert(texts.end(), shared_client->begin(), shared_client->end());
   for (const TableFunction& function : table) {
     texts.insert(texts.end(), function.probe.needs.begin(), function.probe.needs.end());
   }
@@ -386,7 +388,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "serves", "ports", "peers", "settings", "environment", "log", "stop", "not_root", "leader",
       "check", "hint", "version", "setup", "up", "probe_timeout", "conda", "survives", "avoid",
       "variants", "packages", "install", "replace", "exits", "failures", "cleanup", "releases",
-      "maven",
+      "maven", "shared_client",
       "api", "rare_variants", "files", "from_setup", "after_start", "private_tmp", "start_timeout",
       "tuning", "paths", "single_node", "actions", "workloads", "audit", "console", "leader_only",
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
@@ -467,6 +469,11 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   ReadLeader(in, &out);
   if (workloads.empty()) in.Require("client", kCommandExpected);
   if (written) out.client = in.CommandOf("client");
+  if (in.Find("shared_client") != nullptr) {
+    if (out.client.empty()) in.Fail(R"("shared_client" needs a program as "client")");
+    out.shared_client =
+        OptionalWords(in, "shared_client", R"(the words of each client, e.g. ["{ip}", "{port}"])");
+  }
   out.log = in.Text("log", out.log);
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");

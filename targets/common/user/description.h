@@ -51,6 +51,7 @@ struct UserDescription {
   std::vector<NodeRole> roles;       // empty: all nodes do the same
   std::map<std::string, std::string> environment;  // of every command
   Command install, check, client;
+  std::optional<Command> shared_client;  // the words of each client, if one process serves all
   std::vector<StartCommand> starts;  // one for all nodes, or one for each
   Command start;                     // all words of `starts`; empty: Cleave starts no server
   NodeProbe version, stop, ready, leader;

@@ -325,8 +325,21 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     for (const auto& other : cluster_->nodes()) {
       hosts[other->name()] = hosts[other->address()] = other->name();
     }
-    return clients_.Open({node.name(), child.argv, child.environment, child.directory,
-                          node.log_directory() / "client.log", values.at("interface"), hosts});
+    UserClientOptions options = {node.name(),
+                                 child.argv,
+                                 child.environment,
+                                 child.directory,
+                                 node.log_directory() / "client.log",
+                                 values.at("interface"),
+                                 hosts};
+    if (const auto& words = description_->shared_client) {
+      const Node& first = FirstWithClients();
+      options.shared = Fill(*words, values);
+      options.log = first.log_directory() / "client.log";
+      options.environment["HOME"] =
+          CommandAbout(first, "client", description_->client).environment.at("HOME");
+    }
+    return clients_.Open(std::move(options));
   }
 
   std::map<std::string, std::string> Access(const Node& node) const override {

@@ -62,6 +62,10 @@ public class Client implements CleaveClient.Connection {
   }
 
   public static void main(String[] words) {
-    CleaveClient.serve(Client::new);
+    if (words.length > 0) {
+      CleaveClient.serveAll(own -> new Client());
+    } else {
+      CleaveClient.serve(Client::new);
+    }
   }
 }

@@ -1,8 +1,9 @@
 """The client of languages_test.py, which says what it does."""
 import os
+import sys
 import time
 
-from cleave_client import Fail, serve
+from cleave_client import Fail, serve, serve_all
 
 
 class Client:
@@ -44,4 +45,7 @@ class Client:
         return self
 
 
-serve(Client, {KeyError: "abort"})
+if "shared" in sys.argv:
+    serve_all(lambda words: Client(), {KeyError: "abort"})
+else:
+    serve(Client, {KeyError: "abort"})
