@@ -82,7 +82,7 @@ Nemesis::Nemesis(Cluster& cluster, Target& target, uint64_t seed,
 
 /// What the nodes were prepared with has been on their disks for long.
 void Nemesis::MainPhaseBegan(int64_t time) {
-  epoch_ = time;
+  if (std::exchange(epoch_, time) > 0) return;  // The store itself must sync a warm-up's writes.
   for (const auto& node : cluster_.nodes()) node->SyncDisk();
 }
 

@@ -8,6 +8,7 @@
 
 #include "harness/base/hangup.h"
 #include "harness/base/json_at.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/faults/heal_faults.h"
@@ -15,6 +16,7 @@
 #include "harness/run/final/last_writes.h"
 #include "harness/run/final/recovery.h"
 #include "harness/run/final/settling.h"
+#include "harness/run/generators/warm_up.h"
 #include "harness/run/load/uneven_load.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
@@ -31,6 +33,16 @@ namespace {
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
 /// A machine on which the nodes need long to start needs long for their recovery, too.
 constexpr int64_t kRecoveryPerStart = 10, kRecoveryBesideHopeless = 15 * kSecond;
+
+/// Built-in targets know when their store serves, a user's running store gets no more load than was
+/// asked for, and the faults of --during follow a step. A short run waits only briefly.
+int64_t LongestWarmUp(const TestSetup& setup) {
+  constexpr int64_t kLongest = 30 * kSecond, kTimeLimits = 3;
+  const TestOptions& options = setup.options;
+  if (!setup.target.Traits().users_client || options.running || !options.during.empty()) return 0;
+  if (options.time_limit == 0) return kLongest;
+  return kTimeLimits * std::min(options.time_limit, kLongest / kTimeLimits);
+}
 
 StoreView& ViewOf(TestSetup& setup) {
   if (!setup.view) setup.view = std::make_shared<StoreView>(setup.cluster, setup.target);
@@ -134,6 +146,7 @@ void RunningTest::Enter(RunPhase phase) {
   if (Phase() == kHeal) {
     mark["clients-stopped-ms"] = static_cast<double>(runner_.exhausted_at()) / 1e6;
     if (ballast_time_ > 0) mark["ballast-ms"] = ballast_time_ / kMillisecond;
+    if (warm_up_time_ > 0) mark["warm-up-ms"] = warm_up_time_ / kMillisecond;
   }
   if (Phase() == kDone) mark["stop-ms"] = (runner_.Now() - stopped_at_) / kMillisecond;
   if (Phase() == kDone) mark["restarts"] = restarts_;
@@ -225,10 +238,25 @@ asio::awaitable<void> RunningTest::Body() {
     }
     return nullptr;
   };
-  GeneratorPtr generator =
-      MainGenerator(setup_.options, clients, faults, setup_.spare.get(), overtime);
+  const int64_t patience = LongestWarmUp(setup_);
+  const WarmUp warm_up = {runner_.Now() + patience,
+                          std::bind_front(&RunningTest::StartClock, this)};
+  SpareClients* const spare = setup_.spare.get();
+  const GeneratorPtr generator =
+      patience > 0 ? MainGeneratorAfter(warm_up, setup_.options, clients, faults, spare, overtime)
+                   : MainGenerator(setup_.options, clients, faults, spare, overtime);
   if (!Convicted() && outcome_.error.empty() && !outcome_.interrupted)
     co_await runner_.Run(generator);
+}
+
+void RunningTest::StartClock(int64_t now, bool in_vain) {
+  warm_up_time_ = now - main_at_ - ballast_time_;
+  limit_at_ = now + setup_.options.time_limit;
+  if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(now);
+  if (!in_vain) return;
+  Warn("no operation succeeded in the first " + Duration(warm_up_time_) +
+       ", before any fault: if the store needs longer to serve, let \"ready\" in the target file "
+       "send a real request");
 }
 
 asio::awaitable<void> RunningTest::LookAtScene() {

@@ -71,6 +71,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   // Runs a step. If it fails, the later steps can still clean up.
   asio::awaitable<void> Guarded(asio::awaitable<void> (RunningTest::*step)());
   asio::awaitable<void> Body();
+  void StartClock(int64_t now, bool in_vain);  // see WarmUp
   /// Most checkers need a whole history, so they are asked before each step that changes the store.
   asio::awaitable<void> LookAtScene();
   asio::awaitable<void> AfterFaults();
@@ -124,7 +125,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   bool stopping_ = false;
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0, limit_at_ = 0;
-  int64_t main_at_ = 0, healed_at_ = 0, violated_at_ = 0;
+  int64_t warm_up_time_ = 0, main_at_ = 0, healed_at_ = 0, violated_at_ = 0;
   int64_t restarts_ = 0;  // of servers, before the final reads
 };
 

@@ -44,6 +44,9 @@ MainPhase MainPhaseOf(const History& history, const std::string& during) {
     const Json value = history.values().ToJson(event.value);
     if (TextAt(value, "phase") == "main") phase.begin = event.time;
     if (TextAt(value, "phase") == "heal") end = event.time;
+    if (const Json& warm_up = At(value, "warm-up-ms"); warm_up.is_number_integer()) {
+      phase.begin += warm_up.get<int64_t>() * kMillisecond;
+    }
     if (f == "phase") continue;
     phase.has_steps = true;
     if (!phase.step && TextAt(value, "step") == during) phase.step = event.time;

@@ -27,8 +27,8 @@ struct Excuse {
 /// fault that could not be injected is a Completion with an error and evidence that says so.
 class NemesisDriver : public Client {
  public:
-  /// RunTest calls this once, when the main phase begins, with the time since the run began
-  /// (nanoseconds). The schedule counts from there, as its replay does.
+  /// RunTest calls this when the main phase begins, and again after a WarmUp, with the nanoseconds
+  /// since the run began. The schedule counts from the last call, as its replay does.
   virtual void MainPhaseBegan(int64_t time) = 0;
   /// No fault will start any more.
   virtual void MainPhaseEnded() {}

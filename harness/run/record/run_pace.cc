@@ -47,7 +47,8 @@ Json PaceOfRun(const History& history) {
   const int64_t stop = done - MarkedTime(marks, "stop-ms", 0);
   const int64_t final = began.try_emplace("final", stop).first->second;
   const int64_t recovery = began.try_emplace("recovery", final).first->second;
-  const int64_t from = std::min(heal, main + MarkedTime(marks, "ballast-ms", 0));
+  const int64_t from = std::min(
+      heal, main + MarkedTime(marks, "ballast-ms", 0) + MarkedTime(marks, "warm-up-ms", 0));
   const int64_t to = std::max(from, MarkedTime(marks, "clients-stopped-ms", heal));
 
   const std::vector<FaultSpan> spans = FaultSpans(history);
