@@ -127,6 +127,13 @@ TEST_F(LocalClusterTest, TheOomKillerTakesServersFirst) {
   WaitForLog(0, "adjusted by 1000");
 }
 
+TEST_F(LocalClusterTest, AServerCanTuneOnlyTheNetwork) {
+  Shell(0,
+        "echo writable: $(for path in /proc/sys/vm/swappiness /proc/sys/net/ipv4/ip_forward "
+        "/sys/kernel /sys/fs/cgroup; do [ -w $path ] && basename $path; done).");
+  WaitForLog(0, "writable: ip_forward.");
+}
+
 TEST_F(LocalClusterTest, EachNodeHasItsHostnameAndItsDataDirectory) {
   Shell(1, "hostname; pwd");
   WaitForLog(1, "n2\n" + node(1).data_directory().string());

@@ -24,6 +24,7 @@
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/clock/node_clock.h"
 #include "harness/cluster/processes/crash_files.h"
+#include "harness/cluster/processes/machine_guards.h"
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/server_tree.h"
@@ -56,13 +57,6 @@ void ResetSignals() {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
-}
-
-/// A bug of a store can fill the machine's memory. The kernel must then end the store's server, and
-/// not one of the user's programs.
-void OfferToOomKiller() {
-  const ScopedFd file(open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC));
-  (void)!write(file.get(), "1000", 4);
 }
 
 /// Tells the parent why the program was not executed.
@@ -198,6 +192,11 @@ bool HasLivingOrphans() {
   PrepareCrashFiles();
   const char* const starts = getenv(kEarlierStarts);
   SkipProcessIds(NodesBefore(hostname), starts != nullptr ? atoi(starts) : 0);
+  try {
+    ProtectKernelSettings();
+  } catch (const std::system_error& error) {
+    Fail(report, error.code().value(), "protecting the kernel's settings");
+  }
   unsetenv(kEarlierStarts);
   unsetenv(kLogsToOutput);
   const pid_t program = StartProgram(argv + 9, not_root, report);

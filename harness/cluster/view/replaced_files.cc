@@ -2,9 +2,9 @@
 #include "harness/cluster/view/replaced_files.h"
 
 #include <sys/mount.h>
-#include <sys/statvfs.h>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/view/read_only.h"
 
 namespace cleave {
 namespace {
@@ -20,12 +20,7 @@ void ReplaceFiles(const std::map<std::string, std::string>& files) {
   for (const auto& [path, other] : files) {
     const std::string what = "replacing " + path + " for this run";
     Checked(mount(other.c_str(), path.c_str(), nullptr, MS_BIND, nullptr), what);
-    // A user namespace may not clear these flags.
-    struct statvfs now = {};
-    Checked(statvfs(path.c_str(), &now), what);
-    const uint64_t locked = now.f_flag & (MS_NOSUID | MS_NODEV | MS_NOEXEC);
-    const uint64_t flags = MS_REMOUNT | MS_BIND | MS_RDONLY | locked;
-    Checked(mount(nullptr, path.c_str(), nullptr, flags, nullptr), what);
+    MakeMountReadOnly(path);
     PathsWithOtherFiles().insert(std::filesystem::canonical(path));
   }
 }

@@ -8,13 +8,13 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
-#include <sys/statvfs.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
+#include "harness/cluster/view/read_only.h"
 #include "harness/cluster/view/replaced_files.h"
 
 namespace cleave {
@@ -22,8 +22,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Older C libraries lack these. mount_setattr needs Linux 5.12.
-constexpr int kMountSetattr = 442;
+// Older C libraries lack these.
 constexpr unsigned kCloneTree = 1, kWholeTree = 0x8000, kFromDescriptor = 4;
 constexpr const char* kMountsAside = "/run";  // the view gets a new one anyway
 
@@ -44,20 +43,6 @@ void AttachTree(const ScopedFd& tree, const fs::path& path) {
 void MountEmptyFolder(const fs::path& path) {
   Checked(mount("tmpfs", path.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, nullptr),
           "mounting " + path.string());
-}
-
-void MakeAllMountsReadOnly() {
-  const uint64_t read_only[4] = {1};  // struct mount_attr
-  if (syscall(kMountSetattr, AT_FDCWD, "/", kWholeTree, read_only, sizeof read_only) == 0) return;
-  for (const fs::path& point : MountPoints()) {
-    struct statvfs now = {};
-    if (statvfs(point.c_str(), &now) != 0) continue;  // No command can reach it either.
-    const unsigned long locked = now.f_flag & (MS_NOSUID | MS_NODEV | MS_NOEXEC);
-    const unsigned long flags = MS_REMOUNT | MS_BIND | MS_RDONLY | locked;
-    // EINVAL: another mount hides this one.
-    if (mount(nullptr, point.c_str(), nullptr, flags, nullptr) == 0 || errno == EINVAL) continue;
-    ThrowErrno("making " + point.string() + " read-only");
-  }
 }
 
 void MakeMountPoint(const fs::path& path, bool folder) {
@@ -90,7 +75,7 @@ class ViewMounter {
     MountEmptyFolder(kMountsAside);
     MakeMasks();
     for (const auto& [path, way] : plan_.ways) MakeWritable(path, way);
-    MakeAllMountsReadOnly();
+    MakeMountsReadOnly("/");
     for (const auto& [path, way] : plan_.ways) MakeReadOnly(path, way);
 
     for (const auto& [path, tree] : trees_) {

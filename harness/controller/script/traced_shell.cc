@@ -13,7 +13,6 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -23,6 +22,7 @@
 #include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/base/unprivileged.h"
+#include "harness/cluster/processes/machine_guards.h"
 
 namespace cleave {
 namespace {
@@ -85,20 +85,6 @@ void StopAtWatchedCalls() {
   Checked(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter), "seccomp");
 }
 
-/// Scripts of databases like to tune the kernel, which root could do for the whole machine. The
-/// settings of the network are those of the script's own.
-void ProtectKernelSettings() {
-  const auto bind = [](const char* path, uint64_t flags) {
-    struct statvfs old = {};
-    if (statvfs(path, &old) != 0) return;
-    Checked(mount(path, path, nullptr, MS_BIND | MS_REC, nullptr), path);
-    flags |= old.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC);
-    Checked(mount(nullptr, path, nullptr, MS_REMOUNT | MS_BIND | flags, nullptr), path);
-  };
-  bind("/proc/sys/net", 0);
-  for (const char* path : {"/proc/sys", "/proc/sysrq-trigger", "/sys"}) bind(path, MS_RDONLY);
-}
-
 /// The life of pid 1. It starts a line for each byte from `next`.
 [[noreturn]] void ServeLines(const std::vector<std::string>& lines, const TracedShell::Place& place,
                              int next) try {
@@ -112,9 +98,8 @@ void ProtectKernelSettings() {
   Checked(unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "unshare");
   Checked(mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr), "separating the mounts");
   Checked(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr), "/proc");
-  if (IdsOutside().user == 0) ProtectKernelSettings();
-  // If a build fills the memory, the kernel must not end one of the user's programs.
-  std::ofstream("/proc/self/oom_score_adj") << 1000;
+  ProtectKernelSettings();
+  OfferToOomKiller();
   fs::current_path(place.folder);
   for (const auto& [name, value] : place.variables) setenv(name.c_str(), value.c_str(), 1);
   // Bytecode would look like data of the first server, which the others read.
