@@ -42,6 +42,14 @@ std::string LinesOfProgram(const ScriptProgram& program, const FirstOptions& lef
   return lines + "\n";
 }
 
+/// For a call that may fail or hang. The pauses and the limit of each try are seconds.
+std::string ThreeTries(const ScriptProgram& call, const std::string& pauses,
+                       const std::string& limit, const std::string& excuse) {
+  return "for pause in " + pauses + "; do sleep $pause; (" +
+         LinesOfProgram(call, {}, {"/usr/bin/timeout", "-k", "1", limit}) +
+         ") >&2 && break; done || " + CommandLine({"echo", excuse}) + " >&2\n";
+}
+
 }  // namespace
 
 std::string LauncherOfServer(const ScriptProgram& server, const FirstOptions& first) {
@@ -55,14 +63,12 @@ std::string LauncherOfCalls(const std::vector<ScriptProgram>& calls, bool keeps_
   for (const ScriptProgram& call : calls) {
     if (keeps_data) {
       // The call restores what a server keeps only in memory. It may fail if the rest is there.
-      lines += "for pause in 0 0.3 1; do sleep $pause; (" +
-               LinesOfProgram(call, {}, {"/usr/bin/timeout", "5"}) +
-               ") >&2 && break; done || echo 'That failure is harmless if the kept data has the "
-               "effect of the call.' >&2\n";
+      lines += ThreeTries(call, "0 0.3 1", "5",
+                          "That failure is harmless if the kept data has the effect of the call.");
     } else if (call.failed) {
-      lines += "sleep " + std::to_string(call.pause) + "; for pause in 0 1 1; do sleep $pause; (" +
-               LinesOfProgram(call, {}) +
-               ") >&2 && break; done || echo 'That call has failed in the script too.' >&2\n";
+      // It may start a JVM, but all tries must fit into the time of a start.
+      lines += "sleep " + std::to_string(call.pause) + "; " +
+               ThreeTries(call, "0 1 1", "20", "That call has failed in the script too.");
     } else {
       // A call that comes too early may be refused and yet exit with 0, so the pauses are kept.
       lines += "sleep " + std::to_string(call.pause) + "; until (" + LinesOfProgram(call, {}) +
