@@ -136,6 +136,11 @@ TestOptions ToTestOptions(const TestRequest& typed) {
     options.nemesis = UsualFaults(options.nodes);
   }
   if (request.Text(TestOptionNamed("beyond-quorum").member) == "true") {
+    if (!options.schedule.empty()) {
+      throw UsageError(
+          R"(a schedule takes no --beyond-quorum: put "beyond-quorum": true into the )"
+          "value of its start-damage");
+    }
     GoBeyondQuorum(&options.nemesis);
   }
   AddSequences(request, *target, &options);

@@ -143,7 +143,7 @@ class Damage : public KillFirst {
     if (n == 1 && beyond != true) {
       throw FaultError(
           "damage would leave a single node without a good copy of its data; "
-          "--beyond-quorum allows that");
+          "--beyond-quorum allows that, or in a schedule \"beyond-quorum\": true in the value");
     }
     const std::string hint = R"(; "beyond-quorum": true allows that)";
     if (!parameters->contains("nodes")) {

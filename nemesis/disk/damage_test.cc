@@ -160,6 +160,11 @@ class DamageOfOneNode : public DamageTest {
   DamageOfOneNode() : DamageTest(1) {}
 };
 
+TEST_F(DamageOfOneNode, TheAdviceForAScheduleWorks) {
+  EXPECT_THAT(harm_.Do("start-damage").text, HasSubstr(R"("beyond-quorum": true)"));
+  EXPECT_EQ(harm_.Do("start-damage", R"({"nodes":["n1"],"beyond-quorum":true})").error, "");
+}
+
 TEST_F(DamageOfOneNode, NeedsThePermissionToGoBeyondAQuorum) {
   EXPECT_THAT(harm_.Do("start-damage").text, HasSubstr("--beyond-quorum allows"));
   EXPECT_EQ(harm_.Do("start-damage", R"({"shape":"flip-beyond-quorum"})").error, "");
