@@ -49,7 +49,7 @@ void RequireChoosableKeys(const JsonReader& entry) {
   entry.RequireKeys(UserDescriptionFields());
   // Commands such as `cleave install` read these before they know any setting.
   for (const std::string key : {"name", "settings", "when", "workloads", "script", "packages",
-                                "conda", "install", "releases"}) {
+                                "conda", "install", "releases", "maven"}) {
     if (entry.json().contains(key)) entry.Fail("no setting can change \"" + key + "\"");
   }
 }

@@ -221,4 +221,25 @@ Program ServerStart::ProgramOf(const Node& node, const char* field, const Comman
   return program;
 }
 
+void RequirePrograms(const UserDescription& file, const DescribedCommands& commands,
+                     const Placeholders& any) {
+  Deployment::Commands all = {{"start", file.start}, {"replace", file.replace}};
+  all["client"] = file.client;
+  for (const NodeProbe* probe : {&file.setup, &file.after_start, &file.up, &file.ready,
+                                 &file.leader, &file.stop, &file.groups.ask}) {
+    all[probe->field] = probe->command;
+  }
+  for (const TableFunction& function : file.table) {
+    for (const RequestForm& form : function.probe.requests()) {
+      if (!form.command.empty()) all[form.field] = {form.command.front()};
+    }
+  }
+  for (const auto& [field, command] : all) {
+    if (!command.empty()) commands.Argv(field, command, commands.WithVariables(any));
+  }
+  for (size_t i = 1; i < file.starts.size() && !file.start.empty(); ++i) {
+    commands.Argv("start", file.starts[i].first, commands.WithVariables(any));
+  }
+}
+
 }  // namespace cleave

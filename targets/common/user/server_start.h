@@ -64,4 +64,8 @@ class ServerStart {
   bool has_setup_values_ = false;
 };
 
+/// Throws for a program that every run needs, if this machine lacks it.
+void RequirePrograms(const UserDescription& file, const DescribedCommands& commands,
+                     const Placeholders& any);
+
 }  // namespace cleave

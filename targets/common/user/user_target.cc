@@ -56,28 +56,6 @@ std::string OutputOfSuccess(const ProbeAnswer& result) {
   throw std::runtime_error(result.ending + (result.output.empty() ? "" : ": ") + result.output);
 }
 
-/// Throws for a program that every run needs, if this machine lacks it.
-void RequirePrograms(const UserDescription& file, const DescribedCommands& commands,
-                     const Placeholders& any) {
-  Deployment::Commands all = {{"start", file.start}, {"replace", file.replace}};
-  all["client"] = file.client;
-  for (const NodeProbe* probe : {&file.setup, &file.after_start, &file.up, &file.ready,
-                                 &file.leader, &file.stop, &file.groups.ask}) {
-    all[probe->field] = probe->command;
-  }
-  for (const TableFunction& function : file.table) {
-    for (const RequestForm& form : function.probe.requests()) {
-      if (!form.command.empty()) all[form.field] = {form.command.front()};
-    }
-  }
-  for (const auto& [field, command] : all) {
-    if (!command.empty()) commands.Argv(field, command, commands.WithVariables(any));
-  }
-  for (size_t i = 1; i < file.starts.size() && !file.start.empty(); ++i) {
-    commands.Argv("start", file.starts[i].first, commands.WithVariables(any));
-  }
-}
-
 class User : public DescribedStore, public MembershipRules, public ShardMover {
  public:
   User(std::shared_ptr<const UserDescription> description, const TargetOptions& options,
