@@ -49,7 +49,8 @@ class Worker:
     @staticmethod
     def work(calls: queue.SimpleQueue[Any]) -> None:
         state = cleave_client.state
-        for call, state.end, state.news in iter(calls.get, None):
+        while task := calls.get():
+            call, state.end, state.news = task
             try:
                 state.news.put(("returned", call()))
             except BaseException as error:
@@ -86,7 +87,7 @@ def dispatch(serve: Callable[[list[str], Iterable[Any], Callable[[str], None], A
         message = json.loads(text)
         if "open" in message:
             clients[number] = queue.SimpleQueue()
-            requests = iter(clients[number].get, None)
+            requests: Iterable[Any] = iter(clients[number].get, None)
             threading.Thread(target=run, args=[number, message, requests], daemon=True).start()
         elif "close" in message:
             clients.pop(number).put(None)
