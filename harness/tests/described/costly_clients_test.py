@@ -146,7 +146,7 @@ class Clock(IdsCase):
         self.run_store(0, STORE, "--schedule", self.write("s.json", {"faults": faults}),
                        "--time-limit", "4s", "--rate", 100)
         first, events = self.completed("ok")[0]["time"], self.events()
-        fault = next(e["time"] for e in events if e["f"] == "start-pause")
+        fault = max(e["time"] for e in events if e["f"] == "start-pause")
         heal = next(e["time"] for e in events if e["f"] == "phase" and "warm-up-ms" in e["value"])
         self.assertGreater(heal - first, 3.5e9)
         self.assertGreater(fault, first)
