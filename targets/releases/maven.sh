@@ -102,6 +102,8 @@ train() {
     -XX:SharedArchiveFile="$work/classes.jsa" >"$work/log" 2>&1 || return 1
   launcher "$folder/bin" "$(quoted "-XX:SharedArchiveFile=$folder/classes.jsa")"
   mv "$work/classes.jsa" "$folder"
+  [[ $folder != *' '* ]] || echo "cleave: note: JDK 17 archives no jar whose path has a space." \
+    "For a quicker start, set XDG_CACHE_HOME to a folder without one."
 }
 
 javac=$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}javac") ||

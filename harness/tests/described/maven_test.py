@@ -58,7 +58,7 @@ class Releases(Case):
             <mirrorOf>central</mirrorOf><url>file://{self.folder}/mirror</url>
             </mirror></mirrors></settings>""")
         self.enterContext(mock.patch.dict(
-            os.environ, XDG_CACHE_HOME=f"{self.folder}/my cache", CLEAVE_NO_INSTALL="",
+            os.environ, XDG_CACHE_HOME=f"{self.folder}/cache", CLEAVE_NO_INSTALL="",
             MAVEN_OPTS=f"-Duser.home={self.folder} -XX:TieredStopAtLevel=1"))
 
     def publish(self, version):
@@ -86,7 +86,7 @@ class Releases(Case):
             self.assertIn(json.dumps(version), self.stored("test.json"))
         self.assertNotRegex(self.cleave(0, "install", "store.json"), "fetching|compiling|running")
         self.assertIn("shop:jar:3", self.cleave(255, "install", "store.json", "--release", 3))
-        self.assertCountEqual(os.listdir(self.folder / "my cache/cleave/releases/shop"),
+        self.assertCountEqual(os.listdir(self.folder / "cache/cleave/releases/shop"),
                               ["1.0", "2.0-rc1"])
 
         # No test runs the classes of an older source, and a failed build destroys nothing.
