@@ -121,6 +121,7 @@ NameSet LevelsOf(const std::string& checker) {
     if (question.checker != checker) continue;
     NameSet levels = StrongerModels(question.weakest);
     if (question.delivers) levels.insert(kAtLeastOnce);
+    if (checker == "log") levels.insert(kExactlyOnce);
     return levels;
   }
   for (const ConsistencyLevelInfo& info : ConsistencyLevels()) {
@@ -149,6 +150,7 @@ std::string CheckerOfRegisters(const std::string& checker, const std::string& le
 std::vector<std::string> PromiseNames() {
   std::vector<std::string> names = ConsistencyModelNames();
   names.emplace_back(kAtLeastOnce);
+  names.emplace_back(kExactlyOnce);
   names.emplace_back(kEventual);
   names.emplace_back(kConvergent);
   return names;
@@ -204,6 +206,7 @@ std::string ProvenBy(std::string_view checker, const std::vector<std::string>& l
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {
   return std::any_of(levels.begin(), levels.end(), [](const std::string& level) {
     if (level == kAtLeastOnce || OnlyConverges(level)) return false;
+    if (level == kExactlyOnce) return true;
     return ImpliedModels({level}).contains("linearizable") ||
            ProscribedAnomalies({level}).contains("G-single-realtime");
   });

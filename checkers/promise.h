@@ -15,6 +15,8 @@ namespace cleave {
 /// The promise of a queue or a log that may deliver a message more than once. It is no consistency
 /// model, so it implies none and follows from none.
 inline constexpr const char* kAtLeastOnce = "at-least-once";
+/// The promise of a linearizable log whose consumer group consumes each message exactly once.
+inline constexpr const char* kExactlyOnce = "exactly-once";
 
 /// The names and aliases of all promises.
 std::vector<std::string> PromiseNames();

@@ -22,6 +22,7 @@
 #include "checkers/stronger_proof.h"
 #include "checkers/transactions/lists/append.h"
 #include "checkers/transactions/registers/rw_register.h"
+#include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -101,6 +102,7 @@ std::string_view FindAlias(std::string_view name) {
 /// Puts the anomaly first that is understood fastest: the one with the fewest operations. Of
 /// equally small ones, the one that stands for the most others comes first, and then the one that
 /// was proven first, at which a run stops. The terminal, junit.xml and the report keep this order.
+/// An anomaly that only follows from another one comes last.
 void PutTheClearestFirst(const History& history, std::vector<Anomaly>* anomalies) {
   const auto place = [&history](const Anomaly& anomaly) {
     Position proven = 0;
@@ -109,7 +111,8 @@ void PutTheClearestFirst(const History& history, std::vector<Anomaly>* anomalies
       proven = std::max(proven, op.ret == kNever ? op.call : op.ret);
     }
     const size_t size = anomaly.operations.size();
-    return std::tuple(size == 0, size, UINT64_MAX - StandsFor(anomaly.detail), proven);
+    const bool follows = At(anomaly.detail, "needs").contains("follows");
+    return std::tuple(follows, size == 0, size, UINT64_MAX - StandsFor(anomaly.detail), proven);
   };
   std::stable_sort(anomalies->begin(), anomalies->end(),
                    [&](const Anomaly& a, const Anomaly& b) { return place(a) < place(b); });

@@ -7,6 +7,7 @@
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/downtime.h"
+#include "checkers/run/key_accesses.h"
 #include "checkers/run/run_checkers.h"
 #include "checkers/run/service_times.h"
 #include "checkers/run/write_times.h"
@@ -122,10 +123,7 @@ using Functions = std::map<FunctionId, std::pair<uint64_t, uint64_t>>;  // calle
 /// Whether an ok transaction contains a read.
 bool TransactionRead(const History& history) {
   const ValueTable& values = history.values();
-  const ValueId r = values.FindString("r");
-  const auto reads = [&](ValueId mop) {
-    return values.IsList(mop) && !values.Elements(mop).empty() && values.Elements(mop)[0] == r;
-  };
+  const auto reads = [&](ValueId mop) { return StepReads(values, mop); };
   for (const Operation& op : history.operations()) {
     if (op.function != kTxn || op.outcome != Outcome::kOk || !values.IsList(op.output)) continue;
     const auto mops = values.Elements(op.output);
@@ -151,15 +149,12 @@ bool CasWasCompared(const History& history, size_t i) {
 std::string NoTransactionWrote(const History& history, FunctionId function) {
   const ValueTable& values = history.values();
   const std::string name(history.FunctionName(function));
-  const ValueId r = values.FindString("r");
   const auto writes = [&](const Operation& op) {
     if (op.function != function || op.input == kNoValue) return false;
     if (function != kTxn) return ChangesData(name, values.ToJson(op.input));
-    // Other tools have further names for the steps that write.
     if (!values.IsList(op.input)) return false;
-    return std::ranges::any_of(values.Elements(op.input), [&](ValueId mop) {
-      return values.IsList(mop) && !values.Elements(mop).empty() && values.Elements(mop)[0] != r;
-    });
+    return std::ranges::any_of(values.Elements(op.input),
+                               [&](ValueId mop) { return StepWrites(values, mop); });
   };
   uint64_t called = 0;
   for (const Operation& op : history.operations()) {
@@ -175,12 +170,10 @@ std::string NoTransactionWrote(const History& history, FunctionId function) {
 /// "" unless transactions tried to read, and none of those was ok.
 std::string NoTransactionRead(const History& history) {
   const ValueTable& values = history.values();
-  const ValueId r = values.FindString("r");
   const auto reads = [&](const Operation& op) {
     if (op.function != kTxn || op.input == kNoValue || !values.IsList(op.input)) return false;
-    return std::ranges::any_of(values.Elements(op.input), [&](ValueId mop) {
-      return values.IsList(mop) && !values.Elements(mop).empty() && values.Elements(mop)[0] == r;
-    });
+    return std::ranges::any_of(values.Elements(op.input),
+                               [&](ValueId mop) { return StepReads(values, mop); });
   };
   uint64_t called = 0;
   for (const Operation& op : history.operations()) {
@@ -199,7 +192,8 @@ bool NothingRead(const History& history, const Functions& functions) {
     return std::any_of(which.begin(), which.end(),
                        [&](FunctionId f) { return functions.contains(f); });
   };
-  if (any({kTxn}) && !TransactionRead(history)) return true;
+  if (any({kTxn}) && !any({FunctionNamed(history, "poll")}) && !TransactionRead(history))
+    return true;
   return any({kWrite, kPut, kCas, kAdd}) && !any({kRead, kGet, FunctionNamed(history, "scan")});
 }
 

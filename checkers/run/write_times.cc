@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/run/key_accesses.h"
 #include "checkers/run/service_times.h"
 #include "harness/base/json_at.h"
 #include "workloads/types/data_types.h"
@@ -25,11 +26,7 @@ bool WriteFilter::Acknowledged(const Operation& op) const {
   if (op.function != kTxn) {
     return ChangesData(history_.FunctionName(op.function), values.ToJson(op.input));
   }
-  const auto writes = [&values](ValueId step) {
-    if (!values.IsList(step) || values.Elements(step).empty()) return false;
-    const ValueId name = values.Elements(step)[0];
-    return values.kind(name) != ValueKind::kString || values.AsText(name) != "r";
-  };
+  const auto writes = [&values](ValueId step) { return StepWrites(values, step); };
   return values.IsList(op.input) && std::ranges::any_of(values.Elements(op.input), writes);
 }
 

@@ -9,6 +9,7 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "harness/history/numbers/decimal.h"
+#include "harness/history/reading/consumer_fields.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/reading/versioned_values.h"
 
@@ -268,6 +269,10 @@ constexpr ValueShape kLogNames{"a list of logs", [](Values values, Op, ValueId v
                                         });
                                }};
 
+constexpr ValueShape kAssigned{"an acknowledgement", [](Values values, Op op, ValueId v) {
+                                 return SeeksToBeginning(values, op) || Acknowledges(values, op, v);
+                               }};
+
 constexpr ValueShape kTables{
     "{table: [id, version…] or null}", [](Values values, Op, ValueId v) {
       if (!IsMap(values, v)) return v == kNull || WordOf(values, v) == "gone";  // switched off
@@ -354,7 +359,7 @@ Table MakeTable() {
   add({"g2"}, {{{"insert"}, kInserted, kDone}});
   add({"log"}, {{{"send", "txn"}, kAskSend, kSent},
                 {{"poll"}, kAskPoll, kPolled},
-                {{"assign", "subscribe"}, kLogNames, kDone},
+                {{"assign", "subscribe"}, kLogNames, kAssigned},
                 {{"crash", "debug-topic-partitions"}, kAny, kAny}});
   add({"migration"},
       {{{"write", "insert", "alter"}, kAny, kDone}, {{"scan", "watch"}, kAny, kTables}});

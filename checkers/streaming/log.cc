@@ -2,11 +2,13 @@
 // offsets. The known offsets are sorted and numbered, which gives each message a place in its log.
 // All anomalies are then found by comparing places.
 #include <algorithm>
+#include <optional>
 
 #include "checkers/findings.h"
 #include "checkers/promise.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/streaming/small_checkers.h"
+#include "harness/history/reading/consumer_fields.h"
 
 namespace cleave {
 namespace {
@@ -15,6 +17,7 @@ namespace {
 struct Reached {
   uint32_t message = kNone, operation = kNone;
   uint32_t epoch = 0;  // the assignment; after a new one the process may begin elsewhere
+  uint32_t ahead = 0;  // the index behind what its aborted transactions have polled since
 };
 
 class Logs {
@@ -27,18 +30,17 @@ class Logs {
     Shown shown;
     if (log_.seeks.empty()) {
       LostWrites();
-      shown.unknown = JudgeFinalPolls(log_, &findings_);
+      shown.unknown = JudgeFinalPolls(&log_, &findings_);
     } else {
-      shown.unknown = JudgeSeeks(log_, &findings_);
+      shown.unknown = JudgeSeeks(&log_, &findings_);
     }
+    JudgeAtomicity(&log_, &findings_);
     if (shown.unknown.empty()) shown.unknown = WhyUnseen(log_, findings_);
     for (const LogOperation& o : log_.operations) Follow(o);
     JudgeRealTime(log_, &findings_);
+    JudgeCycles(log_, &findings_);
     uint64_t unseen = 0;
-    for (const LogMessage& m : log_.messages) {
-      const bool ok = m.send != kNone && findings_.op(m.send).outcome == Outcome::kOk;
-      unseen += ok && m.polled == kNone;
-    }
+    for (const LogMessage& m : log_.messages) unseen += m.proof != kNone && m.polled == kNone;
     shown.data = {{"logs", log_.keys.size()},      {"messages", log_.messages.size()},
                   {"polled", log_.polls},          {"unseen", unseen},
                   {"int-send-skips", send_skips_}, {"rebalanced-polls", rebalanced_}};
@@ -49,10 +51,27 @@ class Logs {
       shown.data["redelivered"] = redelivered_;
       shown.valid += "; " + std::to_string(redelivered_) + " came again, as the promise allows";
     }
+    if (exactly_once_ && HasGroup()) {
+      const uint64_t consumed = JudgeGroup(log_, &findings_);
+      shown.data["consumed"] = consumed;
+      shown.valid += "; the group consumed " + std::to_string(consumed) + " once each";
+      if (consumed == 0) shown.unknown = "the group has consumed no message";
+    }
     return shown;
   }
 
+  /// These two need the Findings no more.
+  const LogHistory& log() const { return log_; }
+  void Annotate(CheckResult* result) const {
+    MarkConsequences(log_, &result->anomalies);
+    if (exactly_once_ || at_least_once_ || !HasGroup()) return;
+    result->unchecked.push_back({CheckEnding::kDoesNotApply,
+                                 "whether the group consumes each message exactly once",
+                                 "that needs --consistency exactly-once"});
+  }
+
  private:
+  bool HasGroup() const { return std::ranges::any_of(log_.operations, &LogOperation::subscribed); }
   std::string Text(const LogMessage& m) const { return log_.Text(m); }
   Json Detail(const LogMessage& m) const { return log_.Detail(m); }
   KeyId Independent(const LogMessage& m) const { return log_.keys[m.key].independent; }
@@ -86,7 +105,8 @@ class Logs {
   }
 
   void TwoAtOnce(const LogPlace& a, const LogPlace& b) {
-    const LogMessage& m = log_.messages[a.message];
+    LogMessage& m = log_.messages[a.message];
+    m.displaced = log_.messages[b.message].displaced = true;
     findings_.Report("inconsistent-offsets", Independent(m), {a.operation, b.operation}, [&] {
       return Explained{"Offset " + std::to_string(a.offset) + " holds " + Text(m) +
                            " according to " + findings_.Name(a.operation) + " and " +
@@ -126,19 +146,21 @@ class Logs {
     for (uint32_t i = 0; i < log_.messages.size(); ++i) {
       const LogMessage& m = log_.messages[i];
       if (m.polled == kNone || m.index == kNone) continue;
+      log_.ReadUpTo(i);
       uint32_t& top = highest[m.key];
       if (top == kNone || log_.messages[top].index < m.index) top = i;
     }
     for (LogMessage& m : log_.messages) {
       if (m.polled != kNone || m.index == kNone || highest[m.key] == kNone) continue;
       const LogMessage& top = log_.messages[highest[m.key]];
-      if (m.index >= top.index) continue;
+      if (m.index >= top.index || m.glimpsed) continue;
       m.lost = true;
       findings_.Report("lost-write", Independent(m), {m.send, top.polled}, [&] {
         return Explained{findings_.Name(m.send) + " of " + Text(m) +
-                             " was acknowledged, but nobody ever polled it, although " +
-                             findings_.Name(top.polled) + " returned " + findings_.Text(top.value) +
-                             ", which comes after it.",
+                             (findings_.op(m.send).outcome == Outcome::kOk ? " was acknowledged"
+                                                                           : " has committed") +
+                             ", but nobody ever polled it, although " + findings_.Name(top.polled) +
+                             " returned " + findings_.Text(top.value) + ", which comes after it.",
                          Detail(m)};
       });
     }
@@ -147,7 +169,6 @@ class Logs {
   struct LogProcess {
     uint32_t number;  // dense
     uint32_t epoch = 0;
-    bool subscribed = false;
   };
 
   void Follow(const LogOperation& o) {
@@ -163,14 +184,16 @@ class Logs {
       const LogMop& mop = log_.mops[at];
       const LogMessage& m = log_.messages[mop.message];
       const uint64_t place = uint64_t{process.number} << 32 | m.key;
-      if (mop.poll) {
+      if (mop.poll && !o.committed()) {
+        // After an abort, a consumer may go on or go back.
+        uint32_t& ahead = polled_[place].ahead;
+        if (m.index != kNone) ahead = std::max(ahead, m.index + 1);
+      } else if (mop.poll) {
         if (m.send == o.operation) Precommitted(m);
         Reached& reached = polled_[place];
-        if (reached.message != kNone && reached.epoch == process.epoch) {
-          Polled(reached, o.operation, mop.message, process.subscribed);
-        }
+        if (reached.message != kNone && reached.epoch == process.epoch) Polled(reached, o, mop);
         reached = {mop.message, o.operation, process.epoch};
-      } else if (m.index != kNone) {
+      } else if (m.index != kNone && op.outcome != Outcome::kFail) {
         Reached& reached = sent_[place];
         if (reached.message != kNone) Sent(reached, o.operation, mop.message);
         if (op.outcome != Outcome::kOk) undo.emplace_back(place, reached);
@@ -182,9 +205,8 @@ class Logs {
 
   /// In a log that stays assigned, the process must go on from where it was.
   void Assign(const Operation& op, LogProcess* process) {
-    process->subscribed = op.function == log_.subscribe;
     const uint32_t before = process->epoch++;
-    if (!findings_.values().IsList(op.input)) return;
+    if (!findings_.values().IsList(op.input) || SeeksToBeginning(findings_.values(), op)) return;
     for (const ValueId name : findings_.values().Elements(op.input)) {
       const uint32_t key = log_.FindKey(op.key, name);
       if (key == kNone) continue;
@@ -208,16 +230,19 @@ class Logs {
     return int64_t{b.index} - int64_t{a.index};
   }
 
-  void Polled(const Reached& before, uint32_t operation, uint32_t now, bool subscribed) {
-    const LogMessage &a = log_.messages[before.message], &b = log_.messages[now];
+  void Polled(const Reached& before, const LogOperation& o, const LogMop& mop) {
+    const uint32_t operation = o.operation;
+    const LogMessage &a = log_.messages[before.message], &b = log_.messages[mop.message];
     const int64_t delta = Delta(a, b);
-    if (delta == 1) return;
+    if (delta == 1 || (delta > 1 && b.index <= before.ahead)) return;
     const bool inside = before.operation == operation;
     if (!inside && delta < 1 && at_least_once_) {
       ++redelivered_;
       return;
     }
-    if (!inside && subscribed) {
+    // Only an ok operation tells of the rebalances between its polls.
+    const bool untold = !inside || o.proof != operation;
+    if (mop.first && (mop.rebalanced || (o.subscribed && untold))) {
       ++rebalanced_;
       return;
     }
@@ -262,12 +287,38 @@ class Logs {
   boost::unordered_flat_map<uint64_t, Reached> polled_, sent_;  // by (process, log)
   uint64_t send_skips_ = 0, rebalanced_ = 0, redelivered_ = 0;
   const bool at_least_once_ = AllowsDuplicates(findings_.options().consistency_models);
+  const bool exactly_once_ =
+      std::ranges::count(findings_.options().consistency_models, kExactlyOnce) > 0;
 };
 
 }  // namespace
 
 CheckResult CheckLog(const History& history, const CheckOptions& options) {
-  return Judged("log", history, options, [](Findings* findings) { return Logs(findings).Run(); });
+  std::optional<Logs> logs;
+  CheckResult result = Judged("log", history, options,
+                              [&](Findings* findings) { return logs.emplace(findings).Run(); });
+  if (logs) logs->Annotate(&result);
+  return result;
+}
+
+std::optional<std::vector<uint32_t>> SendsOfLostMessages(const History& history) {
+  const CheckOptions options;
+  Findings findings(history, options);
+  try {
+    Logs logs(&findings);
+    if (!logs.Run().unknown.empty() || findings.Count("diverged") > 0) return std::nullopt;
+    std::vector<uint32_t> sends;
+    for (const LogMessage& m : logs.log().messages) {
+      if (m.lost && m.send != kNone && m.proof == m.send) sends.push_back(m.send);
+    }
+    const bool read_back = std::ranges::any_of(logs.log().keys, &LogKey::read_to_end);
+    if (sends.empty() && !read_back) return std::nullopt;
+    std::ranges::sort(sends);
+    sends.erase(std::unique(sends.begin(), sends.end()), sends.end());
+    return sends;
+  } catch (const std::exception&) {
+    return std::nullopt;  // If these are logs at all, their checker says what is wrong.
+  }
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "checkers/by_key.h"
+#include "checkers/promise.h"
 
 namespace cleave {
 namespace {
@@ -23,12 +24,19 @@ LogHistory::LogHistory(Findings* findings)
       same_(findings->values()),
       send_(FunctionNamed(findings->history(), "send")),
       poll_(FunctionNamed(findings->history(), "poll")),
-      debug_(FunctionNamed(findings->history(), "debug-topic-partitions")) {
+      debug_(FunctionNamed(findings->history(), "debug-topic-partitions")),
+      linearizable_(findings->history().real_time() &&
+                    ForbidsStaleReads(findings->options().consistency_models)) {
   const auto ops = findings_.history().operations();
   operations.reserve(ops.size());
   mops.reserve(ops.size());
   messages.reserve(ops.size());
+  message_of_.reserve(ops.size());
+  entry_.assign(ops.size(), kNone);
+  const auto names = findings_.history().keys();
+  for (KeyId key = 0; key < names.size(); ++key) independent_.emplace(same_(names[key]), key);
   for (uint32_t i = 0; i < ops.size(); ++i) Take(i);
+  InferCommits();
   std::sort(places.begin(), places.end(), [](const LogPlace& a, const LogPlace& b) {
     return std::tie(a.key, a.offset, a.message) < std::tie(b.key, b.offset, b.message);
   });
@@ -51,34 +59,90 @@ void LogHistory::Take(uint32_t i) {
   if (op.function == debug_) return;
   const auto begin = static_cast<uint32_t>(mops.size());
   if (op.function == assign || op.function == subscribe || op.function == crash) {
-    if (op.outcome != Outcome::kFail) operations.push_back({i, begin, begin});
+    if (op.outcome == Outcome::kFail) return;
+    operations.push_back({i, begin, begin});
+    if (op.function != crash) subscribed_[op.process] = op.function == subscribe;
     return;
   }
   if (op.function != send_ && op.function != poll_ && op.function != kTxn) {
     UnknownFunction(findings_.history(), i, "send, poll, txn, assign, subscribe, crash");
   }
   const bool plain = op.function != kTxn && op.input != kNoValue && values_.IsInt(op.input);
-  if (plain) return TakePlain(i);
+  if (plain && op.function == poll_) return TakePlain(i);
   const bool answered = op.outcome == Outcome::kOk && values_.IsList(op.output);
+  if (!plain && !answered && !values_.IsList(op.input)) return;  // a poll without content
+  entry_[i] = static_cast<uint32_t>(operations.size());
+  LogOperation& o = operations.emplace_back(LogOperation{i, begin, begin});
+  o.subscribed = subscribed_[op.process];
+  if (plain) {
+    TakePlain(i);
+  } else {
+    TakeSteps(&o);
+  }
+  o.end = static_cast<uint32_t>(mops.size());
+  if (op.outcome == Outcome::kOk) Commit(&o, i);
+}
+
+/// Jepsen's clients also say how far a transaction had come when it failed or timed out. Any other
+/// value of such a completion means nothing.
+bool LogHistory::RecordsProgress(const Operation& op) const {
+  const auto parts = [&](ValueId v) {
+    return values_.IsList(v) ? values_.Elements(v) : std::span<const ValueId>();
+  };
+  const auto is_record = [&](ValueId v) {
+    return parts(v).size() == 2 && (parts(v)[0] == kNull || values_.IsInt(parts(v)[0]));
+  };
+  const auto answers = [&](ValueId question, ValueId answer) {
+    const auto asked = parts(question), done = parts(answer);
+    if (asked.empty() || done.empty() || asked[0] != done[0]) return false;
+    if (asked.size() == 3 || done.size() > 2)
+      return asked.size() == done.size() && asked[1] == done[1];
+    if (done.size() == 1 || done[1] == kNull) return true;
+    if (values_.kind(done[1]) != ValueKind::kMap) return false;
+    const auto logs = values_.Elements(done[1]);
+    for (size_t at = 1; at < logs.size(); at += 2) {
+      if (!values_.IsList(logs[at]) || !std::ranges::all_of(parts(logs[at]), is_record))
+        return false;
+    }
+    return true;
+  };
+  return std::ranges::equal(parts(op.input), parts(op.output), answers);
+}
+
+void LogHistory::TakeSteps(LogOperation* o) {
+  const uint32_t i = o->operation;
+  const Operation& op = findings_.op(i);
+  const bool ok = op.outcome == Outcome::kOk;
+  const bool answered = values_.IsList(op.output) && (ok || RecordsProgress(op));
   const ValueId asked = values_.IsList(op.input) ? op.input : kNoValue;
-  if (asked == kNoValue && !answered) return;  // a poll without content
   const auto questions = asked == kNoValue ? std::span<const ValueId>() : values_.Elements(asked);
   const auto answers = answered ? values_.Elements(op.output) : questions;
   for (size_t at = 0; at < answers.size(); ++at) {
     if (!values_.IsList(answers[at])) Bad(i, answers[at]);
     const auto parts = values_.Elements(answers[at]);
     if (parts.size() == 3 && Is(parts[0], "send")) {
-      const bool known = answers.size() == questions.size() && values_.IsList(questions[at]) &&
+      const bool known = at < questions.size() && values_.IsList(questions[at]) &&
                          values_.Elements(questions[at]).size() == 3;
       Send(i, known ? values_.Elements(questions[at]) : std::span<const ValueId>(), parts);
     } else if (!parts.empty() && Is(parts[0], "poll") && parts.size() <= 2) {
-      if (answered && parts.size() == 2 && parts[1] != kNull) Poll(i, parts[1]);
-    } else {
+      const bool told = answered && parts.size() == 2 && parts[1] != kNull;
+      if (told) Poll(i, parts[1]);
+      o->blind_polls += !told && !ok;
+    } else if (parts.size() == 2 && Is(parts[0], "rebalance") && values_.IsList(parts[1])) {
+      Rebalanced(*o, parts[1]);
+    } else if (ok || parts.size() != 1 || !Is(parts[0], "abort")) {
       Bad(i, answers[at]);
     }
   }
-  if (op.outcome != Outcome::kFail) {
-    operations.push_back({i, begin, static_cast<uint32_t>(mops.size())});
+}
+
+void LogHistory::Rebalanced(const LogOperation& o, ValueId logs) {
+  for (const ValueId name : values_.Elements(logs)) {
+    const uint32_t key = FindKey(findings_.op(o.operation).key, name);
+    findings_.Step(mops.size() - o.begin, o.operation);
+    for (LogMop& mop : std::span(mops).subspan(o.begin)) {
+      mop.rebalanced = mop.rebalanced || messages[mop.message].key == key;
+    }
   }
 }
 
@@ -87,7 +151,7 @@ void LogHistory::Take(uint32_t i) {
 void LogHistory::Send(uint32_t i, std::span<const ValueId> asked, std::span<const ValueId> answer) {
   const Outcome outcome = findings_.op(i).outcome;
   ValueId value = asked.empty() ? answer[2] : asked[2], offset = kNull;
-  if (outcome == Outcome::kOk && values_.IsList(answer[2])) {
+  if (values_.IsList(answer[2])) {
     const auto pair = values_.Elements(answer[2]);
     if (pair.size() == 2 && (asked.empty() || pair[1] == value)) {
       offset = pair[0];
@@ -98,8 +162,8 @@ void LogHistory::Send(uint32_t i, std::span<const ValueId> asked, std::span<cons
   LogMessage& message = messages[id];
   if (outcome != Outcome::kFail) ++message.sends;
   if (message.sends == (outcome == Outcome::kFail ? 0u : 1u)) message.send = i;
-  mops.push_back({id, false});
-  if (offset != kNull) Place(i, id, offset);
+  if (outcome != Outcome::kOk && !values_.IsInt(offset)) offset = kNull;
+  mops.push_back({.message = id, .poll = false, .offset = Offset(i, offset)});
 }
 
 void LogHistory::Poll(uint32_t i, ValueId logs) {
@@ -110,21 +174,25 @@ void LogHistory::Poll(uint32_t i, ValueId logs) {
     if (!values_.IsList(pairs[at + 1])) Bad(i, logs);
     const auto polled = values_.Elements(pairs[at + 1]);
     findings_.Step(polled.size(), i);
-    for (const ValueId entry : polled) mops.push_back({Polled(i, key, entry), true});
+    for (const ValueId& entry : polled) {
+      LogMop& mop = mops.emplace_back(Record(i, key, entry));
+      mop.first = &entry == polled.data();
+      if (findings_.op(i).outcome != Outcome::kOk) messages[mop.message].glimpsed = true;
+    }
   }
 }
 
-/// Returns the message of an [offset, value].
-uint32_t LogHistory::Polled(uint32_t i, uint32_t key, ValueId entry) {
+/// Reads an [offset, value] of a poll.
+LogMop LogHistory::Record(uint32_t i, uint32_t key, ValueId entry) {
   if (!values_.IsList(entry) || values_.Elements(entry).size() != 2) Bad(i, entry);
-  const ValueId offset = values_.Elements(entry)[0];
-  const uint32_t id = Message(key, values_.Elements(entry)[1]);
-  if (messages[id].polled == kNone) messages[id].polled = i;
-  uint32_t& shown = messages[id].shown;
-  if (shown == kNone || findings_.op(i).ret < findings_.op(shown).ret) shown = i;
-  ++polls;
-  if (offset != kNull) Place(i, id, offset);
-  return id;
+  const auto pair = values_.Elements(entry);
+  return {.message = Message(key, pair[1]), .poll = true, .offset = Offset(i, pair[0])};
+}
+
+int64_t LogHistory::Offset(uint32_t i, ValueId offset) const {
+  if (offset == kNull) return kNoOffset;
+  if (!values_.IsInt(offset)) Bad(i, offset);
+  return values_.AsInt(offset);
 }
 
 /// The form of the workload log, whose logs are independent keys: a send of a number is answered
@@ -133,37 +201,94 @@ void LogHistory::TakePlain(uint32_t i) {
   const Operation& op = findings_.op(i);
   if (op.function == send_) {
     const ValueId asked[] = {kNull, kNull, op.input}, answer[] = {kNull, kNull, op.output};
-    const auto begin = static_cast<uint32_t>(mops.size());
-    Send(i, asked, answer);
-    if (op.outcome != Outcome::kFail) operations.push_back({i, begin, begin + 1});
-    return;
+    return Send(i, asked, answer);
   }
   if (op.outcome != Outcome::kOk || op.output == kNoValue) return;
   if (!values_.IsList(op.output)) Bad(i, op.output);
   const uint32_t key = Key(op.key, kNull);
   findings_.Step(values_.Elements(op.output).size(), i);
   for (const ValueId entry : values_.Elements(op.output)) {
-    Polled(i, key, entry);
+    Believe(i, Record(i, key, entry));
     if (values_.Elements(entry)[0] == kNull) Bad(i, entry);
   }
   seeks.push_back({i, key, values_.AsInt(op.input)});
 }
 
-void LogHistory::Place(uint32_t i, uint32_t message, ValueId offset) {
-  if (!values_.IsInt(offset)) Bad(i, offset);
-  const int64_t at = values_.AsInt(offset);
-  if (placed_.size() < messages.size()) placed_.resize(messages.capacity(), INT64_MIN);
-  if (placed_[message] == at) return;  // known already
-  placed_[message] = at;
-  places.push_back({messages[message].key, message, at, i});
+/// Takes what a committed operation says of a message for a fact.
+void LogHistory::Believe(uint32_t i, const LogMop& mop) {
+  LogMessage& m = messages[mop.message];
+  if (mop.poll) {
+    m.polled = std::min(m.polled, i);
+    if (m.shown == kNone || findings_.op(i).ret < findings_.op(m.shown).ret) m.shown = i;
+    ++polls;
+  }
+  if (placed_.size() < messages.size()) placed_.resize(messages.capacity(), kNoOffset);
+  if (mop.offset == kNoOffset || placed_[mop.message] == mop.offset) return;
+  placed_[mop.message] = mop.offset;
+  places.push_back({m.key, mop.message, mop.offset, i});
+}
+
+void LogHistory::Commit(LogOperation* o, uint32_t proof) {
+  o->proof = proof;
+  for (const LogMop& mop : Mops(*o)) {
+    Believe(o->operation, mop);
+    if (!mop.poll && messages[mop.message].proof == kNone) messages[mop.message].proof = proof;
+  }
+}
+
+/// A transaction of unknown outcome has committed if a committed one has polled a message of it.
+void LogHistory::InferCommits() {
+  const auto is_open = [&](const LogMessage& m) {
+    return m.sends == 1 && !operations[Sender(m)].committed();
+  };
+  std::vector<const LogMessage*> seen, stack;
+  for (const LogMessage& m : messages) {
+    if (m.shown != kNone && is_open(m)) seen.push_back(&m);
+  }
+  std::ranges::stable_sort(seen, {},
+                           [&](const LogMessage* m) { return findings_.op(m->shown).ret; });
+  for (const LogMessage* earliest : seen) {
+    for (stack = {earliest}; !stack.empty();) {
+      const LogMessage& m = *stack.back();
+      stack.pop_back();
+      if (!is_open(m)) continue;
+      Commit(&operations[Sender(m)], earliest->shown);
+      for (const LogMop& mop : Mops(operations[Sender(m)])) {
+        if (mop.poll) stack.push_back(&messages[mop.message]);
+      }
+    }
+  }
+}
+
+void LogHistory::ReadUpTo(uint32_t message) {
+  const LogMessage& m = messages[message];
+  uint32_t& newest = keys[m.key].newest;
+  if (linearizable_ && m.sends == 1 && (newest == kNone || messages[newest].send < m.send)) {
+    newest = message;
+  }
+}
+
+Position LogHistory::ReadUntil(uint32_t key) const {
+  return keys[key].newest == kNone ? 0 : findings_.op(messages[keys[key].newest].send).call;
+}
+
+/// A transaction may name a log that other operations have as their independent key.
+uint64_t LogHistory::KeyCode(KeyId independent, ValueId name) const {
+  const auto key = independent == kNoKey ? independent_.find(same_(name)) : independent_.end();
+  return key == independent_.end() ? PackedPair(independent, same_(name))
+                                   : PackedPair(key->second, kNull);
 }
 
 uint32_t LogHistory::Key(KeyId independent, ValueId name) {
-  const ValueId same = same_(name);
-  const auto [it, fresh] =
-      key_of_name_.try_emplace(PackedPair(independent, same), static_cast<uint32_t>(keys.size()));
-  if (fresh) keys.push_back({independent, same});
+  const uint64_t code = KeyCode(independent, name);
+  const auto [it, fresh] = key_of_name_.try_emplace(code, static_cast<uint32_t>(keys.size()));
+  if (fresh) keys.push_back({static_cast<KeyId>(code >> 32), static_cast<ValueId>(code)});
   return it->second;
+}
+
+std::string LogHistory::Committed(const LogMessage& m) const {
+  if (m.proof == m.send || m.sends > 1) return findings_.Name(m.proof) + " was acknowledged";
+  return findings_.Name(m.send) + " has committed, as " + findings_.Name(m.proof) + " shows";
 }
 
 std::string LogHistory::Text(const LogMessage& m) const {
@@ -177,7 +302,7 @@ Json LogHistory::Detail(const LogMessage& m) const {
 }
 
 uint32_t LogHistory::FindKey(KeyId independent, ValueId name) const {
-  const auto it = key_of_name_.find(PackedPair(independent, same_(name)));
+  const auto it = key_of_name_.find(KeyCode(independent, name));
   return it == key_of_name_.end() ? kNone : it->second;
 }
 

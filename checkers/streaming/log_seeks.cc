@@ -13,12 +13,12 @@ namespace {
 
 class Seeks {
  public:
-  Seeks(const LogHistory& log, Findings* findings)
-      : log_(log),
+  Seeks(LogHistory* log, Findings* findings)
+      : log_(*log),
         findings_(*findings),
         values_(findings->values()),
         final_(FinalPhase(findings->history())),
-        kept_(log.messages.size(), kNone) {}
+        kept_(log->messages.size(), kNone) {}
 
   std::string Run() {
     for (const LogSeek& poll : log_.seeks) Judge(poll);
@@ -65,6 +65,7 @@ class Seeks {
     const bool final = op.call > final_ || op.final;
     const std::vector<Record> records = SortedRecords(poll);
     if (final) NoteWait(poll, records.empty());
+    const bool gapless = final && GoesOn(poll, records);
     if (records.empty()) return;
     const auto known = Known(poll, records.back().first);
     findings_.Step(known.size(), poll.operation);
@@ -76,10 +77,20 @@ class Seeks {
       const Record record(place.offset, log_.messages[place.message].value);
       if (std::ranges::binary_search(records, record)) {
         kept_[place.message] = poll.operation;
+        if (gapless) log_.ReadUpTo(place.message);
       } else {
         lacking_[ReaderOf(poll)].push_back({&place, poll.operation});
       }
     }
+  }
+
+  /// Whether the final polls have read the log from its beginning up to this one.
+  bool GoesOn(const LogSeek& poll, const std::vector<Record>& records) {
+    int64_t& last = read_.try_emplace(poll.key, -1).first->second;
+    if (poll.from > 0 && poll.from - 1 > last) return false;
+    if (records.empty()) log_.keys[poll.key].read_to_end = true;
+    if (!records.empty()) last = std::max(last, records.back().first);
+    return true;
   }
 
   /// Reports the first record that is out of order.
@@ -131,7 +142,11 @@ class Seeks {
   /// Returns false if records are missing that may only be late.
   bool JudgeEnd(const LogSeek& first, const LogSeek& last) {
     for (const LogPlace& place : Known(last, INT64_MAX)) {
-      if (findings_.op(place.operation).ret > findings_.op(first.operation).call) continue;
+      const LogMessage& m = log_.messages[place.message];
+      const bool inferred = findings_.op(place.operation).ret == kNever && m.proof != kNone;
+      if (findings_.op(inferred ? m.proof : place.operation).ret >
+          findings_.op(first.operation).call)
+        continue;
       // A test that marks its final polls decides itself how long it waits.
       if (!findings_.op(last.operation).final &&
           !HadTimeToConverge(findings_.history(), first.operation, last.operation)) {
@@ -151,6 +166,7 @@ class Seeks {
         const bool kept = kept_[lack.place->message] != kNone;
         if (!(kept ? diverged_before : lost_before).insert(lack.place->message).second) continue;
         (kept ? diverged : lost).push_back(lack);
+        if (!kept) log_.messages[lack.place->message].lost = true;
       }
       if (!lost.empty()) Lacks("lost-write", lost.front(), lost.size());
       if (!diverged.empty()) Lacks("diverged", diverged.front(), diverged.size());
@@ -171,16 +187,19 @@ class Seeks {
       return Explained{what + ".\n" + Proof(place) + ", but " + Poll(lack.poll) + " lacks it" +
                            (kept == kNone ? ", and no final poll" : ", while " + Poll(kept)) +
                            " returned it.",
-                       {{"offset", place.offset}, {"count", count}}};
+                       {{"offset", place.offset},
+                        {"count", count},
+                        {"value", values_.ToShortJson(log_.messages[place.message].value)}}};
     });
     findings_.CountMore(name, count - 1);
   }
 
-  const LogHistory& log_;
+  LogHistory& log_;
   Findings& findings_;
   const ValueTable& values_;
   const Position final_;
   std::vector<uint32_t> kept_;  // by message: a final poll that returned it
+  std::map<uint32_t, int64_t> read_;  // by log: the last offset for GoesOn
   std::map<Reader, std::vector<Lack>> lacking_;
   /// The first and the last of the empty polls with which a reader ends.
   std::map<Reader, std::pair<const LogSeek*, const LogSeek*>> waits_;
@@ -188,8 +207,6 @@ class Seeks {
 
 }  // namespace
 
-std::string JudgeSeeks(const LogHistory& log, Findings* findings) {
-  return Seeks(log, findings).Run();
-}
+std::string JudgeSeeks(LogHistory* log, Findings* findings) { return Seeks(log, findings).Run(); }
 
 }  // namespace cleave

@@ -6,14 +6,16 @@
 #include "checkers/promise.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
+#include "harness/history/reading/consumer_fields.h"
 
 namespace cleave {
 namespace {
 
 /// The first operation to return that proves the message to be in its log; kNone if there is none.
 uint32_t FirstProof(const LogMessage& m, const Findings& findings) {
-  if (m.send == kNone || findings.op(m.send).outcome != Outcome::kOk) return m.shown;
-  return m.shown != kNone && findings.op(m.shown).ret < findings.op(m.send).ret ? m.shown : m.send;
+  if (m.proof == kNone) return m.shown;
+  return m.shown != kNone && findings.op(m.shown).ret < findings.op(m.proof).ret ? m.shown
+                                                                                 : m.proof;
 }
 
 void PolledBeforeSent(const LogHistory& log, const LogMessage& m, Findings* findings) {
@@ -56,15 +58,14 @@ struct FinalConsumer {
 
 class FinalConsumers {
  public:
-  FinalConsumers(const LogHistory& log, Findings* findings)
-      : log_(log), findings_(*findings), waiting_(log.keys.size()) {}
+  FinalConsumers(LogHistory* log, Findings* findings)
+      : log_(*log), findings_(*findings), waiting_(log->keys.size()) {}
 
   std::string Run() {
     Follow();
     std::string undecided;
-    for (const LogMessage& m : log_.messages) {
-      if (m.polled != kNone || m.send == kNone || m.lost) continue;
-      if (findings_.op(m.send).outcome != Outcome::kOk) continue;
+    for (LogMessage& m : log_.messages) {
+      if (m.polled != kNone || m.proof == kNone || m.lost || m.glimpsed) continue;
       findings_.Step(waiting_[m.key].size(), m.send);
       for (const FinalConsumer* consumer : waiting_[m.key]) {
         if (!StandsBefore(*consumer, m)) continue;
@@ -74,7 +75,9 @@ class FinalConsumers {
                       findings_.Who(consumer->assign) + " was still getting messages at the end";
           continue;
         }
-        if (WaitedEnough(*consumer)) {
+        const bool due = findings_.op(m.proof).ret < findings_.op(consumer->empty.back()).call;
+        if (due && WaitedEnough(*consumer)) {
+          m.lost = true;
           Lost(*consumer, m);
           break;
         }
@@ -94,6 +97,7 @@ class FinalConsumers {
     Position sent = 0;
     for (const LogOperation& o : log_.operations) {
       const Operation& op = findings_.op(o.operation);
+      if (op.outcome == Outcome::kFail) continue;
       for (uint32_t at = o.begin; at < o.end; ++at) {
         if (!log_.mops[at].poll) sent = std::max(sent, op.ret == kNever ? op.call : op.ret);
       }
@@ -110,7 +114,7 @@ class FinalConsumers {
         // A subscriber does not know which of the logs its group gives it.
         if (op.function != log_.assign || op.outcome != Outcome::kOk) continue;
         current[op.process] = consumers_.size();
-        consumers_.push_back({o.operation, crashed});
+        consumers_.push_back({o.operation, crashed || SeeksToBeginning(findings_.values(), op)});
       } else if (op.outcome == Outcome::kOk && current.contains(op.process)) {
         Poll(o, &consumers_[current[op.process]]);
       }
@@ -122,7 +126,9 @@ class FinalConsumers {
       if (!findings_.values().IsList(assign.input)) continue;
       for (const ValueId name : findings_.values().Elements(assign.input)) {
         const uint32_t key = log_.FindKey(assign.key, name);
-        if (key != kNone) waiting_[key].push_back(&consumer);
+        if (key == kNone) continue;
+        waiting_[key].push_back(&consumer);
+        if (!consumer.empty.empty()) log_.keys[key].read_to_end = true;
       }
     }
   }
@@ -158,9 +164,10 @@ class FinalConsumers {
     findings_.Report(
         "lost-write", log_.keys[m.key].independent, {m.send, consumer.assign, last}, [&] {
           return Explained{"Message " + log_.Text(m) +
-                               " was acknowledged, but the final polls never returned it.\n" +
-                               findings_.Name(m.send) + " was acknowledged. " +
-                               Capital(findings_.Who(last)) + " was assigned the log afterwards" +
+                               (m.proof == m.send ? " was acknowledged" : " was committed") +
+                               ", but the final polls never returned it.\n" + log_.Committed(m) +
+                               ". " + Capital(findings_.Who(last)) +
+                               " was assigned the log afterwards" +
                                AtEvent(findings_.op(consumer.assign).ret) + ", and ended with " +
                                NumberOf("empty poll", consumer.empty.size()) +
                                AtEvent(findings_.op(last).ret) + ".",
@@ -168,7 +175,7 @@ class FinalConsumers {
         });
   }
 
-  const LogHistory& log_;
+  LogHistory& log_;
   Findings& findings_;
   std::vector<FinalConsumer> consumers_;
   std::vector<std::vector<const FinalConsumer*>> waiting_;  // by log: those that may lack some
@@ -179,22 +186,20 @@ class FinalConsumers {
 /// Sends can take effect in the order of their offsets exactly if none was called after a message
 /// behind it was known. So each message is compared with the first to be known of those behind it.
 void JudgeRealTime(const LogHistory& log, Findings* findings) {
-  std::vector<const LogMessage*> placed;
+  const auto early = [&](const LogMessage& m) {
+    return m.shown != kNone && findings->op(m.shown).ret < findings->op(m.send).call;
+  };
   for (const LogMessage& m : log.messages) {
-    if (m.sends == 0) continue;
-    if (m.shown != kNone && findings->op(m.shown).ret < findings->op(m.send).call) {
-      PolledBeforeSent(log, m, findings);
-    } else if (m.sends == 1 && m.places == 1) {
-      placed.push_back(&m);
-    }
+    if (m.sends > 0 && early(m)) PolledBeforeSent(log, m, findings);
   }
   if (!ForbidsStaleReads(findings->options().consistency_models)) return;
-  std::ranges::stable_sort(placed, std::greater(), &LogMessage::index);
   const auto known = [&](const LogMessage* m) {
     return findings->op(FirstProof(*m, *findings)).ret;
   };
   const LogMessage* oldest = nullptr;
-  for (const LogMessage* m : placed) {
+  for (size_t at = log.places.size(); at-- > 0;) {
+    const LogMessage* m = &log.messages[log.places[at].message];
+    if (m->sends != 1 || m->places != 1 || early(*m)) continue;
     if (oldest == nullptr || oldest->key != m->key || known(m) < known(oldest)) {
       oldest = m;
     } else if (oldest->index != m->index && known(oldest) < findings->op(m->send).call) {
@@ -203,7 +208,7 @@ void JudgeRealTime(const LogHistory& log, Findings* findings) {
   }
 }
 
-std::string JudgeFinalPolls(const LogHistory& log, Findings* findings) {
+std::string JudgeFinalPolls(LogHistory* log, Findings* findings) {
   return FinalConsumers(log, findings).Run();
 }
 
@@ -214,10 +219,11 @@ std::string WhyUnseen(const LogHistory& log, const Findings& findings) {
   };
   if (!log.seeks.empty() && std::ranges::none_of(log.seeks, is_final)) return "";
   for (const LogMessage& m : log.messages) {
-    if (m.polled != kNone || m.send == kNone) continue;
-    const Operation& send = findings.op(m.send);
-    if (send.outcome != Outcome::kOk || send.call > final_phase) continue;
-    return "no poll returned " + log.Text(m) + ", which was acknowledged" + AtEvent(send.ret) +
+    if (m.polled != kNone || m.proof == kNone || m.lost) continue;
+    if (findings.op(m.send).call > final_phase) continue;
+    return "no poll returned " + log.Text(m) +
+           (m.proof == m.send ? ", which was acknowledged" : ", whose transaction had committed") +
+           AtEvent(findings.op(m.proof).ret) +
            ", so it may be lost; end the test with polls that read every log to its end";
   }
   return "";

@@ -1,8 +1,9 @@
 // Measures how many operations a second the checkers judge that read a history once: counter,
-// total-queue, unique-ids and bank. The histories are in memory.
+// total-queue, unique-ids, bank and log. The histories are in memory.
 #include <benchmark/benchmark.h>
 
 #include "checkers/counter/counter.h"
+#include "checkers/promise.h"
 #include "checkers/queue/queue.h"
 #include "checkers/streaming/small_checkers.h"
 #include "checkers/testing/random_history.h"
@@ -132,6 +133,47 @@ void Bank(benchmark::State& state) {
   JudgeLoad(state, history, CheckBank);
 }
 BENCHMARK(Bank)->Arg(1'000'000)->Unit(benchmark::kMillisecond);
+
+/// Ten members of a group. Each transaction consumes what is new in one of eight logs, and sends
+/// two messages. The last ones only consume.
+void LogTransactions(benchmark::State& state) {
+  constexpr int kLogs = 8;
+  std::vector<std::vector<ValueId>> unconsumed(kLogs);
+  std::vector<bool> subscribed(10);
+  int64_t left = state.range(0), sent = 0;
+  ValueId answer = kNull;
+  const auto next = [&](HistoryBuilder* builder, RawEvent* event, TestRandom* random) {
+    ValueTable& values = builder->values();
+    const auto list = [&](const std::vector<ValueId>& parts) { return values.List(parts); };
+    const int64_t polled = --left % kLogs;
+    event->function =
+        subscribed[event->process] ? FunctionId{kTxn} : builder->Function("subscribe");
+    subscribed[event->process] = true;
+    event->value = answer = kNull;
+    if (event->function != kTxn) return;
+    const ValueId poll = values.String("poll"), send = values.String("send");
+    const ValueId records[] = {values.Int(polled), list(std::exchange(unconsumed[polled], {}))};
+    std::vector<ValueId> asked = {list({poll})}, done = {list({poll, values.Map(records)})};
+    for (int i = 0; i < 2 && left > 500; ++i) {
+      const uint32_t log = random->Below(kLogs);
+      const ValueId number = values.Int(sent++);  // its offset too
+      asked.push_back(list({send, values.Int(log), number}));
+      done.push_back(
+          list({send, values.Int(log), unconsumed[log].emplace_back(list({number, number}))}));
+    }
+    event->value = list(asked);
+    answer = list(done);
+  };
+  const History history =
+      OnePassLoad(state.range(0), next,
+                  [&](HistoryBuilder*, RawEvent* event, TestRandom*) { event->value = answer; });
+  JudgeLoad(state, history, [](const History& all, const CheckOptions&) {
+    CheckOptions options;
+    options.consistency_models = {kExactlyOnce};
+    return RunChecker(*FindChecker("log"), all, options);
+  });
+}
+BENCHMARK(LogTransactions)->Arg(100'000)->Arg(1'000'000)->Unit(benchmark::kMillisecond);
 
 }  // namespace
 }  // namespace cleave

@@ -32,14 +32,15 @@ CheckResult CheckComments(const History& history, const CheckOptions& options);
 /// has two inserts, one of them ok. O(operations + values).
 CheckResult CheckG2(const History& history, const CheckOptions& options);
 
-/// Judges sends and polls, also in transactions. Anomalies: lost-write, G1a, unwritten,
-/// precommitted-read, duplicate, inconsistent-offsets, and for each process (int-)poll-skip,
-/// (int-)nonmonotonic-poll and (int-)nonmonotonic-send. This is jepsen.tests.kafka without its
-/// cycles. If a process subscribed (rather than assigned), skips and repetitions between its polls
-/// are only counted. Unknown if no message was polled, or if an acknowledged one was not.
-/// O(messages log messages).
-/// log_seeks.cc judges polls that name their offset, and log_time.cc real time and the final polls.
+/// Judges sends and polls, also in transactions, with the questions of jepsen.tests.kafka.
+/// docs/reference/checkers.md lists the anomalies, and log_history.h the parts. Unknown if no
+/// message was polled, or if a committed one was not. It sorts the offsets once, and is otherwise
+/// linear in the sent and polled messages.
 CheckResult CheckLog(const History& history, const CheckOptions& options);
+
+/// The ok operations of which CheckLog finds a message lost, in call order. Not set if the history
+/// is not one of logs, or if its polls do not tell.
+std::optional<std::vector<uint32_t>> SendsOfLostMessages(const History& history);
 
 /// A transaction only reads, [["r", key, value]…], or writes one key, [["w", key, value]]. Each key
 /// is written once. Of two reads of the same keys, one must see every write that the other sees.

@@ -148,6 +148,9 @@ constexpr AnomalyInfo kRows[] = {
     {"int-nonmonotonic-send"},
     {"precommitted-read"},
     {"reordered-send"},
+    {"torn-transaction", kByLostWrite, kWrong | kIsolation, kLostData},
+    {"consumed-twice", kByLostWrite, kWrong},
+    {"never-consumed", kByLostWrite, kWrong},
 
     // Revisions, leases and watches.
     {"applied-twice"},

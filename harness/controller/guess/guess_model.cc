@@ -19,6 +19,7 @@ struct Hints {
   bool reads_number = false, reads_map = false, reads_list = false;
   bool adds_again = false;               // the same number, twice in a row
   bool appends = false, writes = false;  // in transactions
+  bool sends = false;                    // in transactions
   bool writes_many = false;              // a `write` of several keys, or ["write",k,v] in a txn
   bool reads_subkeys = false;            // a read of k returns [k, [subkey…]]
   bool reads_stamps = false;             // a read returns [{"val","sts"}…]
@@ -38,6 +39,7 @@ void LookIntoTransaction(const ValueTable& values, ValueId value, Hints* hints) 
     const ValueId f = values.Elements(part)[0];
     if (values.kind(f) != ValueKind::kString) continue;
     hints->appends = hints->appends || values.AsText(f) == "append";
+    hints->sends = hints->sends || values.AsText(f) == "send";
     hints->writes = hints->writes || values.AsText(f) == "w";
     hints->writes_many = hints->writes_many || values.AsText(f) == "write";
   }
@@ -98,6 +100,7 @@ Hints HintsOf(const History& history) {
 
 const char* Guess(const Hints& hints) {
   if (hints.revisions) return "mvcc";
+  if (hints.sends) return "log";
   if (hints.appends) return "append";
   if (hints.seen[kTxn] && hints.writes) return "rw-register";
   if (hints.writes_many) return "multi-register";

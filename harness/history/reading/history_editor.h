@@ -15,6 +15,7 @@ class HistoryEditor {
   void Warn(std::string warning) { h_.warnings_.push_back(std::move(warning)); }
   /// Gives an id to a value that no operation may have.
   void AddValue(const Json& value) { h_.values_.FromJson(value); }
+  ValueTable& values() { return h_.values_; }
   /// The operations did what their completions say.
   void TrustCompletions(std::span<const uint32_t> operations);
   /// The operations did what they were asked to. A transaction keeps the results of those reads

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <set>
 
+#include "harness/history/reading/consumer_fields.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/history/records/record_roles.h"
@@ -212,6 +213,7 @@ void LeftOutFields::Finish(std::string_view file, const RecordNames& given, Hist
       continue;
     }
     const FieldColumn column = ColumnOfCells(*history, order, cells);
+    if (TakeConsumerField(name, order, column.call, column.ret, history)) continue;
     if (usual.named && role == kKey) {
       HistoryEditor(history).SplitKeys(order, column.call);
     } else if (guesses != nullptr) {
