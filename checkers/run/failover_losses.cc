@@ -8,22 +8,25 @@
 #include <unordered_set>
 
 #include "checkers/final_reads.h"
+#include "checkers/streaming/small_checkers.h"
 
 namespace cleave {
 namespace {
 
-/// Calls `take` with the key and the value of each add or append, or else of each read.
+/// Calls `take` with the key and the value of each add, append or send, or else of each read.
 template <class Take>
 void EachElementAccess(const History& history, const Operation& op, bool writes, Take take) {
   const ValueTable& values = history.values();
   if (op.outcome != Outcome::kOk) return;
   if (op.function == (writes ? kAdd : kRead)) take(op.key, writes ? op.input : op.output);
+  if (writes && history.FunctionName(op.function) == "send") take(op.key, op.input);
   if (op.function != kTxn || !values.IsList(op.output)) return;
   for (const ValueId step : values.Elements(op.output)) {
     if (!values.IsList(step) || values.Elements(step).size() != 3) continue;
     const auto parts = values.Elements(step);
     if (values.kind(parts[0]) != ValueKind::kString) continue;
     if (values.AsText(parts[0]) == (writes ? "append" : "r")) take(parts[1], parts[2]);
+    if (writes && values.AsText(parts[0]) == "send") take(parts[1], parts[2]);
   }
 }
 
@@ -83,6 +86,15 @@ std::optional<std::vector<ElementAccess>> LostElementWrites(
     if (lost.empty() || lost.back().op != write.op) lost.push_back(write);
   }
   return lists && any ? std::optional(lost) : std::nullopt;
+}
+
+/// A poll returns only a part of a log, so it takes the checker of logs to tell what is lost.
+std::optional<std::vector<ElementAccess>> LostSends(const History& history) {
+  const auto sends = SendsOfLostMessages(history);
+  if (!sends) return std::nullopt;
+  std::vector<ElementAccess> lost;
+  for (const uint32_t send : *sends) lost.push_back({send});
+  return lost;
 }
 
 class LossSearch {
@@ -214,7 +226,8 @@ void CountLoss(int64_t time, Failover* failover) {
 void AddLosses(const History& history, const Leaders& leaders, std::vector<Failover>* all) {
   const std::vector<ElementAccess> writes = ElementAccesses(history, true);
   const std::vector<ElementAccess> reads = ElementAccesses(history, false);
-  const auto lost = LostElementWrites(history, writes, reads);
+  const auto lost = reads.empty() && !writes.empty() ? LostSends(history)
+                                                     : LostElementWrites(history, writes, reads);
   if (!lost) return;
   for (Failover& failover : *all) failover.lost = 0;
   if (lost->empty()) return;

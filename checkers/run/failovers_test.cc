@@ -139,6 +139,23 @@ TEST(Failovers, WritesWithoutANodeDoNotRuleOutTwoLeaders) {
   EXPECT_FALSE(all[0].two_leaders.has_value());
 }
 
+TEST(Failovers, CountTheSendsThatALogHasLost) {
+  FailoverScript script;
+  const Json old = {{"nodes", Json::array({"n1"})}};
+  script.Fault("info", "leader", {{"node", "n1"}});
+  script.text += "p0: k.send(1)=[0,1] | p0: k.send(2)=[1,2] | p0: k.send(3)=[2,3]\n";
+  for (const char* type : {"invoke", "info"}) script.Fault(type, "start-kill", old);
+  script.Fault("info", "leader", {{"node", "n2"}});
+  script.text += "p0: k.send(4)=[1,4] | p0: k.send(5)=[2,5]\n";
+  for (const char* type : {"invoke", "info"}) script.Fault(type, "stop-kill", old);
+  for (const char* phase : {"heal", "final"}) script.Fault("info", "phase", {{"phase", phase}});
+  const History history =
+      ParseNotation(script.text + "p0: k.poll(0)=[[0,1]] | p0: k.poll(1)=[[1,4],[2,5]]");
+  const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+  ASSERT_EQ(all.size(), 1U);
+  EXPECT_EQ(all[0].lost, 2U);
+}
+
 /// A store whose followers pass writes on. A failover loses the newest writes of the old leader.
 /// Returns how many each one has lost.
 std::vector<uint64_t> PlayForwardingStore(Random& random, FailoverScript* script) {

@@ -26,17 +26,28 @@ struct WriteFate {
     bool or_behind = false;  // a read that was merely behind fits as well
   };
 
+  /// What the write has sent, if it is a send to a log.
+  struct Record {
+    std::string log, value;
+    std::optional<int64_t> offset = {};
+    std::string successor = {};  // what `miss` has at that offset; "": nothing
+  };
+
   Kind kind = kUntold;
   uint32_t write = 0, miss = 0;
   std::optional<uint32_t> seen_before = {}, seen_after = {};  // reads, before and after `miss`
   uint32_t last_miss = 0;                           // the last read with the result of `miss`
   uint32_t last_sight = 0;  // kLackedByNode: another node's last read, with this or a later write
   std::optional<Repeat> repeat = {};
+  std::optional<Record> record = {};
 };
 
 /// Nothing unless the anomaly shows that a read of a register has missed one write, or says that
 /// such a write was lost. O(operations) for each cited operation.
 std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly,
                                            const std::vector<FaultSpan>& faults);
+
+/// The same for a record that a log has lost. O(sent and polled records).
+std::optional<WriteFate> FateOfLostRecord(const History& history, const Anomaly& anomaly);
 
 }  // namespace cleave

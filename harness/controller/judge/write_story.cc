@@ -67,6 +67,13 @@ std::vector<LeaderInStory> LeadersOfGroup(const StorySources& run, const std::st
   return leaders;
 }
 
+/// A log belongs to the group of its name, if there is one.
+ReplicaGroup GroupInStory(const StorySources& run, const WriteFate& fate) {
+  const StoreShape shape = run.shape.Last();
+  const ReplicaGroup* const named = fate.record ? shape.Find(fate.record->log) : nullptr;
+  return named != nullptr ? *named : GroupOfWrite(run.history, run.disks, run.shape, fate.write);
+}
+
 class WriteStory {
  public:
   WriteStory(const StorySources& run, const WriteFate& fate)
@@ -74,14 +81,18 @@ class WriteStory {
         history_(run.history),
         fate_(fate),
         write_(history_.times()[fate.write]),
-        group_(GroupOfWrite(history_, run.disks, run.shape, fate.write)),
+        group_(GroupInStory(run, fate)),
         leaders_(LeadersOfGroup(run, group_.name)) {}
 
   /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
     AddFaultsAndLeaders();
     AddMoves();
-    AddOperations();
+    if (fate_.record) {
+      AddRecord(*fate_.record);
+    } else {
+      AddOperations();
+    }
     if (fate_.repeat) AddRepeat(*fate_.repeat);
     AddDisks();
     std::ranges::stable_sort(steps_, {}, &Step::time);
@@ -166,6 +177,11 @@ class WriteStory {
   }
 
   std::string Headline(bool lost) const {
+    if (fate_.record) {
+      return std::string(fate_.seen_before ? "The record was polled, and then vanished."
+                                           : "No poll saw the record before it was gone.") +
+             (fate_.record->successor.empty() ? "" : " Another record got its offset.");
+    }
     if (fate_.repeat) {
       const Times open = history_.times()[fate_.repeat->write];
       if (fate_.repeat->or_behind) {
@@ -313,6 +329,30 @@ class WriteStory {
     if (fate_.last_miss != fate_.miss) AddRead(fate_.last_miss, "loss", " still returned ");
   }
 
+  /// The clients of logs often choose their node, and the history then names none.
+  void AddRecord(const WriteFate::Record& record) {
+    const auto add = [&](uint32_t op, const char* kind, const std::string& text, bool decides) {
+      const Times times = history_.times()[op];
+      steps_.push_back({std::max(times.call, times.ret), {}, kind, text, decides});
+      if (!NodeOf(op).empty()) steps_.back().nodes = {NodeOf(op)};
+    };
+    const std::string leader = NamedLeaderAt(write_.call);
+    add(fate_.write, "client",
+        "The send of " + record.value + " to log " + record.log +
+            (Acknowledged() ? " was acknowledged" : " got no answer") +
+            (record.offset ? " with offset " + std::to_string(*record.offset) : "") + "." +
+            (leader.empty() ? "" : " The last known leader was " + leader + "."),
+        true);
+    if (fate_.seen_before) add(*fate_.seen_before, "client", "A poll saw it.", false);
+    add(fate_.miss, "loss",
+        record.successor.empty()
+            ? "A poll missed it."
+            : "A client was told that this offset holds " + record.successor + ".",
+        true);
+    if (fate_.last_miss != fate_.miss)
+      add(fate_.last_miss, "loss", "A later poll missed it.", false);
+  }
+
   void AddRepeat(const WriteFate::Repeat& repeat) {
     const auto [call, ret] = history_.times()[repeat.write];
     const std::string node = NodeOf(repeat.write), write = "the write of " + ValueOf(fate_.miss);
@@ -408,7 +448,8 @@ class WriteStory {
       const Json name = history_.values().ToJson(history_.keys()[key]);
       if (move.key == (name.is_string() ? name.get<std::string>() : DumpJson(name))) return true;
     }
-    if (group_.name.empty()) return false;
+    if (fate_.record && move.key == fate_.record->log) return true;
+    if (group_.name.empty() || run_.disks.StepsOf(fate_.write) == nullptr) return false;
     return std::ranges::any_of(*run_.disks.StepsOf(fate_.write), [&](const StepOnDisk& step) {
       return step.step == KeyStep::kWritten && !group_.members.contains(step.node) &&
              move.begin <= step.time && step.time <= move.end;
@@ -477,7 +518,11 @@ void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
       if (!sources) sources.emplace(StorySources{history, disks});
       const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly, sources->faults);
       if (!fate) continue;
-      anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(!is_stale(anomaly));
+      Json& story = anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(!is_stale(anomaly));
+      if (fate->record && story.contains("when")) {
+        story["brief"] = WhatHappened(anomaly.explanation) + " Record " + fate->record->value +
+                         " went missing " + TextAt(story, "when") + ".";
+      }
       if (is_stale(anomaly) && kFatesAtEnd.contains(fate->kind))
         AddContext({.fate = kFatesAtEnd.at(fate->kind)}, &anomaly.detail["needs"]);
     }

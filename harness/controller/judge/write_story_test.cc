@@ -49,6 +49,24 @@ TEST(WriteStories, NameAMoveAndNoLeaderOfAnUnknownGroup) {
   EXPECT_THAT(story, testing::Not(testing::HasSubstr("leader")));
 }
 
+TEST(WriteStories, TellTheFaultAndTheLeadersOfTheLogThatLostARecord) {
+  const History history = ParseNotation(std::string(R"(
+      nemesis: info group {"name":"k","members":["n1","n2"],"leader":"n1","source":"declared"}
+      nemesis: info group {"name":"j","members":["n3"],"leader":"n3","source":"declared"}
+      p0: k.send(5)=[0,5] | p1: k.poll(0)=[[0,5]]
+      nemesis: invoke start-pause {} | nemesis: info start-pause {}
+      nemesis: info group {"name":"k","members":["n1","n2"],"leader":"n2","source":"declared"}
+      p0: k.send(6)=[0,6]
+      nemesis: invoke start-kill {} | nemesis: info start-kill {})") +
+                                        kBeforeFinalReads + "p1: k.poll(0)=[[0,6]]");
+  Json story = DetailWithStory(history, RunChecker(*FindChecker("log"), history, {}))["story"];
+  EXPECT_EQ(story["headline"],
+            "The record was polled, and then vanished. Another record got its offset.");
+  EXPECT_THAT(story.value("brief", ""),
+              testing::EndsWith(
+                  "Record 5 went missing after a pause, when n2 had replaced the leader n1."));
+}
+
 TEST(WriteStories, DoNotCallALagPermanent) {
   const std::string fault = R"(nemesis: invoke start-pause {} | nemesis: info start-pause {}
       p0@n1: w1 ok | +5000ms | nemesis: invoke stop-pause {} | nemesis: info stop-pause {})";

@@ -79,7 +79,8 @@ bool ShowsMissingWrite(const SeenAnomaly& seen) {
 bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   using enum AnomalyInfo::Trait;
   if (AnomalyNamed(seen.name).Has(kStaysDown)) return IsCrash(cause.name);
-  // The audit has found another field that differs in the same objects.
+  // The audit has found another field that differs in the same objects, or the checker of logs
+  // has traced the anomaly to its cause.
   const std::string follows = ContextOf(seen.needs).follows;
   if (!follows.empty()) return cause.kind == follows;
   if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;

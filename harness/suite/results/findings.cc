@@ -111,6 +111,9 @@ std::map<std::string, std::string> KeysOfFields(const std::vector<Sighting>& bla
   for (const Sighting& one : blamed) {
     const std::string widest = TextAt(one.anomaly->needs, "follows"), &kind = one.anomaly->kind;
     if (widest.empty()) continue;
+    // A checker's anomaly is no field. It may follow from a loss in one run, and not in the next.
+    const AnomalyInfo cause = AnomalyNamed(widest);
+    if (!cause.name.empty() && !cause.Has(AnomalyInfo::kFollowsAny)) continue;
     const std::string kept = keys.try_emplace(widest, widest).first->second;
     const std::string joined = keys.try_emplace(kind, kind).first->second;
     for (auto& entry : keys) {
