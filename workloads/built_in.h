@@ -23,6 +23,10 @@ Workload MakeReadOnlyAnomaly(const WorkloadOptions& options);
 Workload MakeCounter(const WorkloadOptions& options);
 Workload MakeQueue(const WorkloadOptions& options);
 Workload MakeLog(const WorkloadOptions& options);
+Workload MakeLogTransactions(const WorkloadOptions& options);
+Workload MakeLogGroup(const WorkloadOptions& options);
+/// If a target has this setting, it says how many transactions of these two abort on purpose.
+inline constexpr char kAbortPercent[] = "abort_percent";
 
 Workload MakeLock(const WorkloadOptions& options);
 /// Clients end with a commit, which releases the lock and fails if it is no longer held.

@@ -1,6 +1,8 @@
 // log: clients send unique records to a few logs, and poll them from an offset. The workload keeps
 // the positions, one for each node and log, so a client that is replaced loses nothing. At the end
 // one client per node polls every log from its beginning, and waits if its replica lags.
+#include "workloads/log.h"
+
 #include <map>
 #include <optional>
 
@@ -23,6 +25,13 @@ class LogPositions {
   explicit LogPositions(int nodes) : next_(nodes) {}
 
   void Take(int32_t thread, const std::string& f, const Json& key, const Json& result) {
+    if (f == "txn") {
+      for (const Json& step : result) {
+        const bool placed = step.size() == 3 && step[2].is_array() && step[2].at(0).is_number();
+        if (placed) Pass(step[2], &End(step[1]));
+      }
+    }
+    if (key.is_null()) return;
     int64_t& end = End(key);
     if (f == "send") return Pass(result, &end);
     int64_t& next = Next(thread, key);
@@ -122,19 +131,18 @@ class FinalPolls : public Generator {
 
 }  // namespace
 
-Workload MakeLog(const WorkloadOptions& options) {
-  const int64_t logs = options.key_count > 0 ? options.key_count : kUsualLogs;
+int64_t NumberOfLogs(const WorkloadOptions& options) {
+  return options.key_count > 0 ? options.key_count : kUsualLogs;
+}
+
+Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendOfOne send) {
+  const int64_t logs = NumberOfLogs(options);
   const int nodes = options.nodes;
   const auto positions = std::make_shared<LogPositions>(nodes);
-  const auto send_or_poll = [logs](int64_t n, Random& random) {
-    const std::string key = KeyName(random.Between(0, logs - 1));
-    return random.Chance(0.5) ? MakeOp("send", n, key) : MakeOp("poll", 0, key);
-  };
   Workload workload;
   workload.interface = "log";
-  workload.functions = {"send", "poll"};
   workload.generator = std::make_shared<PositionedPolls>(
-      positions, gen::Fn(Random::For(options.seed, "log").Next(), send_or_poll));
+      positions, gen::Fn(Random::For(options.seed, "log").Next(), std::move(make)));
   workload.on_result = std::bind_front(&LogPositions::Take, positions);
   workload.final_generator = Late([positions, logs, nodes] {
     positions->Rewind();
@@ -142,15 +150,26 @@ Workload MakeLog(const WorkloadOptions& options) {
                           gen::EachThread(std::make_shared<FinalPolls>(positions, logs)));
   });
   workload.final_time = kFinalPollsTime;
-  workload.write_again = [](int64_t n) { return std::vector{MakeOp("send", n, KeyName(0))}; };
-  workload.write_used_keys = [logs](int64_t n) {
+  workload.write_again = [send](int64_t n) { return std::vector{send(KeyName(0), n)}; };
+  workload.write_used_keys = [logs, send](int64_t n) {
     std::vector<Op> ops;
     for (int64_t log = 0; log < std::min(logs, kMostKeysWrittenAgain); ++log) {
-      ops.push_back(MakeOp("send", n + log, KeyName(log)));
+      ops.push_back(send(KeyName(log), n + log));
     }
     return ops;
   };
   workload.checkers = {"log", "stats", "availability", "vacuous"};
+  return workload;
+}
+
+Workload MakeLog(const WorkloadOptions& options) {
+  const auto send = [](const std::string& log, int64_t n) { return MakeOp("send", n, log); };
+  const auto send_or_poll = [send, logs = NumberOfLogs(options)](int64_t n, Random& random) {
+    const std::string key = KeyName(random.Between(0, logs - 1));
+    return random.Chance(0.5) ? send(key, n) : MakeOp("poll", 0, key);
+  };
+  Workload workload = LogWorkload(options, send_or_poll, send);
+  workload.functions = {"send", "poll"};
   return workload;
 }
 

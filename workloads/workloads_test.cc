@@ -36,7 +36,7 @@ std::map<std::string, std::vector<int64_t>> Written(const std::vector<SimulatedE
     }
     if (e.op.f != "txn") continue;
     for (const Json& m : e.op.value) {
-      if (m[0] != "r") written[m[1]].push_back(m[2].get<int64_t>());
+      if (m[0] != "r" && m.size() == 3) written[m[1]].push_back(m[2].get<int64_t>());
     }
   }
   return written;
@@ -52,11 +52,12 @@ class EveryWorkload : public ::testing::TestWithParam<const char*> {};
 INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                          ::testing::Values("register", "set", "append", "wr", "bank", "long-fork",
                                            "g2", "read-only-anomaly", "counter", "queue", "lock",
-                                           "lock-fenced", "rows", "rows-ddl", "log", "sql"),
+                                           "lock-fenced", "rows", "rows-ddl", "log", "sql",
+                                           "log-txn", "log-group"),
                          TestName);
 
 // Those of order.cc run whole in harness/tests/described. Those of mvcc.cc have mvcc_test.cc.
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 24u); }
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 26u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),
@@ -109,6 +110,33 @@ TEST_P(SmallReads, EveryThreadMakesTheFinalReads) {
 }
 
 TEST(Workloads, AnUnknownNameIsNone) { EXPECT_EQ(FindWorkload("ledger"), nullptr); }
+
+TEST(LogGroup, OnlyAProcessThatHasSubscribedConsumes) {
+  std::map<int32_t, bool> subscribed;
+  int departures = 0;
+  for (const auto& e : Invocations(Make("log-group"), 3000)) {
+    EXPECT_TRUE(e.op.f != "txn" || subscribed[e.process]);
+    if (e.op.f != "subscribe") continue;
+    subscribed[e.process] = !e.op.value.empty();
+    departures += e.op.value.empty();
+  }
+  EXPECT_GT(departures, 0);
+}
+
+TEST(LogTxn, ASettingSaysHowManyTransactionsAbort) {
+  const auto aborts = [](const char* percent) {
+    WorkloadOptions options;
+    options.flags["abort_percent"] = percent;
+    int count = 0;
+    for (const auto& e : Invocations(FindWorkload("log-txn")->make(options), 1000)) {
+      count += e.op.f == "txn" && e.op.value.back()[0] == "abort";
+    }
+    return count;
+  };
+  EXPECT_EQ(aborts("0"), 0);
+  EXPECT_NEAR(aborts("50"), 350, 60);
+  for (const char* bad : {"", "100", "-1", "5%"}) EXPECT_THROW(aborts(bad), std::runtime_error);
+}
 
 TEST(Register, KeysRetireAfterTheirOperations) {
   std::map<std::string, int> operations;

@@ -14,7 +14,9 @@ bool HasStep(const Json& steps, std::initializer_list<std::string_view> names) {
          });
 }
 
-bool TxnWrites(const Json& value) { return !value.is_array() || HasStep(value, {"w", "append"}); }
+bool TxnWrites(const Json& value) {
+  return !value.is_array() || HasStep(value, {"w", "append", "send"});
+}
 
 bool SqlWrites(const Json& value) {
   return value.contains("do") && HasStep(value["do"], {"update", "assign", "delete", "insert",
@@ -70,7 +72,10 @@ std::vector<DataType> AllDataTypes() {
            {{"write"}, {"insert"}, Reading("scan", kTables), Reading("watch", kTables), {"alter"}},
        .keyed = true},
       {.name = "log",
-       .functions = {{"send", kOffset}, Reading("poll", kRecords)},
+       .functions = {{"send", kOffset},
+                     Reading("poll", kRecords),
+                     {.name = "txn", .answer = kTransaction, .writes = TxnWrites},
+                     {.name = "subscribe", .writes = [](const Json&) { return false; }}},
        .keyed = true,
        .clients_keep_state = true},
       {.name = "monotonic",

@@ -67,7 +67,7 @@ std::vector<Json> KeysWritten(const Invocation& op) {
   if (op.f != "txn") return {op.value.contains("key") ? op.value["key"] : op.key};
   std::vector<Json> keys;
   for (const Json& micro : op.value) {
-    if (micro[0] != "r") keys.push_back(micro[1]);
+    if (micro[0] != "r" && micro.size() == 3) keys.push_back(micro[1]);
   }
   return keys;
 }

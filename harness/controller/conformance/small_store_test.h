@@ -17,6 +17,8 @@ class SmallStore {
     if (type == "register") return OnRegister(op, cell);
     if (type == "bank") return OnBank(op, cell);
     if (type == "append" || type == "wr") return Transact(op.value);
+    if (type == "log" && op.f == "txn") return TransactOnLogs(op.value);
+    if (type == "log" && op.f == "subscribe") return Succeeded(nullptr);
     if (type == "lock") return Succeeded(nullptr);  // each client has a lock of its own
     if (type == "g2") return std::exchange(cell, 1).is_null() ? Succeeded({}) : Refused("too-late");
     if (type == "ids") return Succeeded(++stamp_);
@@ -96,6 +98,21 @@ class SmallStore {
     }
     return Succeeded(micros);
   }
+  /// The group hands each log to whichever member polls.
+  Completion TransactOnLogs(Json steps) {
+    if (steps.back()[0] == "abort") return Refused("rolled-back");
+    for (Json& step : steps) {
+      if (step[0] == "poll") {
+        step.push_back(std::exchange(unconsumed_, Json::object()));
+        continue;
+      }
+      Json& log = data_[DumpJson(step[1])];
+      log.push_back(step[2]);
+      step[2] = Json::array({log.size() - 1, step[2]});
+      unconsumed_[step[1].get<std::string>()].push_back(step[2]);
+    }
+    return Succeeded(steps);
+  }
   static Completion OnLease(const Invocation& op, Json& lease) {
     if (lease.is_null()) lease = {{"token", 0}, {"holder", nullptr}};
     if (op.f == "release" && lease["holder"] != op.value) return Refused("expired");
@@ -160,7 +177,7 @@ class SmallStore {
 
   std::map<std::string, Json> data_;
   std::map<int64_t, Json> orders_;
-  Json tickets_ = Json::array();
+  Json tickets_ = Json::array(), unconsumed_ = Json::object();
   SmallMvcc mvcc_;
   int64_t stamp_ = 0;
 };

@@ -10,6 +10,7 @@
 #include "nemesis/registry.h"
 #include "targets/registry.h"
 #include "workloads/agreement.h"
+#include "workloads/built_in.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -91,6 +92,9 @@ std::map<std::string, std::string> FlagsOfWorkload(const TargetInfo& target,
   std::map<std::string, std::string> flags;
   for (const TargetFlag& flag : target.flags) {
     const auto given = options.target_flags.find(flag.name);
+    if (flag.name == kAbortPercent && !flag.values.empty()) {
+      flags[flag.name] = given == options.target_flags.end() ? flag.values[0] : given->second;
+    }
     if (flag.workload.empty() || given == options.target_flags.end()) continue;
     if (flag.workload != options.workload) {
       throw UsageError("--" + flag.name + " needs --workload " + flag.workload);

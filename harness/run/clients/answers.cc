@@ -53,8 +53,9 @@ bool IsRead(const std::string& f, const Json& value) {
   if (!own_reads.beside_the_usual) return false;
   if (IsReadName(f)) return true;
   if (f != "txn" || !value.is_array()) return false;
+  // A transaction that polls also commits the offsets of its consumer group.
   return std::all_of(value.begin(), value.end(), [](const Json& micro) {
-    return micro.is_array() && !micro.empty() && micro[0].is_string() &&
+    return micro.is_array() && !micro.empty() && micro[0].is_string() && micro[0] != "poll" &&
            IsReadName(micro[0].get_ref<const std::string&>());
   });
 }

@@ -75,6 +75,32 @@ bool IsLogRecord(const Json& record) {
   return record.is_array() && record.size() == 2 && IsLogOffset(record[0]);
 }
 
+bool AreLogRecords(const Json& records) {
+  return records.is_array() && std::all_of(records.begin(), records.end(), IsLogRecord);
+}
+
+/// Sends and polls in the form of jepsen.tests.kafka. The checker reads any further steps.
+void RequireLogSteps(const Json& asked, const Json& answered) {
+  RequireSense(answered.is_array() && answered.size() >= asked.size(),
+               "\"value\" has not as many micro-operations as were asked");
+  for (size_t i = 0; i < asked.size(); ++i) {
+    const Json &step = asked[i], &done = answered[i];
+    RequireSense(
+        step.is_array() && !step.empty() && done.is_array() && !done.empty() && done[0] == step[0],
+        "\"value\" has other micro-operations than were asked");
+    RequireSense(step[0] != "abort", "a transaction that aborts must fail with rolled-back");
+    if (step[0] == "poll") {
+      RequireSense(done.size() == 2 && done[1].is_object() &&
+                       std::all_of(done[1].begin(), done[1].end(), AreLogRecords),
+                   "a poll is not [\"poll\", {log: [[offset, value]…]}]");
+    } else if (step[0] == "send" && step.size() == 3 && done != step) {
+      RequireSense(done.size() == 3 && done[1] == step[1] && done[2].is_array() &&
+                       done[2].size() == 2 && done[2][1] == step[2],
+                   "a send is not [\"send\", log, [offset, value]]");
+    }
+  }
+}
+
 bool IsStampedRow(const Json& row) {
   return row.is_array() && row.size() == 2 && row[0].is_number_integer() && row[1].is_number();
 }
@@ -86,6 +112,12 @@ Json ValueOf(const Json& answer, const std::string& interface, const Invocation&
   const auto found = answer.find("value");
   if (shape == AnswerShape::kOptional && found == answer.end()) return nullptr;
   RequireSense(found != answer.end(), "\"value\" is missing");
+  const bool steps = shape == AnswerShape::kTransaction ||
+                     (invocation.value.is_array() && invocation.key.is_null());
+  if (interface == "log" && shape != AnswerShape::kOptional && steps) {
+    if (invocation.value.is_array()) RequireLogSteps(invocation.value, *found);
+    return *found;
+  }
   switch (shape) {
     case AnswerShape::kNumber:
       RequireSense(found->is_number_integer(), "\"value\" is not a whole number");
@@ -101,8 +133,7 @@ Json ValueOf(const Json& answer, const std::string& interface, const Invocation&
       RequireSense(IsLogOffset(*found), "\"value\" is not an offset: a whole number from 0");
       return Json::array({*found, invocation.value});
     case AnswerShape::kRecords:
-      RequireSense(found->is_array() && std::all_of(found->begin(), found->end(), IsLogRecord),
-                   "\"value\" is not a list of [offset, value]");
+      RequireSense(AreLogRecords(*found), "\"value\" is not a list of [offset, value]");
       break;
     case AnswerShape::kStampedRow:
       RequireSense(IsStampedRow(*found), "\"value\" is not [value, timestamp], two numbers");

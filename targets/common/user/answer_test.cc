@@ -29,6 +29,19 @@ TEST(UserAnswer, ARequestHasAlwaysTheSameFieldsInTheSameOrder) {
             R"({"id":3,"f":"cas","key":"k0","value":[1,2],"timeout_ms":2000})");
 }
 
+TEST(UserAnswer, ALogTakesStepsInJepsensForm) {
+  const auto why = [](const char* f, const char* steps, const std::string& value) {
+    Invocation asked = Asked(f, TryParseJson(steps));
+    asked.key = nullptr;
+    return Read(R"({"id":3,"type":"ok","value":)" + value + "}", asked, "log").why;
+  };
+  EXPECT_EQ(why("poll", R"([["poll"]])", R"([["poll",{"k0":[[0,7]]}]])"), "");
+  EXPECT_EQ(why("txn", R"([["send","k0",7]])", R"([["send","k0",[0,7]]])"), "");
+  EXPECT_THAT(why("txn", R"([["send","k0",7]])", R"([["send","k0",0]])"), HasSubstr("a send is"));
+  EXPECT_THAT(why("txn", R"([["poll"]])", R"([["poll",[[0,7]]]])"), HasSubstr("a poll is"));
+  EXPECT_THAT(why("txn", R"([["abort"]])", R"([["abort"]])"), HasSubstr("rolled-back"));
+}
+
 TEST(UserAnswer, OkFailAndInfoAreTakenAtTheirWord) {
   const UserAnswer ok = Read(R"({"id":3,"type":"ok","value":7})", Asked("read"));
   EXPECT_EQ(ok.kind, UserAnswer::Kind::kAnswer);

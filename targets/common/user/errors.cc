@@ -19,6 +19,7 @@ constexpr UserError kUserErrors[] = {
     {"key-already-exists", true, true, "the key exists already, and the function would create it"},
     {"mismatch", true, true, "cas: the key held another value, which is given as \"observed\""},
     {"conflict", true, true, "a transaction was rolled back because of another one"},
+    {"rolled-back", true, true, "log: the transaction has aborted, as its last step asked"},
     {"insufficient", true, true, "bank: the account does not hold the amount"},
     {"too-late", true, true, "g2: the other row is there already"},
     {"empty", true, true, "queue: the queue is empty; \"observed\" is []"},

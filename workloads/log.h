@@ -1,0 +1,16 @@
+// What the workloads of logs share: the positions of their polls, and the final polls.
+#pragma once
+
+#include "harness/run/workload.h"
+
+namespace cleave {
+
+int64_t NumberOfLogs(const WorkloadOptions& options);
+
+using SendOfOne = Op (*)(const std::string& log, int64_t record);
+
+/// Each `poll` that `make` returns gets its offset. `send` makes the last writes of a run. The
+/// caller fills in the functions.
+Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendOfOne send);
+
+}  // namespace cleave
