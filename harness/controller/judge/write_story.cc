@@ -8,9 +8,8 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/controller/judge/judge_groups.h"
 #include "harness/controller/judge/other_keys.h"
-#include "harness/controller/judge/write_fate.h"
+#include "harness/controller/judge/story_sources.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/store_shape.h"
@@ -25,54 +24,6 @@
 
 namespace cleave {
 namespace {
-
-struct LeaderInStory {
-  int64_t time;
-  std::string node;  // "": none
-  bool guessed;
-};
-
-/// Those that the store has named, and those that Cleave has guessed while it named none.
-std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history) {
-  std::vector<LeaderInStory> leaders;
-  for (const auto& [time, node] : LeadersNamed(history)) leaders.push_back({time, node, false});
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != kGuessedLeaderMark) continue;
-    leaders.push_back({event.time, TextAt(history.values().ToJson(event.value), "node"), true});
-  }
-  std::ranges::stable_sort(leaders, {}, &LeaderInStory::time);
-  return leaders;
-}
-
-/// What all stories of a run draw on.
-struct StorySources {
-  const History& history;
-  const KeysOnDisks& disks;
-  std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history);
-  std::vector<FaultSpan> faults = FaultsAsStruck(history);
-  int64_t end_of_watch = EndOfLeaderWatch(history);
-  RecordedShape shape = RecordedShape(history);
-  std::vector<RecordedMove> moves = RecordedMoves(history);
-};
-
-/// The leader of another group has nothing to do with a write. So a store with groups has no
-/// leaders in a story whose group is unknown.
-std::vector<LeaderInStory> LeadersOfGroup(const StorySources& run, const std::string& group) {
-  if (run.shape.changes().empty()) return run.leaders;
-  std::vector<LeaderInStory> leaders;
-  for (const RecordedShape::Change& change : run.shape.changes()) {
-    if (change.group.name != group) continue;
-    leaders.push_back({change.time, change.group.leader, change.group.guessed});
-  }
-  return leaders;
-}
-
-/// A log belongs to the group of its name, if there is one.
-ReplicaGroup GroupInStory(const StorySources& run, const WriteFate& fate) {
-  const StoreShape shape = run.shape.Last();
-  const ReplicaGroup* const named = fate.record ? shape.Find(fate.record->log) : nullptr;
-  return named != nullptr ? *named : GroupOfWrite(run.history, run.disks, run.shape, fate.write);
-}
 
 class WriteStory {
  public:

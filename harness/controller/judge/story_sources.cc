@@ -1,0 +1,38 @@
+// See story_sources.h.
+#include "harness/controller/judge/story_sources.h"
+
+#include <algorithm>
+
+#include "harness/base/json_at.h"
+#include "harness/controller/judge/judge_groups.h"
+
+namespace cleave {
+
+std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history) {
+  std::vector<LeaderInStory> leaders;
+  for (const auto& [time, node] : LeadersNamed(history)) leaders.push_back({time, node, false});
+  for (const FaultEvent& event : history.faults()) {
+    if (history.FunctionName(event.function) != kGuessedLeaderMark) continue;
+    leaders.push_back({event.time, TextAt(history.values().ToJson(event.value), "node"), true});
+  }
+  std::ranges::stable_sort(leaders, {}, &LeaderInStory::time);
+  return leaders;
+}
+
+std::vector<LeaderInStory> LeadersOfGroup(const StorySources& run, const std::string& group) {
+  if (run.shape.changes().empty()) return run.leaders;
+  std::vector<LeaderInStory> leaders;
+  for (const RecordedShape::Change& change : run.shape.changes()) {
+    if (change.group.name != group) continue;
+    leaders.push_back({change.time, change.group.leader, change.group.guessed});
+  }
+  return leaders;
+}
+
+ReplicaGroup GroupInStory(const StorySources& run, const WriteFate& fate) {
+  const StoreShape shape = run.shape.Last();
+  const ReplicaGroup* const named = fate.record ? shape.Find(fate.record->log) : nullptr;
+  return named != nullptr ? *named : GroupOfWrite(run.history, run.disks, run.shape, fate.write);
+}
+
+}  // namespace cleave

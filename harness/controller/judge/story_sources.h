@@ -1,0 +1,41 @@
+// The faults, leaders and groups of a run, as write_story.cc tells them.
+#pragma once
+
+#include "harness/controller/judge/keys_on_disks.h"
+#include "harness/controller/judge/write_fate.h"
+#include "harness/history/store_shape.h"
+#include "harness/run/record/run_effort.h"
+#include "reports/facts.h"
+#include "reports/timeline/events.h"
+#include "reports/timeline/recorded_moves.h"
+
+namespace cleave {
+
+struct LeaderInStory {
+  int64_t time;
+  std::string node;  // "": none
+  bool guessed;
+};
+
+/// Those that the store has named, and those that Cleave has guessed while it named none.
+std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history);
+
+/// What all stories of a run draw on.
+struct StorySources {
+  const History& history;
+  const KeysOnDisks& disks;
+  std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history);
+  std::vector<FaultSpan> faults = FaultsAsStruck(history);
+  int64_t end_of_watch = EndOfLeaderWatch(history);
+  RecordedShape shape = RecordedShape(history);
+  std::vector<RecordedMove> moves = RecordedMoves(history);
+};
+
+/// The leader of another group has nothing to do with a write. So a store with groups has no
+/// leaders in a story whose group is unknown.
+std::vector<LeaderInStory> LeadersOfGroup(const StorySources& run, const std::string& group);
+
+/// A log belongs to the group of its name, if there is one.
+ReplicaGroup GroupInStory(const StorySources& run, const WriteFate& fate);
+
+}  // namespace cleave
