@@ -4,6 +4,8 @@
 // possible sum has the decrements of R and the increments of C.
 #include "checkers/counter/counter.h"
 
+#include <algorithm>
+
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/initial_value.h"
@@ -24,6 +26,11 @@ struct CounterFigures {
   int64_t widest = 0;  // the largest distance between the bounds of a read
 };
 
+/// The returned reads that prove the most increments, and the most decrements.
+struct ProvingReads {
+  uint32_t up = kNone, down = kNone;
+};
+
 class CounterSweep {
  public:
   explicit CounterSweep(Findings* findings)
@@ -31,10 +38,15 @@ class CounterSweep {
     const size_t operations = findings_.history().operations().size();
     findings_.Hold(operations * sizeof(UpAndDown), "the sums at the calls of reads");
     at_call_.resize(operations);
+    if (std::ranges::count(findings_.options().consistency_models, "linearizable") > 0) {
+      findings_.Hold(operations * sizeof(ProvingReads), "the reads before each read");
+      before_.resize(operations);
+    }
   }
 
   void Key(std::span<const Moment> moments, CounterFigures* figures) {
     UpAndDown called, returned;
+    ProvingReads proving;
     for (const Moment m : moments) {
       const uint32_t i = m.operation;
       const Operation& op = findings_.op(i);
@@ -48,6 +60,7 @@ class CounterSweep {
         UnknownFunction(findings_.history(), i, "add, read");
       } else if (!m.is_return) {
         at_call_[i] = returned;
+        if (!before_.empty()) before_[i] = proving;
       } else if (op.outcome == Outcome::kOk && op.output != kNoValue && op.output != kNull) {
         ++figures->reads;
         const UpAndDown sure = at_call_[i];
@@ -55,7 +68,11 @@ class CounterSweep {
         const int64_t high = Sum(initial_, Sum(sure.down, called.up));
         figures->widest = std::max(figures->widest, Width(low, high));
         const int64_t value = Amount(i, op.output);
-        if (value < low || value > high) Outside(i, value, low, high, sure, called);
+        if (value < low || value > high) {
+          Outside(i, value, low, high, sure, called);
+        } else if (!before_.empty()) {
+          FollowEarlierReads(i, called, &proving);
+        }
       }
     }
   }
@@ -70,6 +87,35 @@ class CounterSweep {
     if (findings_.values().IsInt(value)) return findings_.values().AsInt(value);
     throw std::invalid_argument("a counter holds whole numbers; " + findings_.Name(i) + " has " +
                                 findings_.Text(value));
+  }
+
+  /// An add that a read has counted stays counted, even if it has crashed.
+  void FollowEarlierReads(uint32_t read, UpAndDown called, ProvingReads* proving) {
+    const auto value = [&](uint32_t i) { return Amount(i, findings_.op(i).output); };
+    const auto least = [&](uint32_t i) { return Sum(value(i), called.down - at_call_[i].down); };
+    const auto most = [&](uint32_t i) { return Sum(value(i), called.up - at_call_[i].up); };
+    const ProvingReads before = before_[read];
+    if (before.up != kNone && value(read) < least(before.up)) {
+      WentBack("below-bounds", read, before.up);
+    } else if (before.down != kNone && value(read) > most(before.down)) {
+      WentBack("above-bounds", read, before.down);
+    }
+    if (proving->up == kNone || least(read) >= least(proving->up)) proving->up = read;
+    if (proving->down == kNone || most(read) <= most(proving->down)) proving->down = read;
+  }
+
+  void WentBack(const char* name, uint32_t read, uint32_t earlier) {
+    const Operation &op = findings_.op(read), &first = findings_.op(earlier);
+    findings_.Report(name, op.key, {read, earlier}, [&] {
+      const std::string text = "A read of the counter" + findings_.Of(op.key) +
+                               OnNode(findings_.history(), read) + " returned " +
+                               findings_.Text(op.output) + " after a read" +
+                               OnNode(findings_.history(), earlier) + " had returned " +
+                               findings_.Text(first.output) + ".\nThe earlier read returned " +
+                               Findings::Event(first.ret) + " before the later one was called " +
+                               Findings::Event(op.call) + ", and no add explains the difference.";
+      return Explained{text, {{"value", Amount(read, op.output)}}};
+    });
   }
 
   void Outside(uint32_t read, int64_t value, int64_t low, int64_t high, UpAndDown sure,
@@ -98,6 +144,7 @@ class CounterSweep {
   Findings& findings_;
   const int64_t initial_;
   std::vector<UpAndDown> at_call_;  // by read: the adds that had returned when it was called
+  std::vector<ProvingReads> before_;  // by read; empty if each read is judged alone
 };
 
 }  // namespace

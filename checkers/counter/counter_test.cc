@@ -49,6 +49,16 @@ TEST(Counter, ACrashedAddWidensTheBoundsForever) {
   EXPECT_EQ(VerdictOf("counter", "p0: a5 info | p1: r=6"), "above-bounds");
 }
 
+TEST(Counter, CrashedAddsDoNotHideThatALinearizableCounterWentBack) {
+  CheckOptions promised;
+  promised.consistency_models = {"linearizable"};
+  const auto verdict = [&](const char* text) { return VerdictOf("counter", text, promised); };
+  EXPECT_EQ(verdict("p0: a2 info | p1: r=2 | p2: r=0"), "below-bounds");
+  EXPECT_EQ(verdict("p0: a-2 info | p1: r=-2 | p2: r=0"), "above-bounds");
+  EXPECT_EQ(verdict("p0: a2 info | p1: r=0 | p2: r=2"), "valid");
+  EXPECT_EQ(verdict("p0: a2 info | p3: a-2 info | p1: r=2 | p2: r=0"), "valid");
+}
+
 TEST(Counter, AFailedAddDoesNotCount) {
   EXPECT_EQ(VerdictOf("counter", "p0: a1 fail | p1: r=1"), "above-bounds");
 }
@@ -151,6 +161,15 @@ TEST(Counter, AgreesWithAllSubsetsOfAdds) {
     invalid += expected > 0;
   }
   EXPECT_GT(invalid, histories / 20);
+}
+
+TEST(Counter, EarlierReadsRejectNoLinearizableHistory) {
+  CheckOptions promised;
+  promised.consistency_models = {"linearizable"};
+  for (uint64_t h = 0; h < AskedHistories().value_or(5'000); ++h) {
+    TestRandom random(h);
+    ASSERT_EQ(CheckCounter(RandomCounterHistory(&random, false), promised).anomaly_count, 0) << h;
+  }
 }
 
 }  // namespace
