@@ -3,6 +3,7 @@
 
 lint_packages="
 git:tells which files are new
+clang-format-19:checks the format of C++
 shellcheck:lints shell scripts
 flake8:lints Python
 mypy:checks its types

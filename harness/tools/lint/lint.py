@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 RELEASE = "cab8b02"
+UNFORMATTED = "04b3f4df"  # clang-format would change some of the files that this commit has.
 HERE = Path(__file__).resolve().parent
 # From version 22 on, the checks pass over the headers of libraries, which halves their time.
 CLANG = 22 if shutil.which("clang-tidy-22") else 19
@@ -94,6 +95,12 @@ def clang_tidy(files: list[Path], build: Path) -> list[Command]:
     return commands
 
 
+def clang_format(files: list[Path], _: Path) -> list[Command]:
+    """Its versions differ, so this is always the same one."""
+    newer = sorted({*files} & {*new_files(UNFORMATTED)})
+    return [["clang-format-19", "--dry-run", "--Werror", *map(str, newer)]] if newer else []
+
+
 def shellcheck(files: list[Path], _: Path) -> list[Command]:
     return [["shellcheck", *map(str, files)]]
 
@@ -137,7 +144,7 @@ def rustfmt(files: list[Path], _: Path) -> list[Command]:
 
 LINTERS = [({".cc", ".h"}, clang_tidy), ({".sh", ".bash", ".sbatch"}, shellcheck),
            ({".py"}, flake8_and_mypy), ({".js", ".mjs"}, eslint), ({".go"}, gofmt),
-           ({".rs"}, rustfmt)]
+           ({".rs"}, rustfmt), ({".cc", ".h"}, clang_format)]
 
 
 def passes(command: Command) -> bool:
