@@ -111,7 +111,8 @@ final class Member implements ConsumerRebalanceListener {
     own.put("max.poll.interval.ms", "6000");
     // In the new protocol, the broker sets these.
     if (Settings.text("GROUP_PROTOCOL").equals("classic")) {
-      own.put("session.timeout.ms", "3000");
+      // By default, a broker refuses sessions under six seconds.
+      own.put("session.timeout.ms", Settings.CONNECTED ? "6000" : "3000");
       own.put("heartbeat.interval.ms", "300");
     }
     joining = true;

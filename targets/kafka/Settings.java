@@ -12,8 +12,14 @@ final class Settings {
   /** The consumer group and the transactional ids are named after it. */
   static final String TOPIC = text("TOPIC");
 
-  /** The addresses of all nodes. The first ones are the brokers, and the last three the voters. */
-  static final List<String> NODES = List.of(text("NODES").split(","));
+  /** Only a cluster that the user runs has a prefix before the topic. */
+  static final boolean CONNECTED = !TOPIC.equals("log");
+
+  /** HOST:PORT of all nodes. The first ones are the brokers, and the last three the voters. */
+  private static final List<String> PEERS = List.of(text("NODES").split(","));
+
+  /** Their hosts. */
+  static final List<String> NODES = PEERS.stream().map(p -> p.replaceAll(":\\d+$", "")).toList();
 
   private Settings() {}
 
@@ -56,9 +62,7 @@ final class Settings {
 
   private static Properties common() {
     Properties all = new Properties();
-    all.put(
-        "bootstrap.servers",
-        NODES.stream().limit(number("BROKERS")).map(ip -> ip + ":" + text("PORT")).toList());
+    all.put("bootstrap.servers", PEERS.stream().limit(number("BROKERS")).toList());
     all.put("enable.metrics.push", "false");
     all.put("metric.reporters", "");
     all.put("request.timeout.ms", text("REQUEST_MS"));

@@ -6,10 +6,11 @@ import os
 import sys
 import time
 
+import connected
 import kafka_wire as wire
 
 TOPIC = os.environ["KAFKA_TOPIC"]
-NODES = os.environ["KAFKA_NODES"].split(",")
+NODES = [peer.rpartition(":")[0] for peer in os.environ["KAFKA_NODES"].split(",")]
 BROKERS = list(range(1, int(os.environ["KAFKA_BROKERS"]) + 1))
 CONTROLLERS = list(range(len(NODES) - 2, len(NODES) + 1))
 # The group of a log has its name, so that the story of a lost record can tell its leaders.
@@ -47,17 +48,22 @@ def usual_replicas(index: int) -> list[int]:
     return [BROKERS[(index + step) % len(BROKERS)] for step in range(3)]
 
 
-def setup() -> None:
+def partition_count() -> int:
     count = os.environ["KAFKA_PARTITIONS"]
     if not count.isdigit() or int(count) < 1:
         sys.exit(f"the setting partitions must be a whole number from 1, not {count!r}")
+    return int(count)
+
+
+def setup() -> None:
+    count = partition_count()
     while True:
         try:
             brokers, topics = wire.metadata(BROKER)
             if all(name in topics and all(p.leader > 0 for p in topics[name]) for name in GROUPS):
                 return
             if len(brokers) == len(BROKERS):
-                wire.create_topic(BROKER, TOPIC, [usual_replicas(i) for i in range(int(count))])
+                wire.create_topic(BROKER, TOPIC, [usual_replicas(i) for i in range(count)])
                 wire.find_coordinators(BROKER, TOPIC)
         except TimeoutError:
             print("the broker is slow to answer")
@@ -96,6 +102,9 @@ def restore() -> None:
 
 
 try:
-    {f.__name__: f for f in (ready, groups, setup, reassign, restore)}[sys.argv[1]]()
+    if TOPIC != "log":  # Only a cluster that the user runs has a prefix.
+        connected.run(sys.argv[1], BROKER, TOPIC, partition_count())
+    else:
+        {f.__name__: f for f in (ready, groups, setup, reassign, restore)}[sys.argv[1]]()
 except OSError as error:
     sys.exit(str(error))
