@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "harness/base/json_at.h"
+#include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
@@ -105,10 +106,10 @@ std::span<const FaultInfo> Faults() {
       Having(kSafe, OfPackets<kLoss>("loss", "some packets between nodes are lost")),
       Having(kSafe, OfPackets<kDuplicate>("duplicate", "some packets between nodes arrive twice")),
       Having(kSafe, OfPackets<kReorder>("reorder", "later packets between nodes overtake some")),
-      Having(kSafe | kMayFitChecksums,
-             OfPackets<kCorrupt>("corrupt", "some packets between nodes are damaged",
-                                 {kUndetected}),
-             Excuses::kNothing, damaged),
+      Having(
+          kSafe | kMayFitChecksums,
+          OfPackets<kCorrupt>("corrupt", "some packets between nodes are damaged", {kUndetected}),
+          Excuses::kNothing, damaged),
       Having(kSafe, OfPackets<kRate>("rate", "links between nodes are slow")),
       Having(kSafe, OfPackets<kReset>("reset", "connections between nodes break")),
       Having(kSafe, OfPackets<kFlap>("flap", "links between nodes go down and up again and again")),
@@ -153,8 +154,15 @@ std::span<const FaultInfo> Faults() {
       Losing(Excuses::kEveryNode, damaged,
              OfDisks<kLies>("disk-lies",
                             "the disks of nodes say that they have synced, and have not")),
-      {"clock", "clock", "sets the wall clocks of nodes wrong, later right again", ClockShapes(),
-       MakeClock, Strikes::kClocks, "clocks of nodes"},
+      {"clock",
+       "clock",
+       "sets the wall clocks of nodes wrong, later right again",
+       ClockShapes(),
+       MakeClock,
+       Strikes::kClocks,
+       "clocks of nodes",
+       "",
+       {kWithClients}},
       Losing(Excuses::kItsNodes, damaged,
              {"damage", "disk", "kills a node and damages one of its files, later starts it again",
               DamageShapes(), MakeDamage, Strikes::kNodes, "", "", DamageShapesBeyondQuorum()}),

@@ -41,7 +41,7 @@ int NodesOf(const TestOptions& options, const TargetInfo& target) {
     const ClusterFile& file = MachinesOfStore(options);
     if (only == 0 || file.running()) return static_cast<int>(file.machines.size());
   }
-  return only > 0 ? only : options.nodes;
+  return only > 0 ? only : target.default_nodes > 0 ? target.default_nodes : options.nodes;
 }
 
 std::vector<std::string> UsualFaults(int nodes) {

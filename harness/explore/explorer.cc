@@ -12,6 +12,7 @@
 #include "harness/suite/results/refused_workload.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "reports/html.h"
 #include "targets/common/tuning/tuning.h"
 #include "workloads/own/api/api_plan.h"
@@ -206,8 +207,12 @@ class Explorer : public RunSearch {
     constexpr int kMostClients = 20;  // Those of `api` follow the nodes, and are no dimension.
     if (option.Sets(&TestOptions::concurrency)) return std::stoi(given.text) <= kMostClients;
     const auto allowed = [&](const std::string& value) {
-      if (option.Sets(&TestOptions::sequences))
+      if (option.Sets(&TestOptions::sequences)) {
+        if (value == kMovesSequence) return space_.Has("order", kMovesKind);
+        if (value == kLastReplicaKind) return space_.Has("order", value);
+        if (value == SequenceOfAimedWrites(space_)) return space_.Has("order", kAimedWritesKind);
         return open(value == kComposedKind ? "order=composed" : "sequence=" + value);
+      }
       if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
       return value == "none" || open("fault=" + value) || open("shape=" + value) ||
              open("action=" + value);

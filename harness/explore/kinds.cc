@@ -17,12 +17,15 @@ const SearchPreferences& PreferencesOfSearch() {
       // half of the time. A store that cannot have it gets plain storms instead. Each sequence has
       // shown bugs of real stores. Crash points come next, because a store has dozens, and each
       // takes a restart.
-      .kinds = {kLeadersKind,     kWrittenKind,    kSnapshotsKind,   kLeadersKind,  kMixedStormKind,
-                kStormKind,       kComposedKind,   kLeadersKind,     kPointsKind,   kSnapshotsKind,
-                kWrittenKind,     kLeadersKind,    kMaintenanceKind, kStormKind,    kWrittenKind,
-                kLargeValuesKind, kLeadersKind,    kMixedStormKind,  kComposedKind, kRequestsKind,
-                kSnapshotsKind,   kPointsKind,     kWrittenKind,     kLeadersKind,  kRandomKind,
-                kPointsKind,      kMixedStormKind, kCalmKind,        kLeadersKind,  kRecoveryKind},
+      .kinds = {kLeadersKind,     kWrittenKind,    kLateRequestsKind, kLastReplicaKind,
+                kAimedWritesKind, kSnapshotsKind,  kLeadersKind,      kMixedStormKind,
+                kStormKind,       kComposedKind,   kLeadersKind,      kPointsKind,
+                kSnapshotsKind,   kWrittenKind,    kLeadersKind,      kMaintenanceKind,
+                kStormKind,       kWrittenKind,    kLargeValuesKind,  kLeadersKind,
+                kMixedStormKind,  kComposedKind,   kRequestsKind,     kSnapshotsKind,
+                kPointsKind,      kWrittenKind,    kLeadersKind,      kRandomKind,
+                kPointsKind,      kMixedStormKind, kCalmKind,         kLeadersKind,
+                kRecoveryKind},
       // Three take a second each, and show whether a store keeps its basic promises. Two reach code
       // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Four
       // strike where no other replica repairs the damage. Then each other sequence runs once, and
@@ -186,6 +189,30 @@ const RunKind& RunKindNamed(const std::string& name) {
        .rates = {300},
        .clients = {20},
        .timeouts = {"500ms"}},
+      // Without a leader, a later write or read repairs most damage. So these aim at single writes.
+      {.name = kAimedWritesKind,
+       .workloads = {},
+       .thresholds = {kVaried},
+       .nodes = {3},
+       .rates = {100},
+       .clients = {5},
+       .timeouts = {"2s"}},
+      {.name = kLastReplicaKind,
+       .workloads = {},
+       .thresholds = {kVaried},
+       .nodes = {3},
+       .rates = {100},
+       .clients = {5},
+       .timeouts = {"2s"},
+       .workload = "log"},
+      {.name = kLateRequestsKind,
+       .workloads = {},
+       .thresholds = {kVaried},
+       .nodes = {3},
+       .rates = {100},
+       .clients = {20},
+       .timeouts = {"20s"},
+       .workload = "log-txn"},
       // It has no faults. The audit of a single node restores its backups.
       {.name = kRequestsKind,
        .workloads = {kApi},

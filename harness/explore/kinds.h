@@ -21,6 +21,9 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kRequestsKind[] = "requests", kStormKind[] = "storms",
                       kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
                       kLargeValuesKind[] = "large-values", kMovesKind[] = "moves";
+inline constexpr char kAimedWritesKind[] = "aimed-writes";
+/// Each plays the sequence of its name, on a store with logs.
+inline constexpr char kLastReplicaKind[] = "last-replica", kLateRequestsKind[] = "late-requests";
 /// Each is also the selector of its storm.
 inline constexpr char kLeadersKind[] = "leaders", kSnapshotsKind[] = "snapshots";
 inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
@@ -45,6 +48,7 @@ struct RunKind {
   double slow_disk = 0;             // the chance that a run has this fault too
   std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
   InTurn<int> value_sizes = {};        // bytes; empty: the workload's own values
+  std::string workload = "register";   // the preferred one, if `workloads` is empty
 
   bool SendsOwnRequests() const { return name == kLeadersKind || name == kSnapshotsKind; }
   bool IsStorm() const {

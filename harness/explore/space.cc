@@ -19,7 +19,6 @@
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm/storm.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/api/api_plan.h"
@@ -439,11 +438,10 @@ void SearchSpace::AddOrders() {
     if (Fixed(option)) why_not = "--" + option + " asks for random faults";
   }
   const bool leaderless = LacksLeaderToAimAt(base_);
-  if (why_not.empty() && Fixed("nemesis")) {
-    why_not = Refusal("sequences", leaderless ? kLeaderlessSequences : "all");
-  }
+  const char* const group = leaderless ? kLeaderlessSequences : "all";
+  if (why_not.empty() && Fixed("nemesis")) why_not = Refusal("sequences", group);
   for (const FaultSequence& sequence : FaultSequences()) {
-    if (sequence.leaderless != leaderless || sequence.name == kMovesSequence) continue;
+    if (sequence.leaderless != leaderless || sequence.by_name) continue;
     Add("sequence", sequence.name, 1,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
@@ -453,7 +451,9 @@ void SearchSpace::AddOrders() {
   AddKind(kWrittenKind, !Values("sequence").empty());
   if (!Fixed("nemesis") && why_not.empty()) AddLargeValues();
   AddKind(kMovesKind, why_not.empty() && CanStrikeMoves(*this));
+  AddKind(kAimedWritesKind, leaderless && why_not.empty() && !SequenceOfAimedWrites(*this).empty());
   if (leaderless) return;  // The other kinds of run aim at leaders and their logs.
+  for (const char* kind : KindsOfLogs(*this)) AddKind(kind, why_not.empty());
   AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
   if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
 }
@@ -489,7 +489,7 @@ void SearchSpace::AddFocusedKinds() {
             return StrikesAtPoints(*FindFault(fault.first));
           }));
   AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& one) {
-            return one.name != kMovesSequence && FaultsFor(one, limits_).contains(kAnyAction);
+            return !one.by_name && FaultsFor(one, limits_).contains(kAnyAction);
           }));
   AddKind(kRecoveryKind, Has("sequence", kSequenceOfRecovery) &&
                              (base_.target->single_node || limits_.nodes == 1));

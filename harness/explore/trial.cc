@@ -65,7 +65,11 @@ class Trial {
     }
     // Operations that time out show nothing.
     const InTurn<std::string> patient = {"2s"};
-    PickOption("op-timeout", turns_.IsStrained() ? patient : kind.timeouts, faults);
+    if (kind.name == kLateRequestsKind) {
+      Set("op-timeout", kind.timeouts[0]);  // A client that gives up sends nothing again.
+    } else {
+      PickOption("op-timeout", turns_.IsStrained() ? patient : kind.timeouts, faults);
+    }
     // A run that has diverged waits for all of this time.
     if (OnlyConverges(Base().consistency)) {
       Set("recovery-time", std::to_string(kConvergenceTime / kSecond) + "s");
@@ -135,8 +139,10 @@ class Trial {
 
   WorkloadTraits PickWorkload() {
     const RunKind& kind = turns_.kind();
-    if (kind.SendsOwnRequests()) {
-      return TraitsOfWorkload(turns_.PickListed(space_, "workload", {TestOptions().workload}));
+    if (kind.workloads.empty()) {
+      const std::string listed = turns_.PickListed(space_, "workload", {kind.workload});
+      if (kind.workload != TestOptions().workload) Set("workload", listed);
+      return TraitsOfWorkload(listed);
     }
     const WorkloadClass wanted = WantedWorkloads();
     // The space knows only of this workload that it takes large values.

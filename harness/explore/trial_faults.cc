@@ -45,6 +45,10 @@ class FaultChooser {
       rhythm = turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms);
     }
     beat_ = trial_.failover > 0 ? std::max(kShortestBeat, trial_.failover) : kFirstBeat;
+    // Without failovers, only the target can say how long its nodes take to notice a fault.
+    if (const TargetInfo& target = *space_.base().target; target.traits.leader.none) {
+      beat_ = std::max(beat_, static_cast<double>(target.nemesis_interval) / 1e9 / 10);
+    }
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
     // Without a leader, a fault must last until conflicts have piled up.
     if (OnlyConverges(space_.base().options.consistency)) {
@@ -57,6 +61,8 @@ class FaultChooser {
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
     if (kind == kMovesKind) AddMoves();
+    if (kind == kAimedWritesKind) AddAimedWrites();
+    if (kind == kLastReplicaKind || kind == kLateRequestsKind) AddSequenceOfLogs(kind);
     if (kind == kRecoveryKind) AddRecovery();
     if (kind == kLargeValuesKind) AddRestarts();
     if (kind == kStormKind) AddStorm();
@@ -326,6 +332,22 @@ class FaultChooser {
     Play(names, 1, kBeatsPerSequence);
   }
 
+  void AddAimedWrites() {
+    constexpr size_t kRounds = 3;
+    const std::string sequence = SequenceOfAimedWrites(space_);
+    AddFaultsOf(SequenceNamed(sequence));
+    Play({sequence}, kRounds, kBeatsPerSequence);
+  }
+
+  /// Its faults must outlast the timeouts of replicas and clients, which no failover reveals.
+  void AddSequenceOfLogs(const std::string& sequence) {
+    constexpr size_t kRounds = 2;
+    constexpr double kLeastBeat = 2;
+    beat_ = std::max(beat_, kLeastBeat);
+    AddFaultsOf(SequenceNamed(sequence));
+    Play({sequence}, kRounds, kBeatsPerSequence);
+  }
+
   void AddRecovery() {
     constexpr size_t kRounds = 4;
     AddFaultsOf(SequenceNamed(kSequenceOfRecovery));
@@ -418,6 +440,26 @@ bool CanStrikeMoves(const SearchSpace& space) {
   };
   return std::ranges::any_of(space.base().target->actions, is_usable_move) &&
          !FaultsFor(SequenceNamed(kMovesSequence), space.limits()).empty();
+}
+
+std::vector<const char*> KindsOfLogs(const SearchSpace& space) {
+  if (space.base().workload.interface != "log" && !space.Has("workload", "log")) return {};
+  std::vector<const char*> kinds = {kLastReplicaKind, kLateRequestsKind};
+  std::erase_if(kinds, [&](const char* kind) {
+    return FaultsFor(SequenceNamed(kind), space.limits()).empty();
+  });
+  return kinds;
+}
+
+std::string SequenceOfAimedWrites(const SearchSpace& space) {
+  const Plan& base = space.base();
+  if (base.options.workload != TestOptions().workload) return "";
+  if (!space.Fixed("workload") && !space.Has("workload", base.options.workload)) return "";
+  // Under `convergent`, any write may win.
+  const bool orders_writes = base.options.consistency == "eventual";
+  if (!orders_writes && !base.workload.write_once) return "";
+  const std::string name = orders_writes ? kSlowClockSequence : kMinoritySequence;
+  return FaultsFor(SequenceNamed(name), space.limits()).empty() ? "" : name;
 }
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial) { return FaultChooser(trial).Choose(); }

@@ -54,6 +54,7 @@ constexpr AnomalyInfo kRows[] = {
     {"non-linearizable", kByStaleRead | kFollowsLoss, kLoses | kWrong},
     {"read-of-unwritten", kForeignValue, kWrong},
     {"read-of-failed-write", kForeignValue | kFailedWrite, kWrong},
+    {"revived-write", 0, kWrong},
     {"cas-of-unwritten", 0, kWrong},
     // Two cas succeeded from the same value, so the second overwrote the result of the first.
     {"double-cas", 0, 0, kWrongData, "lost update"},

@@ -58,6 +58,8 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"lag", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
     {"failovers", CheckInfo::kHasFailovers},
     {"groups", CheckInfo::kAlwaysShown},
+    {"repair", CheckInfo::kAlwaysShown},
+    {"revived-writes", 0, "applied a write that a read had ruled out"},
     {"responses", CheckInfo::kLimitsAll},
     {"servers", CheckInfo::kLimitsAll},
     {"fault-model", CheckInfo::kUnfair},

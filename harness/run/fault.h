@@ -17,6 +17,7 @@ namespace cleave {
 using Evidence = Json;
 
 class ActionBoard;
+class ClientClocks;
 class ClientRelay;
 class CommandGuard;
 class NodeClients;
@@ -57,6 +58,7 @@ struct FaultContext {
   /// Healing calls this before it stops servers that may still run. May be empty.
   std::function<asio::awaitable<void>(std::vector<Node*>)> before_restart = nullptr;
   LeaderStormStage* leader_storm = nullptr;  // only in a run with a fault that kSendsRequests
+  ClientClocks* client_clocks = nullptr;     // only in a run that skews them
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();

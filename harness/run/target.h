@@ -350,6 +350,8 @@ struct TargetInfo {
   Storms storms = {};
   /// What a plan may know of Target::Traits before it makes the target.
   TargetTraits traits = {};
+  /// The default of --nodes, if any number is allowed; 0: the usual one.
+  int default_nodes = 0;
   /// Makes this row for other values of the flags. Empty if no flag changes it.
   std::function<TargetInfo(const std::map<std::string, std::string>& flags)> with_flags = {};
 };

@@ -333,6 +333,7 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   Recovery& recovery = outcome_.recovery;
   const LastPhase last{phase, workload, runner_, *setup_.clients, places_, calls_, missed_};
   const std::map<std::string, std::string> unready = recovery.missing;
+  for (const auto& part : parts_) co_await part->BeforeFinalReads(last);
   co_await ChooseReplicas(last, view_.survey());
   // The last fault may have ended before its failover was seen, and the final reads can take long.
   if (!named_leader_.empty()) co_await NoteLastLeader(/*only_new=*/true);

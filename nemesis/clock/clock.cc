@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/json_at.h"
+#include "harness/run/clients/client_clocks.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
@@ -26,12 +28,21 @@ class Clock : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
     if (parameters.is_null()) parameters = Json::object();
+    Json clients = TakeMember(kWithClients, &parameters);
+    if (!clients.is_null() && !clients.is_boolean()) {
+      throw FaultError(R"("clients" must be true or false)");
+    }
+    if (At(parameters, "shape") == kWithClients) {
+      clients = true;
+      parameters["shape"] = "one";
+    }
     Json change = TakeClockChange(&parameters);
     if (parameters.empty()) {
       parameters["shape"] = NodeShapes()[context.random.Below(NodeShapes().size())];
     }
     parameters = co_await ChooseNodes(context, std::move(parameters));
     parameters.update(CompleteClockChange(std::move(change), context.random));
+    if (clients == true && context.client_clocks != nullptr) parameters[kWithClients] = true;
     co_return parameters;
   }
 
@@ -39,6 +50,7 @@ class Clock : public Fault {
     shift_ = ClockShiftOf(parameters);
     shifts_.clear();
     injected_ = true;
+    clients_ = parameters.contains(kWithClients) ? context.client_clocks : nullptr;
     nodes_.clear();
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       nodes_.push_back(context.cluster.nodes()[index]->name());
@@ -52,7 +64,10 @@ class Clock : public Fault {
 
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
-    for (const std::string& name : nodes_) FindNode(context.cluster, name).SetClock({});
+    for (const std::string& name : nodes_) {
+      FindNode(context.cluster, name).SetClock({});
+      if (clients_ != nullptr) clients_->Set(name, {});
+    }
     co_return;
   }
 
@@ -69,6 +84,7 @@ class Clock : public Fault {
   asio::awaitable<void> Shift(Node& node) {
     const ClockShift shift = co_await ShiftClockOn(node, shift_);
     shifts_[node.name()] = shift;
+    if (clients_ != nullptr) clients_->Set(node.name(), shift);
   }
 
   /// Reads the clock if the fault has struck this node.
@@ -112,7 +128,17 @@ class Clock : public Fault {
           "trace";
     }
     if (!already_down.empty()) evidence["already-down"] = already_down;
+    if (clients_ != nullptr) AddClients(&evidence);
     return evidence;
+  }
+
+  void AddClients(Evidence* evidence) const {
+    int readers = 0;
+    for (const std::string& name : nodes_) readers += clients_->Readers(name);
+    (*evidence)["client-processes"] = readers;
+    if (readers > 0) return;
+    (*evidence)["effective"] = false;
+    (*evidence)["why"] = "no client program of these nodes had their clock";
   }
 
   static Evidence Right(const std::map<std::string, ClockReport>& reports) {
@@ -132,6 +158,7 @@ class Clock : public Fault {
 
   std::vector<std::string> nodes_;  // of the last Inject
   ClockShift shift_;
+  ClientClocks* clients_ = nullptr;           // if the last Inject included them
   std::map<std::string, ClockShift> shifts_;  // by node: each begins by its own machine's clock
   bool injected_ = false;
 };
@@ -143,6 +170,7 @@ std::unique_ptr<Fault> MakeClock() { return std::make_unique<Clock>(); }
 std::vector<std::string> ClockShapes() {
   std::vector<std::string> shapes = ClockChanges();
   shapes.insert(shapes.end(), NodeShapes().begin(), NodeShapes().end());
+  shapes.emplace_back(kWithClients);
   return shapes;
 }
 

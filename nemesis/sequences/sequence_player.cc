@@ -14,6 +14,7 @@
 #include "nemesis/group_turns.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedules/named_nodes.h"
+#include "nemesis/sequences/last_writes.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequence_order.h"
 #include "nemesis/sequences/store_pace.h"
@@ -61,6 +62,7 @@ class SequencePlayer {
 
   void Take(const Event& event) {
     watch_.Take(event);
+    if (last_writes_) last_writes_->Take(event);
     if (event.process != kNemesis && event.type == EventType::kInvoke) met_.merge(unmet_);
     if (event.process != kNemesis || event.type == EventType::kInvoke) return;
     if (!op_ || op_->f != event.f) return;
@@ -156,6 +158,7 @@ class SequencePlayer {
     since_ = now;
     limit_ = -1;
     named_at_ = -1;
+    last_writes_.reset();
     answer_ = nullptr;
     next_question_ = 0;
   }
@@ -178,6 +181,7 @@ class SequencePlayer {
       return now - since_ >= limit_;
     }
     if (step.contains("wait")) return WaitIsOver(step, now);
+    if (step.contains("send")) return !stage_.send || HasSent(step, now);
     if (StoreMustSettle(step, now)) return false;
     if (step.contains("recast")) {
       has_cast_ = false;
@@ -203,6 +207,12 @@ class SequencePlayer {
       if (std::exchange(just_asked_, false) && leads_) op_->value[kLedBy] = leader_;
     }
     return false;
+  }
+
+  bool HasSent(const Json& step, int64_t now) {
+    if (!Cast(NamesOfStep(step), now)) return false;
+    const std::string node = ParametersOfStep(step, cast_, leader_).at("nodes").at(0);
+    return Ask(stage_.send(step.at("send") == "writes", node), 0, now).has_value();
   }
 
   /// Returns each answer once. A later call asks again, but not within `gap` of the answer.
@@ -257,6 +267,11 @@ class SequencePlayer {
   bool Happened(const std::string& event, bool thorough, int64_t now) {
     if (event == "service") return stage_.leader_only ? LeaderServes() : Serves(true);
     if (event == "struck") return !stage_.hunting || !stage_.hunting();
+    if (event == "last-writes") {
+      constexpr int kEnoughLastWrites = 6;
+      if (!last_writes_) last_writes_.emplace();
+      return last_writes_->RestingAfter(cast_[1]) >= kEnoughLastWrites;
+    }
     if (event == "snapshot")
       return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
     const bool named = leads_ && !stage_.guesses_leader;
@@ -322,6 +337,7 @@ class SequencePlayer {
   Random random_;
   ServiceWatch watch_{Faults()};
   std::set<std::string> met_, unmet_;  // faults during which an operation began; other active ones
+  std::optional<LastWrites> last_writes_;  // while a step waits for them
   std::deque<Json> steps_;
   std::optional<Op> op_;            // of the first step
   int64_t since_ = 0, limit_ = -1;  // when that step began, and how long its beats last

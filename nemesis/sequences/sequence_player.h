@@ -8,6 +8,7 @@
 //   acting    a random part of the time has passed that the last action took
 //   moving    the same for the last move that succeeded: see move_strikes.h
 //   struck    no fault waits for a point or strikes one
+//   last-writes  some keys have got their last write on the node "a": see last_writes.h
 //
 // No wait is endless, because a store may be right not to react.
 #pragma once
@@ -51,6 +52,9 @@ struct SequenceStage {
   std::function<Turn(const std::string& sequence)> next_turn = nullptr;
   /// The groups and their leaders, as far as they are known. May be empty.
   std::function<StoreShape()> shape = nullptr;
+  /// For the step {"send": "writes"}, which begins writes of new keys on a node, and {"send":
+  /// "reads"}, which reads those keys there. The answer ends the step. May be empty.
+  std::function<Question(bool writes, const std::string& node)> send = nullptr;
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

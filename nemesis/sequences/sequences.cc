@@ -20,7 +20,6 @@ namespace cleave {
 namespace {
 
 constexpr char kSequencesText[] =
-#include "nemesis/sequences/move_strikes.h"
 #include "sequences.inc"
     ;
 
@@ -33,6 +32,7 @@ std::vector<FaultSequence> ReadFaultSequences() {
     sequence.summary = json.at("summary").get<std::string>();
     sequence.usual = json.value("usual", sequence.usual);
     sequence.leaderless = json.value("leaderless", sequence.leaderless);
+    sequence.by_name = json.value("by_name", sequence.by_name);
     sequence.nodes = json.value("nodes", sequence.nodes);
     sequence.times = json.value("times", sequence.times);
     sequence.prefers = json.value("prefers", sequence.prefers);
@@ -54,6 +54,7 @@ std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
       {"old", "leader|one"},
       {"leader", "leader|one"},
       {"a", "one"},
+      {"b", "one"},
       {"all", "all"},
       {"followers", "majority"},
       {"rest", "majority|all"},  // "a" may be down, too
@@ -76,6 +77,7 @@ std::set<std::string> NodesCalled(const std::string& names, const std::vector<st
     if (name == "leader") nodes.insert(leader);
     if (name == "old" || name == "all") nodes.insert(cast[0]);
     if (name == "a") nodes.insert(cast[1 % cast.size()]);
+    if (name == "b") nodes.insert(cast.at(2));
     if (name == "followers" || name == "all") nodes.insert(cast.begin() + 1, cast.end());
     if (name == "rest") {
       nodes.insert(cast.begin(), cast.end());
@@ -198,7 +200,7 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
       const bool in_group = sequence.leaderless
                                 ? name == kLeaderlessSequences
                                 : name == "all" || (name == kUsualSequences && sequence.usual);
-      if (!named && (!in_group || sequence.name == kMovesSequence)) continue;
+      if (!named && (!in_group || sequence.by_name)) continue;
       if (!FaultsFor(sequence, limits).empty()) {
         chosen.push_back(&sequence);
       } else if (named) {

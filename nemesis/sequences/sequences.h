@@ -5,13 +5,14 @@
 //   {"stop": FAULT}                    what is still active at the end is stopped then
 //   {"beats": N}                       a beat is the time that the store needs for a failover
 //   {"wait": EVENT, "within": BEATS}   see sequence_player.h
+//   {"send": WHAT, "nodes": NAME}      requests of its own: see SequenceStage::send
 //
 // PLACE is "nodes", or says which links are cut: those of the nodes ("isolate"), between them
 // ("apart"), to them ("to"), or all others ("hub").
 //
 // Of the NAMES, "leader" is the present leader, and "all" is every node.
 // The others are chosen together at their first use: "old" is the leader, "followers" are the rest,
-// "a" is one of these, "rest" is all but "a", and "few" make the largest minority together with
+// "a" and "b" are two of these, "rest" is all but "a", and "few" make the largest minority with
 // "old" or "a". Any node stands in for an unknown leader. In every text, "x|y" is a choice.
 //
 // The FAULT "action" is any action of --nemesis. Without a PLACE it chooses its own node, and "old"
@@ -34,11 +35,14 @@ struct FaultSequence {
   std::map<std::string, std::string> prefers = {};  // options that help it, for `cleave explore`
   Json steps = {};
   bool leaderless = false;  // for stores that promise eventual consistency, in place of the others
+  bool by_name = false;     // no group of sequences has it, and a search gives it runs of its own
 };
 
 /// Stands for all usual sequences in --sequences.
 inline constexpr char kUsualSequences[] = "usual";
 inline constexpr char kLeaderlessSequences[] = "leaderless";
+inline constexpr char kSlowClockSequence[] = "slow-clock-writes-last";
+inline constexpr char kMinoritySequence[] = "minority-write";
 
 const std::vector<FaultSequence>& FaultSequences();
 

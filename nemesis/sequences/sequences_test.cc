@@ -267,6 +267,11 @@ TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
   }
 }
 
+TEST_F(Sequences, TheSecondFollowerIsNeitherTheFirstNorTheLeader) {
+  const Json step = {{"start", "pause"}, {"nodes", "b"}};
+  EXPECT_EQ(ParametersOfStep(step, {"n2", "n3", "n1"}, "n2").at("nodes"), Json::array({"n1"}));
+}
+
 TEST_F(Sequences, OneThatIsNamedMustBePlayable) {
   EXPECT_THROW(ChooseSequences({"blackuot"}, {5, {"power-loss"}}), UsageError);
   EXPECT_THROW(ChooseSequences({"blackout"}, {5, {"kill"}}), UsageError);

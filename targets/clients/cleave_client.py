@@ -46,6 +46,13 @@ class Fail(Exception):
         self.reconnect = reconnect
 
 
+class Unknown(Fail):
+    """The store has answered, and the operation may or may not have happened."""
+
+    def __init__(self, error: str, text: object = "", reconnect: bool = False):
+        super().__init__(error, text, reconnect, type="info")
+
+
 class Deadline(BaseException):
     """Interrupts an operation. It is no Exception, so that a driver does not catch it and retry."""
 

@@ -3,6 +3,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
@@ -120,6 +121,7 @@ class OwnClient : public Client {
     ChildOptions child = clients_->CommandFor("client", *node);
     // A container may have come back at another address.
     if (inner_ && node == node_ && child.environment == environment_) return;
+    GiveClientItsClock(*node, &child);
     node_ = node;
     environment_ = child.environment;
     prefix_ = child.environment.at("STORE_PREFIX");

@@ -23,6 +23,7 @@
 #include "harness/base/unprivileged.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/clock/node_clock.h"
+#include "harness/cluster/clock/with_clock.h"
 #include "harness/cluster/processes/crash_files.h"
 #include "harness/cluster/processes/machine_guards.h"
 #include "harness/cluster/processes/private_tmp.h"
@@ -226,11 +227,13 @@ int LauncherDescriptor() {
 }
 
 bool IsNodeInit(int argc, char** argv) {
-  return (argc > 9 && strcmp(argv[1], kNodeInitCommand) == 0) || IsClockReader(argc, argv);
+  return (argc > 9 && strcmp(argv[1], kNodeInitCommand) == 0) || IsClockReader(argc, argv) ||
+         IsWithClock(argc, argv);
 }
 
 int NodeInitMain(int argc, char** argv) {
   if (IsClockReader(argc, argv)) return ClockReaderMain(argv);
+  if (IsWithClock(argc, argv)) WithClockMain(argv);
   prctl(PR_SET_NAME, "cleave-launcher");  // It would have the number of its descriptor.
   const int net_namespace = atoi(argv[2]);
   const int report = atoi(argv[3]);

@@ -6,6 +6,7 @@
 
 #include "harness/controller/judge/judge_failovers.h"
 #include "harness/controller/judge/judge_groups.h"
+#include "harness/controller/judge/judge_repair.h"
 #include "harness/controller/judge/judge_responses.h"
 #include "harness/controller/judge/judge_run.h"
 #include "harness/controller/judge/judge_steps.h"
@@ -16,6 +17,7 @@
 #include "harness/controller/judge/position_check.h"
 #include "harness/controller/judge/rule_check.h"
 #include "harness/controller/judge/term_check.h"
+#include "harness/controller/judge/unacknowledged_writes.h"
 #include "harness/controller/judge/untried.h"
 #include "harness/history/checks.h"
 #include "harness/run/record/severity.h"
@@ -69,6 +71,7 @@ constexpr RunCheck kRunChecks[] = {
     {"interrupted", JudgeInterruption},
     {"whole-values", JudgeTornValues},
     {"read-back", JudgeLostKeys},
+    {"revived-writes", JudgeRevivedWrites, NameOfFirstAnomaly},
     {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
      NameOfFirstAnomaly},
     {"stops", SummarizeStops},
@@ -82,6 +85,7 @@ constexpr RunCheck kRunChecks[] = {
     {"durability", SummarizeDurability},
     {"log-stalls", SummarizeLogStalls},
     {"audit", JudgeAudit, NameOfFirstAnomaly},
+    {"repair", JudgeRepair},
     {"damaged-nodes", JudgeDamagedNodes, HeadlineOfRefusals},
     {"failovers", JudgeFailovers, NameOfFirstAnomaly, AcceptBoundedLosses},
     {"lag", JudgeLag, NameOfFirstAnomaly},
@@ -126,6 +130,7 @@ void AddChecksOfRun(const RecordedRun& run, const Judges& judges, Judgement* jud
   for (CheckResult& result : results) {
     for (Anomaly& anomaly : result.anomalies) {
       ExplainByOtherKey(run.history, &anomaly);
+      QuoteErrorOfFailedWrite(run.history, &anomaly);
       CiteLastWrite(run.history, &anomaly);
     }
   }

@@ -1,5 +1,6 @@
 // Plays sequences of faults, which ask the store for their nodes.
 #include "harness/controller/parts/parts.h"
+#include "harness/controller/parts/sequence_requests.h"
 #include "harness/controller/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/live/store_view.h"
@@ -34,6 +35,24 @@ asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, std
     node.clear();  // nobody answers
   }
   answer(node);
+}
+
+void LetSequencesSend(const LiveRun& run, SequenceStage* stage) {
+  const auto requests = std::make_shared<SequenceRequests>(run.setup);
+  run.setup.parts.push_back(requests);
+  stage->send = [&run, requests](bool writes, const std::string& name) -> SequenceStage::Question {
+    return [&run, requests, writes, &node = FindNode(run.setup.cluster, name)](NodeAnswer answer) {
+      const auto ended = [answer = std::move(answer)](const std::exception_ptr& error) {
+        ReportSpawnError("the requests of a sequence", error);
+        answer("");
+      };
+      // Later, because the runner may be recording another event now.
+      asio::post(run.io, [&run, requests, writes, &node, ended] {
+        auto work = writes ? requests->BeginWrites(node) : requests->ReadBack(node);
+        asio::co_spawn(run.io, std::move(work), ended);
+      });
+    };
+  };
 }
 
 }  // namespace
@@ -71,6 +90,7 @@ void SetUpSequences(const LiveRun& run) {
   stage.record = [executor, setup](const Json& value) {
     asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
   };
+  if (setup->workload.write_once) LetSequencesSend(run, &stage);
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
   stage.leader_only = setup->target.Traits().leader.serves_alone == true;

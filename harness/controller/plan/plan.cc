@@ -11,6 +11,7 @@
 #include "harness/controller/plan/known_models.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/plan_audit.h"
+#include "harness/controller/plan/plan_clocks.h"
 #include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/plan_storm.h"
@@ -28,6 +29,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/sequences.h"
 #include "targets/common/described_targets.h"
 #include "targets/common/user/description.h"
 #include "targets/registry.h"
@@ -161,6 +163,13 @@ void RequireUpgrade(const TargetInfo& target, const TestOptions& options) {
     throw UsageError("--upgrade cannot change " + option(flag) + " of single nodes, only " +
                      Join(able));
   }
+}
+
+void RequireKeysForSequences(const Plan& plan) {
+  if (std::ranges::count(plan.options.sequences, kMinoritySequence) == 0) return;
+  if (plan.workload.write_once) return;
+  throw UsageError(std::string(kMinoritySequence) + " sends its own requests, so it needs " +
+                   "--workload register, and a store that promises more than eventual consistency");
 }
 
 void RequireRanges(const TestOptions& options) {
@@ -317,6 +326,8 @@ Plan MakePlan(const TestOptions& options_given) {
   CheckChangesOfMembers(&plan);
   RequireActions(plan);
   RequireLeaderStorm(plan);
+  RequireKeysForSequences(plan);
+  HasClientClocks(plan);  // throws
   RequireAudit(plan);
   PlanPoints(&plan);
   RequireFaultCommands(options);

@@ -76,6 +76,10 @@ TargetInfo UserTarget(const std::filesystem::path& file,
   info.rare_variants = in.Texts("rare_variants");
   if (in.Find("api") != nullptr) info.api = description->file.parent_path() / in.Text("api");
   info.nodes = description->nodes;
+  if (const Json* nodes = in.Find("default_nodes")) {
+    constexpr int kMostDefaultNodes = 50;
+    info.default_nodes = in.Number("default_nodes", *nodes, kMostDefaultNodes);
+  }
   info.replaces_nodes = !description->replace.empty();
   info.promises = description->promises;
   info.roles = description->roles;

@@ -396,7 +396,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "client_chooses_node", "as_user", "env_file", "test_double_of", "script",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
-      "nemesis_interval", "when"};
+      "nemesis_interval", "when", "default_nodes", "repair"};
   // clang-format on
   return kFields;
 }

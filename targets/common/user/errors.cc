@@ -8,6 +8,7 @@ namespace {
 constexpr UserError kUserErrors[] = {
     {"timeout", false, false, "no answer in time"},
     {"connection-closed", false, false, "the connection ended after something was sent"},
+    {"next-read-decides", false, false, "the store has given up, and its next read decides"},
     {"crash", false, false, "any other error that leaves the outcome unknown"},
     {"connection-refused", true, false, "nothing was sent"},
     {"unreachable", true, false, "the node could not be reached; nothing was sent"},

@@ -7,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
@@ -298,6 +299,7 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
       throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
     }
     ChildOptions child = commands_.OnController("client", description_->client, values);
+    GiveClientItsClock(node, &child);
     if (UserFunctions(values.at("interface")).empty()) child.environment["CLEAVE_OWN_FUNCTIONS"];
     std::map<std::string, std::string> hosts;
     for (const auto& other : cluster_->nodes()) {

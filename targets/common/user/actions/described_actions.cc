@@ -139,6 +139,8 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
                                                       : "runs " + Join(probe.command, " "));
   }
   ReadMembership(in, out);
+  const NodeProbe repair = ProbeReader(in, out->environment).Read("repair");
+  if (!repair.empty()) out->action_commands["repair"] = repair;
 }
 
 Placeholders ValuesOfChange(const UserDescription& description, Placeholders node,
