@@ -443,10 +443,11 @@ bool CanStrikeMoves(const SearchSpace& space) {
 }
 
 std::vector<const char*> KindsOfLogs(const SearchSpace& space) {
-  if (space.base().workload.interface != "log" && !space.Has("workload", "log")) return {};
   std::vector<const char*> kinds = {kLastReplicaKind, kLateRequestsKind};
   std::erase_if(kinds, [&](const char* kind) {
-    return FaultsFor(SequenceNamed(kind), space.limits()).empty();
+    const std::string& wanted = RunKindNamed(kind).workload;
+    const bool offered = space.base().options.workload == wanted || space.Has("workload", wanted);
+    return !offered || FaultsFor(SequenceNamed(kind), space.limits()).empty();
   });
   return kinds;
 }

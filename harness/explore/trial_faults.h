@@ -27,7 +27,7 @@ TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& ki
 /// Whether the search may use a move of the target, and the faults that strike it.
 bool CanStrikeMoves(const SearchSpace& space);
 
-/// The kinds of run for a store with logs, as far as the search may use their faults.
+/// The kinds of run for a store with logs, as far as the search has their workloads and faults.
 std::vector<const char*> KindsOfLogs(const SearchSpace& space);
 
 /// The sequence that suits the promise of a store without a leader; "" if none can be played.
