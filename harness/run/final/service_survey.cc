@@ -30,9 +30,10 @@ void ServiceSurvey::Take(const Event& event, const Node& asked) {
   }
   const bool writes = writing_.erase(event.process) > 0;
   const bool answered = AnsweredWrite(event);
-  // A conflict is no refusal, and nor is an error before the first election has ended.
+  // A conflict or a planned abort is no refusal, and nor is an error before the first election.
   const bool starting = !closed_ && early_.last == nullptr;
-  if (!answered && (starting || SymbolOfFailure(event) == "conflict")) return;
+  const Json& error = SymbolOfFailure(event);
+  if (!answered && (starting || error == "conflict" || error == "rolled-back")) return;
 
   const auto note = [&](Kind& kind) {
     if (closed_) {
