@@ -61,7 +61,11 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
   EXPECT_EQ(whole.runs.size(), runs);
   EXPECT_THAT(whole.problems, testing::IsEmpty());
   EXPECT_THAT(whole.tests.at(0).command, HasSubstr("--no-online"));
-  EXPECT_TRUE(exists(top_ / "whole" / whole.runs.back().first.directory / "report.html"));
+  // --first cuts the other runs short, so some may have passed.
+  for (const NightRun& run : whole.runs) {
+    if (run.first.verdict != "invalid") continue;
+    EXPECT_TRUE(exists(top_ / "whole" / run.first.directory / "report.html"));
+  }
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("Where the time went"));
 }
