@@ -20,6 +20,8 @@ foreach(part Audit MariadbAudit RedisAudit)
 endforeach()
 foreach(part Valid Invalid)
   cleave_python_test(Kafka${part}EndToEnd described/kafka_test.py ${part})
+  # Two cores carry only one cluster of JVMs.
+  set_tests_properties(cleave_cli:Kafka${part}EndToEnd PROPERTIES RESOURCE_LOCK jvm)
 endforeach()
 cleave_python_test(ZookeeperAuditEndToEnd audit/zookeeper_test.py)
 foreach(part Findings CrashNames SearchProgress RaceShrinks)
