@@ -134,7 +134,7 @@ public final class Client implements CleaveClient.Connection {
       }
       reader.assign(List.of(log));
       reader.seek(log, offset);
-      long end = reader.endOffsets(List.of(log), patience(op)).get(log);
+      long end = endOf(reader, log, op);
       while (records.isEmpty() && offset < end && reader.position(log, patience(op)) < end) {
         if (System.nanoTime() - deadline > 0) {
           throw unavailable("no fetch was answered");
@@ -156,7 +156,7 @@ public final class Client implements CleaveClient.Connection {
   }
 
   /** Committed records behind an open transaction are late, and must not count as lost. */
-  private boolean isHeldUp(Op op, TopicPartition log, long end) {
+  private boolean isHeldUp(Op op, TopicPartition log, long end) throws Fail {
     long now = System.nanoTime();
     End known = ENDS.merge(log, new End(end, now), (old, next) -> old.offset == end ? old : next);
     if (now - known.sinceNanos < USUAL_TRANSACTION_NANOS) {
@@ -165,6 +165,15 @@ public final class Client implements CleaveClient.Connection {
     if (dirtyReader == null) {
       dirtyReader = Settings.consumer(Map.of("isolation.level", "read_uncommitted"));
     }
-    return dirtyReader.endOffsets(List.of(log), patience(op)).get(log) > end;
+    return endOf(dirtyReader, log, op) > end;
+  }
+
+  /** Without any time left, the consumer may return no offset instead of an exception. */
+  private static long endOf(KafkaConsumer<?, ?> consumer, TopicPartition log, Op op) throws Fail {
+    Long end = consumer.endOffsets(List.of(log), patience(op)).get(log);
+    if (end == null) {
+      throw unavailable("no time was left to ask for the end of the log");
+    }
+    return end;
   }
 }
