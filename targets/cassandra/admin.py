@@ -87,6 +87,8 @@ def leave() -> None:
     def gone() -> bool:
         return all(HOME not in ring(peer) for peer in PEERS if peer != HOME)
 
+    if PREFIX:
+        sys.exit("Cleave decommissions no node of a cluster that it did not start")
     if not gone():
         subprocess.call(["sh", "nodetool.sh", HOME, "decommission", "--force"])
     if not gone():
