@@ -45,6 +45,11 @@ def ring(host: str) -> dict[str, Row]:
     return {row["peer"]: row for row in rows if row["tokens"]}
 
 
+def oldest_release() -> int:
+    rows = ask(HOME, *(f"SELECT release_version FROM system.{one}" for one in ("local", "peers")))
+    return min(int((row["release_version"] or "0").split(".")[0]) for row in rows)
+
+
 def setup() -> None:
     if not PREFIX:
         until(lambda: all(len(ring(peer)) == len(PEERS) for peer in PEERS))
@@ -53,9 +58,11 @@ def setup() -> None:
     replication = {"class": "NetworkTopologyStrategy", centres[0]: replicas}
     ask(HOME, f"CREATE KEYSPACE {KEYSPACE} WITH replication = {replication}")
     if columns := COLUMNS.get(os.environ["DATA_TYPE"]):
-        accord = " AND transactional_mode = 'full'" if os.environ["MODE"] == "accord" else ""
+        more = " AND transactional_mode = 'full'" if os.environ["MODE"] == "accord" else ""
+        if PREFIX and oldest_release() >= 5:  # The drop would leave a snapshot on the user's disks.
+            more += " AND allow_auto_snapshot = false"
         ask(HOME, f"CREATE TABLE {KEYSPACE}.data ({columns}) "
-                  f"WITH gc_grace_seconds = {int(os.environ['GC_GRACE'])}{accord}")
+                  f"WITH gc_grace_seconds = {int(os.environ['GC_GRACE'])}{more}")
     if columns and not PREFIX:  # Each node must also see the others as alive.
         query = f"SELECT * FROM {KEYSPACE}.data"
         until(lambda: all(ask(peer, query, level="ALL") == [] for peer in PEERS))

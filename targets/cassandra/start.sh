@@ -28,11 +28,15 @@ flags=("-Dcassandra.initial_token=$(((index * 2 - nodes + 1) * (9223372036854775
 scratch=$(dirname "$config")/tmp
 rm -rf "$scratch"
 mkdir -p "$scratch/triggers"
+# Whoever reaches JMX can run code on the node, so it gets a login that only nodetool.sh knows.
+login=$HOME/../.jmx-login
+[ -s "$login" ] || (umask 077 && echo "cleave $(cat /proc/sys/kernel/random/uuid)" >"$login")
 agent=("$CLEAVE_BIN"/../lib/jamm-*.jar)
 exec cleave-java "@$here/java.options" "-javaagent:${agent[0]}" -Xms256m -Xmx512m -Xss512k "${flags[@]}" \
   -Djava.io.tmpdir="$scratch" -Djna.tmpdir="$scratch" -Dcassandra.triggers_dir="$scratch/triggers" \
   -Dcassandra.config="file://$config.complete" -Dcassandra.storagedir="$PWD" -Dcassandra-foreground=yes \
   -Dcassandra-rackdc.properties="file://$here/rack.properties" -Dlogback.configurationFile="$here/logback.xml" \
   -Dcassandra.enable_nodelocal_queries=true -Dcassandra.jmx.remote.port=7199 -Djava.rmi.server.hostname="$ip" \
-  -Dcom.sun.management.jmxremote.rmi.port=7199 -Dcom.sun.management.jmxremote.authenticate=false \
+  -Dcom.sun.management.jmxremote.rmi.port=7199 -Dcom.sun.management.jmxremote.authenticate=true \
+  -Dcom.sun.management.jmxremote.password.file="$login" \
   org.apache.cassandra.service.CassandraDaemon
