@@ -393,6 +393,14 @@ std::vector<Op> Nemesis::HealOps() const {
   return ops;
 }
 
+std::vector<Nemesis::FaultInForce> Nemesis::InForce() const {
+  std::vector<FaultInForce> faults;
+  for (const State& state : states_) {
+    if (state.active) faults.push_back({state.row, &state.parameters});
+  }
+  return faults;
+}
+
 std::vector<std::string> Nemesis::Active() const {
   std::vector<std::string> words;
   for (const State& state : states_) {

@@ -46,6 +46,13 @@ class Nemesis : public NemesisDriver {
   void MainPhaseEnded() override;
   int64_t ExtraTime() const override;
 
+  struct FaultInForce {
+    const FaultInfo* row;
+    const Json* parameters;
+  };
+  /// The pointers hold until the next operation.
+  std::vector<FaultInForce> InForce() const;
+
   const Schedule& schedule() const { return schedule_; }
   FaultContext& context() { return context_; }
   PointBook& points() { return points_; }

@@ -399,6 +399,8 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
       stream.due =
           now + interval / 10 + static_cast<int64_t>(stream.random.Unit() * 0.4 * interval);
       stream.ChooseShape();
+      // Such a storm comes first, and holds the others back until it has measured the store.
+      if (SelectedRow(*stream.row, stream.shape.parameters).Has(kSendsRequests)) stream.due = now;
       if (StrikesAtPoints(*stream.row) && !stream.row->Has(kInBackground)) stream.points = points;
     }
     return std::make_shared<Package>(interval, most, std::move(started), actions);

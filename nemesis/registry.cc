@@ -23,7 +23,7 @@ using FaultMaker = std::unique_ptr<Fault>();
 FaultMaker MakePartition, MakeHold, MakePause, MakeProcessor, MakeOomKill, MakeShutdown,
     MakeReplace, MakePowerLoss, MakeClock, MakeDamage, MakeUpgrade, MakeAnswerLost,
     MakeRequestDelayed, MakeClientReset, MakeClientCut, MakeCommandFault;
-FaultMaker MakeDeletePod;
+FaultMaker MakeDeletePod, MakeShortPauses;
 
 namespace {
 
@@ -63,6 +63,23 @@ FaultInfo Losing(Excuses excuses, const ExitSigns& signs, FaultInfo row) {
 FaultInfo OfClients(const char* name, const char* summary, FaultMaker* make, unsigned traits = 0) {
   return Having(kSparesRunningStore | kNeedsNoMachine | traits,
                 {name, "clients", summary, NodeShapes(), make, Strikes::kPackets});
+}
+
+FaultInfo PauseRow() {
+  FaultInfo row = {.name = "pause",
+                   .package = "process",
+                   .summary = "stops all processes of nodes (SIGSTOP), later continues them",
+                   .shapes = NodeShapes(),
+                   .make = MakePause,
+                   .only_named = {"short"},
+                   .traits = kSparesRunningStore | kSilencesNodes};
+  row.shapes.emplace_back("short");
+  FaultInfo& stalls = AddSelectorRow(&row, "short");
+  stalls.make = MakeShortPauses;
+  stalls.separate = true;
+  stalls.strikes = Strikes::kNothing;
+  stalls.traits = kInBackground | kNeedsLocalCluster;
+  return row;
 }
 
 FaultInfo StormRow() {
@@ -117,9 +134,7 @@ std::span<const FaultInfo> Faults() {
              {"hold", "network", "holds packets between nodes back, and releases them in order",
               PartitionShapes(), MakeHold, Strikes::kLinks, kPacketSockets}),
       StormRow(),
-      Having(kSafe | kSilencesNodes,
-             {"pause", "process", "stops all processes of nodes (SIGSTOP), later continues them",
-              NodeShapes(), MakePause}),
+      PauseRow(),
       Having(kSafe,
              {"cpu", "process", "lets the processes of nodes run only for a share of the time",
               NodeShapes(), MakeProcessor}),

@@ -6,7 +6,7 @@ add_custom_command(OUTPUT ${embedded}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
   DEPENDS embed.cmake ${assets}/report.css ${assets}/data.js ${assets}/view.js ${assets}/charts.js
           ${assets}/gaps.js ${assets}/nodes.js ${assets}/timeline.js ${assets}/logs.js
-          ${assets}/legend.js ${assets}/page.js ${assets}/frame.js
+          ${assets}/storm.js ${assets}/legend.js ${assets}/page.js ${assets}/frame.js
   VERBATIM)
 add_custom_target(cleave_reports_assets DEPENDS ${embedded})
 

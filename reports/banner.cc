@@ -8,6 +8,7 @@
 #include "reports/run_figures.h"
 #include "reports/run_summary.h"
 #include "reports/sections/evidence.h"
+#include "reports/short_keys.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
@@ -25,10 +26,10 @@ std::string BannerLine(const std::string& html) {
 std::string BelowViolation(const ReportInput& input, const RunSummary& summary,
                            const FirstViolation& first) {
   const size_t others = AnomaliesOf(input.results).size() - 1;
-  return BannerLine(WithCode(summary.example.empty() ? summary.consequence : summary.example) +
-                    " The anomaly is called <b>" +
-                    Escape(TextAt(first.anomaly, "name", "anomaly")) + "</b>." +
-                    (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
+  return BannerLine(
+      WithCode(WithShortKeys(summary.example.empty() ? summary.consequence : summary.example)) +
+      " The anomaly is called <b>" + Escape(TextAt(first.anomaly, "name", "anomaly")) + "</b>." +
+      (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
 }
 
 std::string KnownCausesHtml(const RunSummary& summary) {
@@ -130,7 +131,8 @@ std::string BannerOfReport(const ReportInput& input) {
   return "<div class=\"banner " + Escape(verdict) + "\">" + anchor + "<p class=\"what\">" +
          Escape(TitleOfReport(input)) + (input.test ? OptionsInBanner(input.test->options) : "") +
          "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
-         WithCode(summary.headline) + "</span></h1>" + BannerLine(Escape(summary.caveat)) +
+         WithCode(WithShortKeys(summary.headline)) + "</span></h1>" +
+         BannerLine(Escape(summary.caveat)) +
          (violated ? BelowViolation(input, summary, *first) : Reasons(results, summary)) +
          KnownCausesHtml(summary) + Warnings(input, results) + FiguresOfRun(input) + "</div>";
 }

@@ -6,9 +6,9 @@
 
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/plan_storm.h"
+#include "harness/explore/kind_needs.h"
 #include "harness/explore/observe.h"
 #include "harness/explore/trial.h"
-#include "harness/explore/trial_faults.h"
 #include "harness/suite/results/refused_workload.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
@@ -209,11 +209,18 @@ class Explorer : public RunSearch {
     const auto allowed = [&](const std::string& value) {
       if (option.Sets(&TestOptions::sequences)) {
         if (value == kMovesSequence) return space_.Has("order", kMovesKind);
-        if (value == kLastReplicaKind) return space_.Has("order", value);
+        if (value == kLastReplicaKind || value == kLateRequestsKind)
+          return space_.Has("order", value);
         if (value == SequenceOfAimedWrites(space_)) return space_.Has("order", kAimedWritesKind);
         return open(value == kComposedKind ? "order=composed" : "sequence=" + value);
       }
+      if (option.Sets(&TestOptions::op_timeout) &&
+          value == RunKindNamed(kLateRequestsKind).patience) {
+        return true;
+      }
       if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
+      if (AnyFaultHas({value}, kSendsRequests))
+        return open("order=" + *RequestedFault(value).shape);
       return value == "none" || open("fault=" + value) || open("shape=" + value) ||
              open("action=" + value);
     };

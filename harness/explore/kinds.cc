@@ -17,14 +17,14 @@ const SearchPreferences& PreferencesOfSearch() {
       // half of the time. A store that cannot have it gets plain storms instead. Each sequence has
       // shown bugs of real stores. Crash points come next, because a store has dozens, and each
       // takes a restart.
-      .kinds = {kLeadersKind,     kWrittenKind,    kLateRequestsKind, kLastReplicaKind,
-                kAimedWritesKind, kSnapshotsKind,  kLeadersKind,      kMixedStormKind,
-                kStormKind,       kComposedKind,   kLeadersKind,      kPointsKind,
-                kSnapshotsKind,   kWrittenKind,    kLeadersKind,      kMaintenanceKind,
-                kStormKind,       kWrittenKind,    kLargeValuesKind,  kLeadersKind,
-                kMixedStormKind,  kComposedKind,   kRequestsKind,     kSnapshotsKind,
-                kPointsKind,      kWrittenKind,    kLeadersKind,      kRandomKind,
-                kPointsKind,      kMixedStormKind, kCalmKind,         kLeadersKind,
+      .kinds = {kLeadersKind,    kLateRequestsKind, kLastReplicaKind, kAimedWritesKind,
+                kWrittenKind,    kSnapshotsKind,    kLeadersKind,     kMixedStormKind,
+                kStormKind,      kComposedKind,     kLeadersKind,     kPointsKind,
+                kSnapshotsKind,  kWrittenKind,      kLeadersKind,     kMaintenanceKind,
+                kStormKind,      kWrittenKind,      kLargeValuesKind, kLeadersKind,
+                kMixedStormKind, kComposedKind,     kRequestsKind,    kSnapshotsKind,
+                kPointsKind,     kWrittenKind,      kLeadersKind,     kRandomKind,
+                kPointsKind,     kMixedStormKind,   kCalmKind,        kLeadersKind,
                 kRecoveryKind},
       // Three take a second each, and show whether a store keeps its basic promises. Two reach code
       // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Four
@@ -59,6 +59,10 @@ const SearchPreferences& PreferencesOfSearch() {
                 .actions = 0.7,
                 .failing_disk = 0.15,
                 .resets = 0.15},
+      // Each opens a window that cuts and crashes alone leave shut.
+      .companions = {"disk-slow:all", "clock:backwards", "pause:short", "disk-errors:one"},
+      // Both take the power while slow disks are behind.
+      .sequences_of_late_sync = {"leader-returns-last", "torn-writes"},
       // A slow run takes the time of four others.
       .rhythms = {"usual", "fast", "usual", "usual", "fast", "usual", "usual", "usual", "slow"},
       // The clients of `api` are processes in Python, which take the processor from the store.
@@ -87,21 +91,25 @@ const RunKind& RunKindNamed(const std::string& name) {
        .clients = {10, 5, 20},
        .timeouts = {"2s", "500ms"},
        .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kBallastLoad, kBurstLoad}},
-      // These two send their own requests. The clients only make the final reads.
+      // These two send their own requests. The clients only make the final reads. The first storm
+      // of a search is alone, so that the usual bugs get the simplest story.
       {.name = kLeadersKind,
        .workloads = {},
        .thresholds = {kVaried, kSmall},
        .nodes = {3, 3, 3, 3, 3, 3, 3, 5, 5, 4},
        .rates = {300},
        .clients = {20},
-       .timeouts = {"2s"}},
+       .timeouts = {"2s"},
+       .companions =
+           {{}, {"disk-slow:all", "clock:backwards"}, {"pause:short", "disk-errors:one"}, {}}},
       {.name = kSnapshotsKind,
        .workloads = {},
        .thresholds = {kSmall},
        .nodes = {3},
        .rates = {300},
        .clients = {20},
-       .timeouts = {"2s"}},
+       .timeouts = {"2s"},
+       .companions = {{"pause:short"}, {}}},
       // A follower needs a snapshot only if the log grows while it is away.
       {.name = kMixedStormKind,
        .workloads = {kKeepsWrites},
@@ -194,7 +202,7 @@ const RunKind& RunKindNamed(const std::string& name) {
        .workloads = {},
        .thresholds = {kVaried},
        .nodes = {3},
-       .rates = {100},
+       .rates = {30, 100},
        .clients = {5},
        .timeouts = {"2s"}},
       {.name = kLastReplicaKind,
@@ -205,14 +213,16 @@ const RunKind& RunKindNamed(const std::string& name) {
        .clients = {5},
        .timeouts = {"2s"},
        .workload = "log"},
+      // A client that gives up sends nothing again.
       {.name = kLateRequestsKind,
        .workloads = {},
        .thresholds = {kVaried},
        .nodes = {3},
        .rates = {100},
        .clients = {20},
-       .timeouts = {"20s"},
-       .workload = "log-txn"},
+       .timeouts = {},
+       .workload = "log-txn",
+       .patience = "20s"},
       // It has no faults. The audit of a single node restores its backups.
       {.name = kRequestsKind,
        .workloads = {kApi},

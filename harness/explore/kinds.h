@@ -31,6 +31,12 @@ inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
 
 inline constexpr char kSequenceOfRecovery[] = "torn-writes";
 
+/// A run with one of these choices comes between the listed kinds, and takes no turn of theirs. It
+/// has a fault of --survives, or it follows a run that has covered kSignOfLateSync.
+inline constexpr char kAimAtNamedFault[] = "aim=named", kAimAtLateSync[] = "aim=late-sync";
+/// A write was acknowledged before a majority had synced it.
+inline constexpr char kSignOfLateSync[] = "sign=late-sync";
+
 /// The workloads that suit a run: see WorkloadTraits.
 enum class WorkloadClass { kKeepsWrites, kTransactions, kQuick, kIsolation, kAnyModel, kApi };
 /// The small ones are those of --small-thresholds.
@@ -49,6 +55,9 @@ struct RunKind {
   std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
   InTurn<int> value_sizes = {};        // bytes; empty: the workload's own values
   std::string workload = "register";   // the preferred one, if `workloads` is empty
+  std::string patience = {};           // a timeout that takes the place of `timeouts`
+  /// The faults beside the first storms of this kind. Later storms draw theirs.
+  InTurn<std::vector<std::string>> companions = {};
 
   bool SendsOwnRequests() const { return name == kLeadersKind || name == kSnapshotsKind; }
   bool IsStorm() const {
@@ -79,6 +88,8 @@ struct SearchPreferences {
   double early_seconds;  // of all runs together; it may end the early runs sooner
   RunLength early, late;
   StormIngredients storm;
+  std::vector<std::string> companions;  // of storms that send their own requests
+  std::vector<std::string> sequences_of_late_sync;
   InTurn<std::string> rhythms, beside;
   double declared_weight, unsuited_weight;  // All other values have 1.
   double usual_per_rare_variant;

@@ -76,6 +76,7 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     if (unseen == StormWord(kSnapshotsStorm)) covered.erase(std::string("order=") + kSnapshotsKind);
     if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
   }
+  if (DataOf(results, "durability").contains("warning")) covered.insert(kSignOfLateSync);
   if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 
   if (!failovers.empty()) {

@@ -6,9 +6,9 @@
 #include "harness/base/suggest.h"
 #include "harness/controller/plan/plan_actions.h"
 #include "harness/controller/plan/play_sequences.h"
+#include "harness/explore/kind_needs.h"
 #include "harness/explore/kinds.h"
 #include "harness/explore/store_traits.h"
-#include "harness/explore/trial_faults.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/target.h"
@@ -381,7 +381,7 @@ std::vector<std::string> SearchSpace::SurvivedStorms() const {
   for (const std::string& shape : StormShapes()) {
     const std::string word = StormWord(shape);
     const FaultInfo& row = *ResolveFault(word);
-    if (row.Has(kSendsRequests)) continue;  // It is a kind of run, and mixes with no other fault.
+    if (row.Has(kSendsRequests)) continue;  // It is a kind of run.
     if (row.Has(kChangesMembers) && !(storms.changes_members && survived("membership"))) continue;
     if (row.Has(kKillsServers) && !(survived("kill") && survived(shape))) continue;
     words.push_back(word);

@@ -5,6 +5,8 @@
 #include <cmath>
 
 #include "harness/base/words.h"
+#include "harness/explore/aims.h"
+#include "harness/explore/kind_needs.h"
 #include "harness/explore/trial_faults.h"
 #include "harness/history/convergence.h"
 #include "workloads/own/api/api_plan.h"
@@ -65,8 +67,8 @@ class Trial {
     }
     // Operations that time out show nothing.
     const InTurn<std::string> patient = {"2s"};
-    if (kind.name == kLateRequestsKind) {
-      Set("op-timeout", kind.timeouts[0]);  // A client that gives up sends nothing again.
+    if (!kind.patience.empty()) {
+      Set("op-timeout", kind.patience);
     } else {
       PickOption("op-timeout", turns_.IsStrained() ? patient : kind.timeouts, faults);
     }
@@ -226,8 +228,24 @@ class Trial {
 };
 
 std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
-  if (space.Has("order", kMovesKind) && MovesAreBehind(turns.tonight())) {
-    return turns.Pick(space, "order", [](const std::string& kind) { return kind == kMovesKind; });
+  const auto pick = [&](const char* wanted) {
+    return turns.Pick(space, "order", [wanted](const std::string& kind) { return kind == wanted; });
+  };
+  if (!UntriedNamedFaults(space, turns.tonight()).empty()) {
+    turns.Aim(kAimAtNamedFault);
+    return pick(kRandomKind);
+  }
+  if (!SequencesAfterLateSync(space, turns.tonight()).empty()) {
+    turns.Aim(kAimAtLateSync);
+    return pick(kWrittenKind);
+  }
+  // A store with logs starts slowly, so a short search may have time only for these.
+  const bool logs_first = std::ranges::any_of(KindsOfLogs(space), [&](const std::string& kind) {
+    return space.Has("order", kind) && turns.tonight().earlier_runs == 0 &&
+           turns.tonight().Of("order=" + kind).begun == 0;
+  });
+  if (space.Has("order", kMovesKind) && MovesAreBehind(turns.tonight()) && !logs_first) {
+    return pick(kMovesKind);
   }
   bool isolation = TraitsOfWorkload(space.base().options.workload).needs_no_faults;
   for (const auto& one : space.Values("workload")) {
@@ -250,7 +268,7 @@ ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, 
   const std::string kind = PickKind(space, turns);
   const SearchSpace* single = space.single();
   const bool alone =
-      single != nullptr && (kind.empty() || single->Has("order", kind)) &&
+      single != nullptr && turns.aim().empty() && (kind.empty() || single->Has("order", kind)) &&
       ChoiceTurns(turns).PickListed(space, "nodes", InDecimal(turns.kind().nodes)) == "1";
   if (!alone) {
     const bool fixed = space.Values("nodes").empty() && space.base().options.nodes == 1;

@@ -6,7 +6,8 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/plan/plan_actions.h"
-#include "harness/controller/plan/plan_storm.h"
+#include "harness/explore/aims.h"
+#include "harness/explore/kind_needs.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/nodes/shard_mover.h"
@@ -26,10 +27,6 @@ constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed 
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 
 const FaultInfo& FaultOfWord(const std::string& word) { return *ResolveFault(word); }
-
-const FaultSequence& SequenceNamed(const std::string& name) {
-  return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);
-}
 
 class FaultChooser {
  public:
@@ -149,7 +146,21 @@ class FaultChooser {
 
   static bool Mixes(const std::string& word) { return MixesFreely(FaultOfWord(word)); }
 
+  /// The fault is alone, so that the run says something about it.
+  void AddNamed() {
+    const std::string word = UntriedNamedFaults(space_, turns_.tonight()).at(0);
+    const RequestedFault named(word);
+    Pick("fault", [&](const std::string& one) { return one == named.fault; });
+    const auto fits = [&](const std::string& one) {
+      return named.shape ? one == word : RequestedFault(one).fault == named.fault;
+    };
+    for (std::string shape; !(shape = Pick("shape", fits)).empty();) faults_.push_back(shape);
+    run_.seconds = std::max(run_.seconds, PreferencesOfSearch().late.seconds);
+    Scatter(std::max(0.5, beat_));
+  }
+
   void AddRandom() {
+    if (turns_.aim() == kAimAtNamedFault) return AddNamed();
     if (Chooses()) {
       AddFaultWithShape(
           [](const std::string& fault) { return !FaultOfWord(fault).Has(kForcesElections); });
@@ -172,9 +183,21 @@ class FaultChooser {
     Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
   }
 
+  /// About half of the storms get one or two.
+  void AddCompanions() {
+    if (space_.base().options.nemesis_overlap == "none") return;
+    const InTurn<std::vector<std::string>>& first = turns_.kind().companions;
+    const bool listed = turns_.RunsOfKind() < first.size();
+    const std::vector<std::string>& words =
+        listed ? first[turns_.RunsOfKind()] : PreferencesOfSearch().companions;
+    const int64_t count = listed ? std::ssize(words) : random_.Between(-1, 2);
+    for (int64_t i = 0; i < count; ++i) MayAdd(1, {words.begin(), words.end()});
+  }
+
   TrialFaults ChooseLeaderStorm() {
     constexpr double kMostSecondsOfRound = 30;
-    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name);
+    AddCompanions();
+    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name, faults_);
     if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(turns_.Length().rounds));
     ShortenRecovery();
     SetInterval(0.5);
@@ -291,7 +314,18 @@ class FaultChooser {
            });
   }
 
+  void AddPowerLossesOnSlowDisks() {
+    constexpr size_t kRounds = 2;
+    const std::vector<std::string> names = SequencesAfterLateSync(space_, turns_.tonight());
+    for (const std::string& name : names) {
+      Pick("sequence", [&name](const std::string& one) { return one == name; });
+      AddFaultsOf(SequenceNamed(name));
+    }
+    Play(names, kRounds, kBeatsPerSequence);
+  }
+
   void AddWritten() {
+    if (turns_.aim() == kAimAtLateSync) return AddPowerLossesOnSlowDisks();
     const bool surveys = HasUntriedSequence(space_, turns_.tonight());
     size_t count = CountFor(kBeatsPerSequence, turns_.Length().sequences);
     // There are few, and each data type must meet all of them.
@@ -422,46 +456,6 @@ class FaultChooser {
 };
 
 }  // namespace
-
-TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind) {
-  TestRequest options;
-  if (!space.Fixed("workload")) options.Set(&TestOptions::workload, TestOptions().workload);
-  options.Add(TestOptionNamed("nemesis"), StormWord(kind));
-  const std::set<std::string> avoided = AvoidedInStorm(space.setup().avoid);
-  if (avoided.empty()) return options;
-  options.Add(TestOptionNamed("storm-without"),
-              Join(std::vector(avoided.begin(), avoided.end()), ","));
-  return options;
-}
-
-bool CanStrikeMoves(const SearchSpace& space) {
-  const auto is_usable_move = [&space](const StoreAction& action) {
-    return IsMove(action) && space.Has("action", action.name);
-  };
-  return std::ranges::any_of(space.base().target->actions, is_usable_move) &&
-         !FaultsFor(SequenceNamed(kMovesSequence), space.limits()).empty();
-}
-
-std::vector<const char*> KindsOfLogs(const SearchSpace& space) {
-  std::vector<const char*> kinds = {kLastReplicaKind, kLateRequestsKind};
-  std::erase_if(kinds, [&](const char* kind) {
-    const std::string& wanted = RunKindNamed(kind).workload;
-    const bool offered = space.base().options.workload == wanted || space.Has("workload", wanted);
-    return !offered || FaultsFor(SequenceNamed(kind), space.limits()).empty();
-  });
-  return kinds;
-}
-
-std::string SequenceOfAimedWrites(const SearchSpace& space) {
-  const Plan& base = space.base();
-  if (base.options.workload != TestOptions().workload) return "";
-  if (!space.Fixed("workload") && !space.Has("workload", base.options.workload)) return "";
-  // Under `convergent`, any write may win.
-  const bool orders_writes = base.options.consistency == "eventual";
-  if (!orders_writes && !base.workload.write_once) return "";
-  const std::string name = orders_writes ? kSlowClockSequence : kMinoritySequence;
-  return FaultsFor(SequenceNamed(name), space.limits()).empty() ? "" : name;
-}
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial) { return FaultChooser(trial).Choose(); }
 

@@ -21,16 +21,4 @@ struct TrialSoFar {
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial);
 
-/// What a run of kLeadersKind or kSnapshotsKind always has.
-TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind);
-
-/// Whether the search may use a move of the target, and the faults that strike it.
-bool CanStrikeMoves(const SearchSpace& space);
-
-/// The kinds of run for a store with logs, as far as the search has their workloads and faults.
-std::vector<const char*> KindsOfLogs(const SearchSpace& space);
-
-/// The sequence that suits the promise of a store without a leader; "" if none can be played.
-std::string SequenceOfAimedWrites(const SearchSpace& space);
-
 }  // namespace cleave

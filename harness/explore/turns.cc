@@ -74,6 +74,7 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
     // Nearly every run lacks the rare variants, so their absence explains no failure.
     count.failed += run.first.verdict == "invalid" && !choice.ends_with("=none");
   }
+  counts->late_syncs += std::ranges::count(run.explored.covered, kSignOfLateSync) > 0;
   if (run.first.p50 < 0) return;
   // One slow run alone is not enough, because some workloads wait by design.
   counts->strain = 0.6 * counts->strain + (WasSlow(run) ? 0.4 : 0);
@@ -131,8 +132,9 @@ std::string ChoiceTurns::PickListed(const SearchSpace& space, const std::string&
   std::erase_if(listed, [&](const std::string& value) {
     return !space.Has(dimension, value) || (fits && !fits(value));
   });
-  // Runs with moves come between the listed kinds, and take no turn of theirs.
-  const int listed_runs = tonight_.all.begun - CountIn(tonight_.all.by_kind, kMovesKind);
+  // Runs with moves or an aim come between the listed kinds, and take no turn of theirs.
+  const int listed_runs = tonight_.all.begun - CountIn(tonight_.all.by_kind, kMovesKind) -
+                          tonight_.Of(kAimAtNamedFault).begun - tonight_.Of(kAimAtLateSync).begun;
   const size_t run = dimension == "order" ? listed_runs : RunsOfKind();
   // Each search has the same first kind. Then it goes on where the earlier ones have stopped.
   if (dimension == "order" && listed.size() > 1) {

@@ -27,6 +27,7 @@ struct ChoiceCounts {
   Count all;
   std::map<std::string, Count> choices;
   double strain = 0;  // the share of recent runs in which the store answered slowly
+  int late_syncs = 0;  // runs that have covered kSignOfLateSync
 };
 
 /// With -1 for `runs`, a run that could not begin gives its turns back.
@@ -54,6 +55,10 @@ class ChoiceTurns {
   std::string PickListed(const SearchSpace& space, const std::string& dimension,
                          InTurn<std::string> listed, const Filter& fits = nullptr);
 
+  /// See kAimAtNamedFault.
+  void Aim(const char* choice) { chosen_.push_back(aim_ = choice); }
+  const std::string& aim() const { return aim_; }
+
   const std::vector<std::string>& chosen() const { return chosen_; }
   const ChoiceCounts& tonight() const { return tonight_; }
   const RunKind& kind() const { return *kind_; }
@@ -72,6 +77,7 @@ class ChoiceTurns {
   Random& random_;
   const RunKind* kind_ = &RunKindNamed("");
   std::vector<std::string> chosen_;
+  std::string aim_;
 };
 
 }  // namespace cleave

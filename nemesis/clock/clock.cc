@@ -37,6 +37,11 @@ class Clock : public Fault {
       parameters["shape"] = "one";
     }
     Json change = TakeClockChange(&parameters);
+    // A timer on the wall clock must stand still for longer than a storm waits for a majority.
+    if (context.leader_storm != nullptr && At(change, "change") == "backwards") {
+      constexpr int64_t kMinute = 60'000;
+      change.emplace("ms", context.random.Between(3 * kMinute, 10 * kMinute));
+    }
     if (parameters.empty()) {
       parameters["shape"] = NodeShapes()[context.random.Below(NodeShapes().size())];
     }

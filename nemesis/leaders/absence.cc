@@ -50,6 +50,14 @@ asio::awaitable<void> LeaderScript::LetAbsentFallBehind() {
   steps_.insert(steps_.begin(), Names(absent_) + " missed " + CountOf(written, "write") + deletes);
 }
 
+/// If the store takes a snapshot meanwhile, that snapshot ends within the old leader's tail.
+asio::awaitable<void> LeaderScript::OutgrowTail() {
+  if (last_tail_ < 2) co_return;
+  const std::vector<Op> ops = load_.Writes(last_tail_);
+  const int written = co_await load_.Ask(leader_, ops, StormLoad::Purpose::kBulk);
+  Tell(Names(absent_) + " missed " + CountOf(written, "write"));
+}
+
 asio::awaitable<void> LeaderScript::LetAbsentReturn() {
   const int64_t hits = blows_.hits();
   AimAt(absent_);

@@ -2,6 +2,7 @@
 #include "nemesis/leaders/blows.h"
 
 #include "harness/base/json_at.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/run/nodes/on_node.h"
 #include "harness/run/sleep.h"
 #include "nemesis/choice.h"
@@ -14,10 +15,12 @@ namespace {
 using namespace std::chrono_literals;
 
 /// See harness/run/faults/call_traps.h.
-Json TrapOf(const AimedBlow& aim, const std::set<std::string>& struck) {
+Json TrapOf(const AimedBlow& aim, const std::set<std::string>& struck,
+            const std::vector<std::string>& probed) {
   const bool crashes = aim.blow != StormBlow::kDiskError;
   Json trap = {{"calls", aim.calls}, {"count", aim.count}, {"after", crashes}, {"freeze", crashes}};
   trap["new"] = {{"share", 1}, {"ms", 0}, {"common", Json::array()}, {"seed", 0}};
+  trap["skip"] = probed;
   trap["delays"] = Json::array();
   for (const std::string& point : struck) trap["delays"].push_back(Json::array({point, -1}));
   return trap;
@@ -32,14 +35,42 @@ asio::awaitable<void> StormBlows::Crash(Node& node, StormBlow blow, uint64_t see
   const PowerLoss loss = {.torn = blow == StormBlow::kTornPowerLoss, .seed = seed};
   if (power) co_await LosePowerOn(node, loss);
   ++(power ? power_losses_ : kills_);
-  context_.mark("storm-crash", {{"node", node.name()}, {"power", power}});
+  Json crash = {{"node", node.name()}, {"power", power}};
+  if (!place.empty()) crash["text"] = place;
+  context_.mark(kStormCrashEvent, crash);
   tell_(node, !place.empty() ? place : node.name() + (power ? " lost power" : " was killed"));
 }
 
+asio::awaitable<StormBlows::Claim> StormBlows::ClaimServer(const Node& node) {
+  ActionBoard& board = *context_.actions;
+  while (claim_.expired() && (board.fault_at_work || board.servers_claimed) && !work_.over()) {
+    co_await Sleep(2ms);
+  }
+  if (work_.over() || context_.leader_storm->taken(node)) co_return nullptr;
+  Claim claim = claim_.lock();
+  if (!claim) claim = std::make_shared<ActionBoard::ServerClaim>(board, std::vector<std::string>());
+  claim_ = claim;
+  co_return claim;
+}
+
 asio::awaitable<void> StormBlows::Restart(Node& node, StormBlow blow, uint64_t seed) {
-  if (work_.over()) co_return;
+  if (blow == StormBlow::kNone && node.Running()) co_return;
+  const Claim claim = co_await ClaimServer(node);
+  if (!claim) co_return;
   if (blow != StormBlow::kNone && node.Running()) co_await Crash(node, blow, seed, std::string());
   if (!node.Running()) co_await context_.target.Start(node);
+}
+
+asio::awaitable<void> StormBlows::RestartBeside(Node& node, uint64_t seed) {
+  co_await Restart(node, StormBlow::kPowerLoss, seed);
+  --striking_;
+}
+
+asio::awaitable<void> StormBlows::Blackout(std::vector<Node*> nodes, uint64_t seed) {
+  striking_ += static_cast<int>(nodes.size());
+  for (Node* node : nodes) work_.Begin(RestartBeside(*node, seed));
+  const std::function<bool()> done = [this] { return striking_ == 0; };
+  co_await work_.Wait(1h, done);
 }
 
 void StormBlows::Aim(Node& node, const AimedBlow& aim, uint64_t seed) {
@@ -51,23 +82,28 @@ void StormBlows::Aim(Node& node, const AimedBlow& aim, uint64_t seed) {
 
 asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed) {
   const auto executor = co_await asio::this_coro::executor;
-  bool down = false;
+  const Json task = {{"do", "points"}};
+  const Json points = co_await node.Perform(task);
+  const std::vector<std::string> probed = context_.leader_storm->probed[node.name()].Given(points);
+  Claim down;
   for (int blows = 0; blows < aim.times && !lifted_ && !work_.over(); ++blows) {
-    Ambush ambush(executor, std::vector<Node*>(1, &node), TrapOf(aim, struck_[aim.blow]));
+    Ambush ambush(executor, std::vector<Node*>(1, &node), TrapOf(aim, struck_[aim.blow], probed));
     while (!ambush.Settled()) co_await Sleep(2ms);
     // The trap is set first, because the calls of a recovery are points too.
     if (down) co_await context_.target.Start(node);
-    striking_ -= down;
+    striking_ -= std::exchange(down, nullptr) != nullptr;
     while (ambush.node() == nullptr && !lifted_ && !work_.over()) co_await Sleep(5ms);
     if (!ambush.error().empty()) throw FaultError(ambush.error());
-    down = ambush.node() != nullptr && !work_.over();
-    striking_ += down;
+    // The healing of such a fault may wait for the server that this trap holds.
+    const bool spared = ambush.node() == nullptr || context_.leader_storm->taken(node);
+    if (!spared) down = co_await ClaimServer(node);
+    striking_ += down != nullptr;
     if (down) co_await Strike(node, ambush, aim.blow, seed + blows);
     ambush.Lift();
     while (!ambush.Settled()) co_await Sleep(2ms);
   }
   if (down) co_await context_.target.Start(node);
-  striking_ -= down;
+  striking_ -= down != nullptr;
   --lurking_;
 }
 

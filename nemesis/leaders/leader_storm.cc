@@ -17,8 +17,9 @@ constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that ta
 class LeaderStorm : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without"});
+    RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without", "wide"});
     if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
+    if (!parameters.contains("seed")) parameters.emplace("wide", true);
     CompleteStormNumbers(context.random, &parameters);
     std::set<std::string> without = ReadLeaderStorm(parameters).without;
     if (const LeaderStormStage* stage = context.leader_storm) {
@@ -86,6 +87,9 @@ LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
     }
     plan.without.insert(word);
   }
+  const Json& wide = At(parameters, "wide");
+  if (!wide.is_null() && !wide.is_boolean()) throw FaultError(R"("wide" must be true or false)");
+  plan.wide = wide == true;
   const Json& rounds = At(parameters, "rounds");
   for (const Json& number : rounds) {
     if (!rounds.is_array() || !number.is_number_integer() || number < 1) {

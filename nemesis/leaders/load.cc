@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr size_t kRecentKeysOfStorm = 60, kDeletesOfAbsence = 4;
+constexpr size_t kRecentKeysOfStorm = 60, kDeletesOfAbsence = 4, kRecentLoneTails = 2;
 
 Op ReadOfOneOfLast(size_t count, const std::vector<std::string>& keys, Random& random) {
   const size_t age = random.Below(std::min(count, keys.size()));
@@ -51,6 +51,9 @@ std::vector<Op> StormLoad::Reads(int count, Random& random) const {
   if (count > 1 && !deleted_.empty()) {
     ops.push_back(ReadOfOneOfLast(kDeletesOfAbsence, deleted_, random));
   }
+  for (size_t age = 1; age <= std::min(kRecentLoneTails, lone_tails_.size()); ++age) {
+    ops.push_back(MakeOp("read", nullptr, lone_tails_[lone_tails_.size() - age]));
+  }
   for (int i = 0; i < count && std::ssize(ops) < stage_.width; ++i) {
     const std::vector<std::string>& keys = i % 6 == 2 && !doubtful_.empty() ? doubtful_ : written_;
     ops.push_back(ReadOfOneOfLast(i % 4 == 3 ? keys.size() : kRecentKeysOfStorm, keys, random));
@@ -84,6 +87,7 @@ asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose)
   constexpr int64_t kBulkPerFinalRead = 25;
   // A leader may acknowledge a write after the election that has overwritten it.
   op.timeout = std::min<StormTime>(10 * election_, 10s).count();
+  if (purpose == Purpose::kLoneTail) lone_tails_.push_back(op.key);
   Node& asked = EntryFor(node);
   Completion done = co_await context_.node_clients->Ask(asked, op, Recorded::kYes);
   if (done.outcome == Outcome::kFail) co_return done;
@@ -92,8 +96,8 @@ asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose)
   auto& keys = op.f == "delete" ? deleted_ : done.outcome == Outcome::kOk ? written_ : doubtful_;
   if (!reads) keys.push_back(key);
   // Only the final reads tell whether a missing write was lost or late.
-  const bool wanted = reads ? done.value.is_null()
-                            : purpose == Purpose::kCommit || ++bulk_ % kBulkPerFinalRead == 0;
+  const bool wanted =
+      reads ? done.value.is_null() : purpose != Purpose::kBulk || ++bulk_ % kBulkPerFinalRead == 0;
   if (wanted && read_at_end_.insert(key).second) stage_.workload.read_at_end(key);
   co_return done;
 }
@@ -102,6 +106,7 @@ asio::awaitable<void> StormLoad::Count(int node, Op op, Purpose purpose, SharedB
   const Completion done = co_await Request(node, op, purpose);
   --batch->open;
   batch->written += done.outcome == Outcome::kOk && op.f == "write";
+  batch->read += done.outcome == Outcome::kOk && op.f == "read";
 }
 
 StormLoad::SharedBatch StormLoad::Send(int node, std::vector<Op> ops, Purpose purpose) {

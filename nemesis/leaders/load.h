@@ -13,11 +13,12 @@ class StormLoad {
  public:
   /// Counts the responses to some requests as they come.
   struct Batch {
-    int open = 0, written = 0;
+    int open = 0, written = 0, read = 0;
   };
   using SharedBatch = std::shared_ptr<Batch>;
   /// The final reads cover only a sample of a flood or a tail, because each node must answer them.
-  enum class Purpose : uint8_t { kCommit, kBulk };
+  /// Each of the next leaders reads a tail of one entry, which a sample would miss.
+  enum class Purpose : uint8_t { kCommit, kBulk, kLoneTail };
 
   /// `election` is the current estimate of the store's election timeout.
   StormLoad(FaultContext& context, StormWork& work, const StormTime& election)
@@ -60,7 +61,7 @@ class StormLoad {
   const LeaderStormStage& stage_;
   StormWork& work_;
   const StormTime& election_;
-  std::vector<std::string> written_, deleted_, doubtful_;  // keys, the oldest first
+  std::vector<std::string> written_, deleted_, doubtful_, lone_tails_;  // keys, the oldest first
   std::set<std::string> read_at_end_;
   int64_t bulk_ = 0;
 };

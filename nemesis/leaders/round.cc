@@ -1,6 +1,8 @@
 // See round.h. The chances were tuned on bugs that had been planted in a Raft library.
 #include "nemesis/leaders/round.h"
 
+#include <algorithm>
+
 #include "harness/base/random.h"
 
 namespace cleave {
@@ -80,6 +82,27 @@ void DrawUsualRound(RoundDice& dice, LeaderRound* round) {
   round->pauses = dice.Has(kSometimes, "pause");
 }
 
+/// A blackout and late answers each need a quiet moment, so they take the place of other steps.
+void WidenRound(RoundDice& dice, LeaderRound* round) {
+  constexpr double kChanceOfLateAnswers = 0.15, kChanceOfBlackout = 0.08;
+  const bool lone_entry = dice.Has(kSometimes);
+  if (lone_entry) round->tail = std::min(round->tail, 1);
+  round->outgrows_tail = dice.Has(kOften, "absence");
+  // Some stores log their reads.
+  round->follower_reads = dice.Has(kOften, "follower-reads") && !lone_entry;
+  round->silence = dice.Has(kSometimes, "silence");
+  const bool late = dice.Has(kChanceOfLateAnswers), dark = dice.Has(kChanceOfBlackout);
+  if (!late && !dark) return;
+  round->tail = 0;
+  round->one_way = round->slow = round->false_start = round->pauses = round->follower_reads = false;
+  round->returns = true;
+  round->bare_majority = !late;
+  std::ranges::fill(round->restarts, StormBlow::kNone);
+  const auto when = dice.Has(kSometimes) ? LeaderRound::kBeforeWaking : LeaderRound::kAfterWaking;
+  if (late && dice.Has(1, "late-answers") && dice.Has(1, "pause")) round->late_answers = when;
+  round->blackout = !late && dice.Has(1, "kill") && dice.Has(1, "power-loss");
+}
+
 }  // namespace
 
 LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t place) {
@@ -98,6 +121,7 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   for (int node = 0; node < nodes; ++node) {
     round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
   }
+  if (plan.wide && !plan.snapshots) WidenRound(dice, &round);
   return round;
 }
 

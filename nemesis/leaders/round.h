@@ -12,8 +12,9 @@ namespace cleave {
 
 /// What a storm can do without. The first seven are also faults, which a target may avoid.
 inline constexpr std::array kStormIngredients = {
-    "kill",  "power-loss", "pause", "crash-point", "error-point", "reset",
-    "delay", "absence",    "tail",  "one-way",     "false-start"};
+    "kill",        "power-loss", "pause",        "crash-point",   "error-point",
+    "reset",       "delay",      "absence",      "tail",          "one-way",
+    "false-start", "silence",    "late-answers", "follower-reads"};
 
 /// What happens to a server. It starts again at once.
 enum class StormBlow : uint8_t { kNone, kKill, kPowerLoss, kTornPowerLoss, kDiskError };
@@ -47,6 +48,14 @@ struct LeaderRound {
   bool false_start = false;              // a candidate is heard, but its answers are held
   bool pauses = false;                   // the old leader
 
+  // Only a wide storm has the rest.
+  bool outgrows_tail = false;   // the absent leader misses as many writes as its tail has
+  bool follower_reads = false;  // all the time, if followers serve any
+  bool blackout = false;        // of the nodes with the last write, at its acknowledgement
+  bool silence = false;         // the links stay closed until every node is a candidate
+  /// The leader is paused while answers to it are in flight. It gets them after the election.
+  enum LateAnswers : uint8_t { kNever, kBeforeWaking, kAfterWaking } late_answers = kNever;
+
   bool operator==(const LeaderRound&) const = default;
 };
 
@@ -55,6 +64,8 @@ struct LeaderStormPlan {
   bool snapshots = false;
   std::set<std::string> without = {};  // of kStormIngredients
   std::vector<int64_t> rounds = {};    // only these numbers, again and again; empty: all
+  /// A stored schedule that lacks this must go on playing the rounds that it was shrunk to.
+  bool wide = false;
 };
 
 /// The round at this place, from 0 on. The first `nodes` rounds are plain. They show which

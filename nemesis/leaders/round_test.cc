@@ -46,6 +46,25 @@ TEST(LeaderRounds, EachNodeCanLeadBetweenTwoAbsencesAndWithoutKillsNoServerIsStr
   }
 }
 
+TEST(LeaderRounds, OnlyAWideStormHasTheFurtherStepsAndNoneThatIsAvoided) {
+  const auto steps = [](const LeaderStormPlan& plan) {
+    std::set<std::string> seen;
+    for (int place = 0; place < 200; ++place) {
+      const LeaderRound round = DrawLeaderRound(plan, 3, place);
+      if (round.tail == 1) seen.insert("lone tail");
+      if (round.silence) seen.insert("silence");
+      if (round.follower_reads) seen.insert("reads");
+      if (round.blackout) seen.insert("blackout");
+      if (round.late_answers != LeaderRound::kNever) seen.insert("late");
+    }
+    return seen;
+  };
+  EXPECT_TRUE(steps(ReadLeaderStorm(ParseJson(R"({"seed": 7})"))).empty());
+  EXPECT_EQ(steps(ReadLeaderStorm(ParseJson(R"({"seed": 7, "wide": true})"))).size(), 5U);
+  EXPECT_EQ(steps({.without = {"pause", "power-loss", "tail"}, .wide = true}),
+            (std::set<std::string>{"silence", "reads"}));
+}
+
 TEST(LeaderRounds, WrongParametersAreRefused) {
   for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})"}) {
     EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;
@@ -104,6 +123,16 @@ TEST(SwitchedLinks, OtherGroupsStayConnectedUntilTheAbsentNodesAreCutOff) {
   EXPECT_FALSE(links.Admit({2, 3}, 10, 1, 1));
   EXPECT_TRUE(links.Admit({3, 4}, 10, 1, 1));
   EXPECT_TRUE(links.Admit({3, 0}, 10, 1, 1));
+}
+
+TEST(SwitchedLinks, AReleaseDeliversOnlyTheOldMessagesOfOneLink) {
+  SwitchedLinks links;
+  links.Release({1, 0}, std::chrono::steady_clock::time_point(std::chrono::nanoseconds(5)));
+  EXPECT_TRUE(links.Admit({1, 0}, 10, 4, 9));
+  EXPECT_FALSE(links.Admit({1, 0}, 10, 5, 9));
+  EXPECT_FALSE(links.Admit({0, 1}, 10, 4, 9));
+  links.Connect({});
+  EXPECT_FALSE(links.Admit({1, 0}, 10, 4, 9));
 }
 
 TEST(SwitchedLinks, OnlyOpenLinksPassAndOnlyWhatWasHeldIsDropped) {

@@ -1,4 +1,5 @@
 // The steps of a round. service.cc waits for a leader, and absence.cc makes snapshots happen.
+// stale_reads.cc has the steps that aim at reads.
 #include "nemesis/leaders/script.h"
 
 #include "harness/base/words.h"
@@ -99,7 +100,7 @@ void LeaderScript::Begin() {
 asio::awaitable<void> LeaderScript::End() {
   ended_ = true;
   for (const int node : nodes_) {
-    if (NodeAt(node).Paused()) NodeAt(node).Resume();
+    if (stage_.paused.erase(&NodeAt(node)) > 0) NodeAt(node).Resume();
   }
   while (!work_.idle()) co_await Sleep(5ms);
 }
@@ -118,6 +119,7 @@ asio::awaitable<void> LeaderScript::PlayAll() {
   CountSnapshot();
   ResumeAll();
   Connect(members());
+  context_.mark(kStormStepEvent, StormStep{StormStep::kEnd}.ToJson());
   stage_.playing = false;
   if (error) std::rethrow_exception(error);
 }
@@ -138,15 +140,22 @@ asio::awaitable<void> LeaderScript::Play() {
   random_ = Random(round_.seed);
   absent_ = Absent();
   steps_.clear();
-  if (round_.asks_old_leader) {
+  stage_.in_first_rounds = played_ < std::ssize(members());
+  Mark(StormStep::kRound);
+  // A store that logs its reads would lengthen a tail of one entry.
+  if (round_.asks_old_leader && last_tail_ != 1) {
     for (const int node : absent_) load_.Send(node, load_.ReadOfNewest());
   }
   if (round_.long_absence && !absent_.empty()) co_await LetAbsentFallBehind();
+  if (round_.outgrows_tail && !round_.long_absence && !absent_.empty()) co_await OutgrowTail();
   if (leader_ >= 0 && round_.returns && !absent_.empty()) co_await LetAbsentReturn();
   co_await blows_.Lift();
   if (leader_ >= 0) {
     co_await Commit();
+    last_tail_ = round_.tail;
+    if (round_.late_answers != LeaderRound::kNever) co_await PauseAmidAnswers();
     co_await CollectTail();
+    if (round_.blackout) co_await CutPower();
     co_await Elect();
   }
   if (steps_.empty() && leader_ >= 0) steps_.push_back(NodeAt(leader_).name() + " served");
@@ -169,6 +178,7 @@ asio::awaitable<void> LeaderScript::Commit() {
   written += co_await load_.Ask(leader_, ops);
   co_await FindLeaderBehindFollowers();
   led_in_[leader_] = played_ + 1;
+  AskFollowers();
 
   // A read may lengthen the leader's log, so the next leader gets its connections as a follower.
   const int tail = DrawLeaderRound(plan_, static_cast<int>(members().size()), played_ + 1).tail;
@@ -200,7 +210,8 @@ asio::awaitable<void> LeaderScript::CollectTail() {
   cut_at_ = StormClock::now();
   if (round_.tail > 0) {
     const std::vector<Op> tail = load_.Writes(round_.tail);
-    load_.Send(leader_, tail, StormLoad::Purpose::kBulk);
+    using enum StormLoad::Purpose;
+    load_.Send(leader_, tail, round_.tail == 1 ? kLoneTail : kBulk);
     Tell("it got " + Grouped(tail.size()) + " more while " +
          (round_.one_way ? "only " + NodeAt(listener).name() : "nobody") + " heard it");
     co_await work_.Wait(timeout_ / 4);
@@ -208,18 +219,31 @@ asio::awaitable<void> LeaderScript::CollectTail() {
   Connect({});
 }
 
+asio::awaitable<void> LeaderScript::CutPower() {
+  std::vector<Node*> nodes;
+  for (const int node : has_last_write_) nodes.push_back(&NodeAt(node));
+  co_await blows_.Blackout(nodes, random_.Next());
+}
+
 asio::awaitable<void> LeaderScript::Elect() {
-  ResumeAll();
+  const bool late = round_.late_answers != LeaderRound::kNever;
+  if (!late) ResumeAll();
   const size_t steps_before = steps_.size();
   size_t rank = 0;
   for (const int node : members()) {
     const StormBlow blow = round_.restarts.empty() ? StormBlow::kNone : round_.restarts[rank++];
     co_await blows_.Restart(NodeAt(node), blow, random_.Next());
   }
-  const bool plain = steps_.size() == steps_before && !round_.slow && !round_.false_start;
-  if (round_.drops) links_->DropHeld(absent_);
+  if (round_.drops && !late) links_->DropHeld(absent_);
+  if (round_.silence) {
+    Tell("all links stayed closed for two more timeouts");
+    co_await work_.Wait(2 * timeout_);
+  }
+  const bool plain =
+      steps_.size() == steps_before && !round_.slow && !round_.false_start && !round_.blackout;
 
   const int old = leader_;
+  marked_leader_ = -1;  // It may win again.
   std::vector<int> order = Followers();
   if (plan_.snapshots) {
     // Of the new majority, only the first node has the last write, so that node must lead.
@@ -234,26 +258,55 @@ asio::awaitable<void> LeaderScript::Elect() {
   }
   order.insert(round_.false_start ? order.begin() : order.end(), old);
   Connect(majorities_->Choose(order, !KnowsMembers()));
-  if (round_.pauses && !connected_.contains(old) && NodeAt(old).Running() && !work_.over()) {
-    NodeAt(old).Pause();
-    Tell(NodeAt(old).name() + " was paused");
+  if (connected_.contains(old)) {
+    ResumeAll();
+  } else if (round_.pauses) {
+    Pause(old);
   }
   Tell("then " + Names(connected_) + " were connected" + (round_.slow ? " by slow links" : ""));
   co_await AwaitLeader();
-  if (plain && leader_ >= 0 && !connected_.contains(old)) {
+  if (leader_ < 0 || connected_.contains(old)) co_return;
+  if (plain && (!wait_was_hindered_ || stage_.in_first_rounds)) {
     MeasureElection(served_at_ - cut_at_);
   }
+  if (late && stage_.paused.contains(&NodeAt(old))) co_await WakeWithLateAnswers(old);
 }
 
 void LeaderScript::Connect(const NodeGroup& group, const std::set<Link>& further) {
   if (work_.over()) return;  // The user may be looking at the scene.
   connected_ = group;
   links_->Connect(group, further);
+  const NodeGroup absent = Absent();
+  const std::string all = group_.empty() ? "All links" : "All links of " + group_;
+  std::string text = all + (group.empty() ? " closed." : " opened.");
+  if (!further.empty()) {
+    NodeGroup listeners;
+    for (const Link& link : further) listeners.insert(link.second);
+    text = all + " were closed, except from " + NodeAt(further.begin()->first).name() + " to " +
+           Names(listeners) + ".";
+  } else if (!group.empty() && !absent.empty()) {
+    text = Names(group) + " were connected, and " + Names(absent) +
+           (absent.size() == 1 ? " was" : " were") + " cut off.";
+  }
+  const std::string before = std::exchange(marked_links_, text);
+  if (!before.empty() && before != text) Mark(StormStep::kLinks, absent, text);
 }
 
-void LeaderScript::ResumeAll() {
+void LeaderScript::Pause(int node, const std::string& circumstance) {
+  Node& paused = NodeAt(node);
+  if (work_.over() || !paused.Running() || stage_.taken(paused)) return;
+  stage_.paused.insert(&paused);
+  paused.Pause();
+  const std::string text = paused.name() + " was paused" + circumstance;
+  Tell(text);
+  Mark(StormStep::kPause, {node}, text + ".");
+}
+
+void LeaderScript::ResumeAll(const std::string& circumstance) {
   for (const int node : members()) {
-    if (NodeAt(node).Paused() && !work_.over()) NodeAt(node).Resume();
+    if (work_.over() || stage_.paused.erase(&NodeAt(node)) == 0) continue;
+    NodeAt(node).Resume();
+    Mark(StormStep::kResume, {node}, NodeAt(node).name() + " woke up" + circumstance + ".");
   }
 }
 
@@ -282,6 +335,20 @@ std::string LeaderScript::Names(const NodeGroup& group) const {
 
 void LeaderScript::Tell(const std::string& step) {
   if (!work_.over()) steps_.push_back(step);
+}
+
+void LeaderScript::Mark(StormStep::Kind kind, const NodeGroup& nodes, const std::string& text) {
+  if (work_.over()) return;
+  StormStep step = {kind, {}, text, round_.number};
+  for (const int node : nodes) step.nodes.push_back(NodeAt(node).name());
+  context_.mark(kStormStepEvent, step.ToJson());
+}
+
+void LeaderScript::MarkLeader(bool guessed) {
+  if (context_.target.Traits().leader.none) return;
+  if (std::exchange(marked_leader_, leader_) == leader_) return;
+  Mark(guessed ? StormStep::kGuessedLeader : StormStep::kLeader, {leader_},
+       NodeAt(leader_).name() + (guessed ? " seemed to lead (a guess)." : " was seen to lead."));
 }
 
 std::string LeaderScript::WhyNoEffect() const {

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <optional>
 
+#include "harness/history/faults/storm_steps.h"
 #include "nemesis/disk/snapshot_signs.h"
 #include "nemesis/leaders/blows.h"
 #include "nemesis/leaders/load.h"
@@ -48,6 +49,12 @@ class LeaderScript {
   asio::awaitable<void> Commit();
   asio::awaitable<void> CollectTail();
   asio::awaitable<void> Elect();
+  asio::awaitable<void> CutPower();
+
+  asio::awaitable<void> PauseAmidAnswers();
+  asio::awaitable<void> WakeWithLateAnswers(int old);
+  void AskFollowers();
+  asio::awaitable<void> StreamReads(int node, int64_t place);
 
   /// Sets `leader_`, to -1 if the connected nodes do not serve.
   asio::awaitable<void> AwaitLeader();
@@ -57,12 +64,14 @@ class LeaderScript {
   asio::awaitable<std::optional<Served>> AwaitOtherKeys(Patience* patience);
   /// The name of a replica group that has no majority without the absent nodes.
   std::optional<std::string> GroupWithoutMajority() const;
+  bool OnlyLeaderServes() const;
   asio::awaitable<void> FindLeaderBehindFollowers();
   asio::awaitable<void> AskForLeader(std::shared_ptr<std::optional<int>> named);
   void Accuse(StormTime waited, Served served);
   void MeasureElection(StormTime took);
 
   asio::awaitable<void> LetAbsentFallBehind();
+  asio::awaitable<void> OutgrowTail();
   asio::awaitable<void> LetAbsentReturn();
   void AimAt(const NodeGroup& nodes);
   void CountSnapshot();
@@ -70,13 +79,17 @@ class LeaderScript {
   void StopLengthening();
 
   void Connect(const NodeGroup& group, const std::set<Link>& further = {});
-  void ResumeAll();
+  void Pause(int node, const std::string& circumstance = "");
+  void ResumeAll(const std::string& circumstance = "");
   NodeGroup Absent() const;
   /// In a random order. In a storm of snapshots, those come first that have not led for longest.
   std::vector<int> Followers();
   Node& NodeAt(int index) const { return *context_.cluster.nodes()[index]; }
   std::string Names(const NodeGroup& group) const;
+  /// Tell adds to the round's line in kRoundsFile, and Mark to the history.
   void Tell(const std::string& step);
+  void Mark(StormStep::Kind kind, const NodeGroup& nodes = {}, const std::string& text = "");
+  void MarkLeader(bool guessed);
 
   FaultContext& context_;
   LeaderStormStage& stage_;
@@ -107,6 +120,12 @@ class LeaderScript {
   NodeGroup connected_, absent_;   // the latter at the beginning of the round
   NodeGroup has_last_write_;       // as far as the links allow
   std::map<int, int64_t> led_in_;  // the last round of each node, from 1
+  std::string marked_links_;
+  int marked_leader_ = -1;
+  int last_tail_ = 0;                      // writes
+  bool wait_was_hindered_ = false;         // the last one for a leader
+  StormClock::time_point answered_until_;  // Later messages to a paused leader may name a new one.
+  std::vector<StormLoad::SharedBatch> asked_followers_;  // in the first rounds
 
   bool lengthens_ = plan_.snapshots;
   int doublings_ = 0;        // of the shortest absence

@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 
 constexpr StormTime kLeastPatienceOfStorm = 3s;
 
-/// How long a majority gets to serve. No store owes service on slow links, or while an absent node
-/// is only half cut off. So the time counts from when the storm has ended these.
+/// How long a majority gets to serve. No store owes service on slow links, under a fault that
+/// slows a node, or while an absent node is only half cut off. So the time counts from their end.
 struct LeaderScript::Patience {
   StormTime waited() const { return StormClock::now() - since; }
   bool RanOut() const { return waited() > limit; }
@@ -23,13 +23,19 @@ struct LeaderScript::Patience {
     return !script.blows_.Striking() && std::ranges::any_of(script.connected_, ended);
   }
   bool GivesUp() {
-    constexpr int kSlowTimeouts = 12, kHalfCutTimeouts = 4;
+    constexpr int kSlowTimeouts = 12, kHalfCutTimeouts = 4, kUsualTimeouts = 4;
     const auto now = StormClock::now();
     const auto after = [&](int timeouts) {
       return now - began > std::min(limit, timeouts * script.timeout_);
     };
     if (after(kSlowTimeouts) && script.links_->EndDelay()) since = now;
     if (after(kHalfCutTimeouts) && script.links_->CutOffAbsent()) since = now;
+    script.stage_.overdue = after(kUsualTimeouts);
+    if (script.stage_.hindered()) {
+      since = now;
+      script.wait_was_hindered_ = true;
+      return script.stage_.winds_down;  // After the time limit, that fault would never end.
+    }
     // The watch for crashes judges a server that has ended.
     return now - since > limit || LacksServer() || (script.stage_.winds_down && !must);
   }
@@ -45,7 +51,8 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
   constexpr StormTime kFirstPatience = 20s;
   // Such a client may cling to the old leader, which is no fault of the majority.
   const bool must = majorities_->MustServe(connected_) && !GroupWithoutMajority() &&
-                    stage_.recovery_time > 0s && !context_.target.ClientsFollowLeader();
+                    stage_.recovery_time > 0s && !context_.target.ClientsFollowLeader() &&
+                    stage_.blames;
   StormTime limit = std::max(kLeastPatienceOfStorm, 4 * longest_wait_);
   if (!KnowsMembers() && undecided_.empty()) {
     limit = std::max(limit, std::min(kFirstPatience, stage_.recovery_time));
@@ -54,21 +61,26 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
 
   Patience patience = {*this, limit, must};
   const std::function<bool()> gives_up = [&patience] { return patience.GivesUp(); };
+  wait_was_hindered_ = false;
+  stage_.awaits_majority = true;
   leader_ = co_await load_.AwaitService(connected_, gives_up);
   served_at_ = StormClock::now();
   std::optional<Served> served;
   if (leader_ >= 0) {
+    if (OnlyLeaderServes()) MarkLeader(false);
     longest_wait_ = std::max(longest_wait_, patience.waited());
     served = co_await AwaitOtherKeys(&patience);
   } else if (patience.RanOut()) {
     served = Served::kNothing;
   }
+  stage_.awaits_majority = stage_.overdue = false;
   links_->EndDelay();
   links_->TakeLoudest();
 
   if (leader_ < 0 && connected_ == members() && !must) co_return Tell("no node served");
   if (!served) {
-    const bool long_wait = patience.waited() > std::max(kLeastPatienceOfStorm, 2 * longest_wait_);
+    const StormTime waited = wait_was_hindered_ ? served_at_ - patience.began : patience.waited();
+    const bool long_wait = waited > std::max(kLeastPatienceOfStorm, 2 * longest_wait_);
     if (long_wait && !patience.LacksServer()) {
       undecided_.emplace(connected_, "the run ended while they did not serve");
     }
@@ -88,9 +100,10 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
   const bool declared = context_.view->groups().shape().source == StoreShape::kDeclared;
   if (must && !short_group && (!some || declared)) co_return Accuse(patience.waited(), *served);
   undecided_[connected_] =
-      short_group ? "they have no majority of the replica group " + *short_group
-      : some      ? "they served only some keys, which further replica groups would explain"
-                  : "they did not, which a fixed primary or a missing vote would explain";
+      short_group      ? "they have no majority of the replica group " + *short_group
+      : some           ? "they served only some keys, which further replica groups would explain"
+      : !stage_.blames ? "they did not, but the store need not survive a wrong clock"
+                       : "they did not, which a fixed primary or a missing vote would explain";
 }
 
 asio::awaitable<std::optional<Served>> LeaderScript::AwaitOtherKeys(Patience* patience) {
@@ -136,6 +149,7 @@ void LeaderScript::Accuse(StormTime waited, Served served) {
                   {"longest-before-ms", longest_wait_ / 1ms}};
   if (!group_.empty()) unavailable_["group"] = group_;
   if (served == Served::kSomeKeys) unavailable_["some-keys"] = true;
+  if (const auto others = stage_.other_faults(); !others.empty()) unavailable_["during"] = others;
   for (const int node : connected_) {
     unavailable_["logs"][NodeAt(node).name()] = EndOfNewestLog(NodeAt(node));
   }
@@ -143,19 +157,23 @@ void LeaderScript::Accuse(StormTime waited, Served served) {
                                  {"anomaly", kMajorityUnavailable}});
 }
 
+bool LeaderScript::OnlyLeaderServes() const {
+  return context_.view->serving() == StoreView::Serving::kLeaderOnly && group_.empty();
+}
+
 asio::awaitable<void> LeaderScript::FindLeaderBehindFollowers() {
-  const bool leader_serves = context_.view->serving() == StoreView::Serving::kLeaderOnly;
-  if ((leader_serves && group_.empty()) || work_.over()) co_return;
+  if (OnlyLeaderServes() || work_.over()) co_return;
   // Two nodes send equally many packets, from which the view can guess nothing. But entries are
   // larger than their acknowledgements.
   if (const int loudest = links_->TakeLoudest(); connected_.contains(loudest)) leader_ = loudest;
-  if (context_.target.Traits().leader.told_by == Leadership::kNobody) co_return;
+  if (context_.target.Traits().leader.told_by == Leadership::kNobody) co_return MarkLeader(true);
   // A paused node delays the store's answer, so the script does not wait for all of it.
   const auto named = std::make_shared<std::optional<int>>();
   work_.Begin(AskForLeader(named));
   const std::function<bool()> answered = [&named] { return named->has_value(); };
   co_await work_.Wait(timeout_, answered);
   if (connected_.contains(named->value_or(-1))) leader_ = **named;
+  MarkLeader(*named != leader_);
 }
 
 asio::awaitable<void> LeaderScript::AskForLeader(std::shared_ptr<std::optional<int>> named) {

@@ -30,6 +30,12 @@ class SwitchedLinks : public LinkGate {
     group_ = std::move(group);
     further_ = std::move(further);
     absent_cut_off_ = false;
+    released_until_.clear();
+  }
+  /// Until the next Connect, a closed link passes what has come before this time.
+  void Release(Link link, std::chrono::steady_clock::time_point until) {
+    const std::lock_guard lock(mutex_);
+    released_until_[link] = until.time_since_epoch().count();
   }
   void SetDelay(std::chrono::nanoseconds delay) {
     const std::lock_guard lock(mutex_);
@@ -67,6 +73,7 @@ class SwitchedLinks : public LinkGate {
       const auto present = [this](int n) { return outsiders_.contains(n) || group_.contains(n); };
       return !absent_cut_off_ || (present(link.first) && present(link.second));
     }
+    if (released_until_.contains(link) && came < released_until_[link]) return true;
     const bool within = group_.contains(link.first) && group_.contains(link.second);
     if ((!within && !further_.contains(link)) || now < came + delay_) return false;
     // What was held for long says only who has led before.
@@ -83,6 +90,7 @@ class SwitchedLinks : public LinkGate {
   std::set<Link> further_;
   int64_t delay_ = 0;
   std::map<int, int64_t> dropped_until_;
+  std::map<Link, int64_t> released_until_;
   std::map<int, size_t> bytes_;
 };
 

@@ -1,4 +1,5 @@
 // Kills a node at the end of a round, and starts it again at once, while its votes still matter.
+#include "harness/history/faults/storm_steps.h"
 #include "harness/run/nodes/on_node.h"
 #include "nemesis/choice.h"
 #include "nemesis/storm/background_extras.h"
@@ -36,7 +37,7 @@ class StormCrashes : public BackgroundExtras {
     const PowerLoss loss = {.torn = random_.Chance(0.5), .seed = random_.Next()};
     if (power_) co_await LosePowerOn(node, loss);
     ++crashes_;
-    if (context_.mark) context_.mark("storm-crash", {{"node", node.name()}, {"power", power_}});
+    if (context_.mark) context_.mark(kStormCrashEvent, {{"node", node.name()}, {"power", power_}});
     co_await context_.target.Start(node);
     claim.reset();
     // A node that is killed again before it has started shows nothing.

@@ -102,10 +102,13 @@ const loadTexts = (sizes, bytes) => {
 // The end of an operation: its completion, or the end of the run if no completion was recorded.
 const endOf = i => run.duration[i] < 0 ? run.end : run.call[i] + run.duration[i];
 
+// See reports/short_keys.h. The details of an operation have the whole key.
+const withShortKeys = text => text.replace(/k1200(\d{6})\b/g, (_, digits) => 'k\u2026' + +digits);
+
 const describe = i => {
   const key = run.text(run.key[i]), input = run.text(run.input[i]), output = run.text(run.output[i]);
   let text = page.functions[run.function[i]];
-  if (key) text += ' ' + key;
+  if (key) text += ' ' + withShortKeys(key);
   if (input && input !== 'null') text += ' ' + input;
   if (run.outcome[i] === 0 && output && output !== input) text += ' = ' + output;
   return text;

@@ -1,16 +1,18 @@
 // Explains the colours and symbols of the timeline. It lists only those that the run has.
-/* global run, page, logs, namesOfNodes, statesOf */
+/* global run, page, logs, namesOfNodes, statesOf, stormRounds */
 /* exported fillLegend */
 const fillLegend = () => {
   const states = new Set(namesOfNodes().flatMap(node => statesOf(node).states.map(({name}) => name)));
   const faults = new Map();
-  for (const {kind, fault} of page.faults) faults.set(kind, (faults.get(kind) ?? new Set()).add(fault));
+  for (const {kind, fault} of page.faults) {
+    if (fault !== 'storm' || stormRounds.length === 0) faults.set(kind, (faults.get(kind) ?? new Set()).add(fault));
+  }
   const entries = [
     ['of-ok', 'ok', true],
     ['of-fail', 'fail: it did not happen', run.outcome.includes(1)],
     ['of-info', 'info: the outcome is unknown', run.outcome.includes(2)],
-    ['of-leader', 'leader', states.has('leader')],
-    ['of-minority', 'cut off from the majority', states.has('isolated') || states.has('in a minority')],
+    ['of-leader', 'leader', states.has('leader') || states.has('leader (a guess)')],
+    ['of-minority', 'cut off from the majority', ['isolated', 'in a minority', 'cut off'].some(name => states.has(name))],
     ['of-paused', 'paused', states.has('paused')],
     ['of-down', 'down', states.has('down')],
     ...[...faults].map(([kind, names]) => ['of-fault ' + kind, 'during ' + [...names].join(', '), true]),

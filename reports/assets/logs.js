@@ -1,6 +1,6 @@
 // Lists the merged logs around the selected time. Only a window of the rows is in the document, and it moves as
 // the reader scrolls. Rows consist of text nodes, so a log's text is never parsed as HTML.
-/* global page, view, timeline, firstPlace, grouped, moment, redraw, show, writeAddress */
+/* global withShortKeys, page, view, timeline, firstPlace, grouped, moment, redraw, show, writeAddress */
 /* exported loadLogs, startLogs, selectTime */
 const lineKinds = ['debug', 'info', 'warning', 'error', 'phase', 'fault', 'heal', 'leader', 'accused'];
 const logs = {count: 0, ofNode: new Map(), warningsOfNode: new Map(), hidden: new Set(), opened: new Set(),
@@ -90,7 +90,7 @@ const rowElement = place => {
   const [head, ...traceback] = text.split(' ⏎ ');
   const row = folded
     ? logElement('fold', logs.time[line], '', `${grouped(folded)} routine lines, until ${moment(logs.time[last])}`)
-    : logElement(kind + (file ? '' : ' event'), logs.time[line], node, head);
+    : logElement(kind + (file ? '' : ' event'), logs.time[line], node, file ? head : withShortKeys(head));
   row.dataset.place = place;
   if (folded) return row;
   if (traceback.length > 0) {

@@ -1,6 +1,7 @@
 // Draws a node's strip in the timeline, above the lanes of its clients: its role and state over time,
 // its faults, and a tick for each line of its logs.
-/* global run, page, view, palette, logs, firstPlace, hatch, faultColour, laneLeft, xOf, endOf, sourceOf */
+/* global run, page, view, palette, logs, firstPlace, hatch, faultColour, laneLeft, xOf, endOf, sourceOf,
+   stormRounds, statesInStorm, drawCrashes */
 /* exported nodeHeight, namesOfNodes, statesOf, drawNode */
 const nodeHeight = 37, nodeStates = new Map();
 
@@ -41,18 +42,25 @@ const backAfter = ({node, time, file}) => {
 // A later state is drawn over an earlier one.
 const statesOf = node => {
   const states = [], add = (name, start, end) => { if (name) states.push({name, start, end}); };
-  page.leaders.forEach(({node: leader, time}, i) =>
-    add(leader === node && 'leader', time, page.leaders[i + 1]?.time ?? time));
+  // A storm knows its leaders sooner than the polls do.
+  const stormBegan = stormRounds[0]?.start ?? Infinity, stormEnded = stormRounds.at(-1)?.end ?? Infinity;
+  page.leaders.forEach(({node: leader, time}, i) => {
+    const name = leader === node && 'leader', end = page.leaders[i + 1]?.time ?? time;
+    if (time < stormBegan) add(name, time, Math.min(end, stormBegan));
+    if (time > stormEnded) add(name, time, end);
+  });
   for (let i = states.length - 1; i > 0; --i) {
     const [earlier, later] = [states[i - 1], states[i]];
     if (earlier.name === later.name && earlier.end === later.start) earlier.end = states.splice(i, 1)[0].end;
   }
+  states.push(...statesInStorm(node));
   for (const fault of page.faults) if (fault.cut.length > 0) add(sideOf(node, fault), fault.start, fault.end);
   const own = page.faults.filter(fault => fault.nodes.includes(node));
   for (const fault of own) add(fault.fault === 'pause' && 'paused', fault.start, fault.end);
   for (const fault of own) add(fault.down && 'down', fault.start, nextLine(node, fault.stopped, fault.end));
   for (const exit of page.exits) if (exit.node === node) add('down', exit.time, backAfter(exit));
-  return {states, faults: page.faults.filter(fault => fault.nodes.length === 0 || fault.nodes.includes(node))};
+  const blocks = page.faults.filter(({fault}) => fault !== 'storm' || stormRounds.length === 0);
+  return {states, faults: blocks.filter(fault => fault.nodes.length === 0 || fault.nodes.includes(node))};
 };
 
 // Draws a bar from `start` to `end`, with the first of the labels that fits. Returns its x and width.
@@ -84,7 +92,7 @@ const drawTicks = (context, node, y, width) => {
 const drawNode = (context, node, y, bottom, width) => {
   if (!nodeStates.has(node)) nodeStates.set(node, statesOf(node));
   const {states, faults} = nodeStates.get(node), inView = ({start, end}) => end >= view.from && start <= view.to;
-  const looks = {leader: [palette.good, palette.surface],
+  const looks = {leader: [palette.good, palette.surface], 'leader (a guess)': [palette.good, palette.surface],
                  down: [palette.ink, palette.surface], paused: [palette.pause, palette.surface]};
   const visible = states.filter(inView);
   for (const state of visible) {
@@ -92,7 +100,7 @@ const drawNode = (context, node, y, bottom, width) => {
     const led = !looks[state.name] && visible.length < 100 &&
       states.some(({name, start, end}) => name === 'leader' && start <= state.start && end > state.start);
     drawBar(context, state, y + 2, 13, width, fill, ink, [
-      state.name === 'leader' ? 'leader (sampled)' : (led ? 'was leader, ' : '') + state.name,
+      state.name === 'leader' && !state.ofStorm ? 'leader (sampled)' : (led ? 'was leader, ' : '') + state.name,
       state.name
     ]);
   }
@@ -110,5 +118,6 @@ const drawNode = (context, node, y, bottom, width) => {
     context.fillStyle = colour;
     context.fillRect(from, y + 16, 2, 13);
   }
+  drawCrashes(context, node, y, width);
   drawTicks(context, node, y + 30, width);
 };

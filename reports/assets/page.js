@@ -157,7 +157,8 @@ const search = text => {
   let matches = null;
   if (process) matches = i => processOf(i) === process[1];
   if (key) {
-    const wanted = [key[1], JSON.stringify(key[1])], ids = new Set(run.key);
+    const name = key[1].replace(/^k(?:\u2026|\.\.\.)(\d+)$/, (_, digits) => 'k1200' + digits.padStart(6, '0'));
+    const wanted = [name, JSON.stringify(name)], ids = new Set(run.key);
     const id = wanted.map(word => run.findText(word, ids)).find(id => id > 0);
     if (!id) return `No operation has the key ${key[1]}${where}`;
     setKeyFilter(id);
@@ -248,7 +249,9 @@ const readAddress = () => {
 // Shows the time from the faults before the first violation to that violation.
 const showFirstViolation = () => {
   const {from, focus, moment: end} = page.first, margin = Math.max((end - from) * 0.15, 1e9);
-  show(from - margin, end + margin);
+  const rounds = roundsAround(from, end, focus);
+  if (rounds) show(rounds[0], rounds[1] + (rounds[1] - rounds[0]) * 0.2);
+  else show(from - margin, end + margin);
   selectTime(focus);
 };
 

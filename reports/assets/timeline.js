@@ -7,7 +7,19 @@ const timeline = {lanes: [], lane: null, top: 0, selected: -1, anomaly: -1, hove
                   shown: [true, true, true], key: 0, ink: null, pointers: new Map()};
 const laneLeft = 58, clientsHeight = 24, labelledHeight = 19, mostRoom = 560, mostDetail = 6000;
 
+// A storm has hundreds of processes with a few requests each, so an operation takes the first free lane of its node.
+const packLanes = () => {
+  const lane = new Uint32Array(run.count), endsOfNode = page.nodes.map(() => []);
+  for (let i = 0; i < run.count; ++i) {
+    const ends = endsOfNode[run.node[i]], free = ends.findIndex(end => end < run.call[i]);
+    lane[i] = free < 0 ? ends.length : free;
+    ends[lane[i]] = endOf(i);
+  }
+  groupByNode(lane, [...Array(Math.max(...endsOfNode.map(ends => ends.length))).keys()]);
+};
+
 const assignLanes = () => {
+  if (stormRounds.length > 0) return packLanes();
   const lane = new Uint32Array(run.count), laneOf = new Map(), lanes = [], retired = [];
   // A selection may lack the operation that ended a process. Its last one in the page ends it then.
   const lastOf = new Map();
@@ -100,7 +112,9 @@ const geometry = () => {
   const zoomed = zoomedHeight(counts, width);
   // The logs must fit on the screen too, unless the reader has zoomed in on the operations.
   const least = Math.max(innerHeight * (logs.count > 0 ? 0.38 : 0.6), 240, nodeCount * (nodeHeight + clientsHeight));
-  const room = zoomed > 0 ? mostRoom : Math.min(least, mostRoom);
+  const packed = stormRounds.length > 0, busy = new Array(nodeCount).fill(0);
+  counts.forEach((count, row) => { busy[groupOf[row]] += count > 0; });
+  const room = zoomed > 0 || packed ? mostRoom : Math.min(least, mostRoom);
   const sharers = new Array(nodeCount).fill(-1),
         ownRow = Math.min(Math.max(Math.floor(Math.min(least, mostRoom) / laneCount), 14), 28);
   for (const node of groupOf)
@@ -109,6 +123,10 @@ const geometry = () => {
   const crowded = nodeCount * nodeHeight + (laneCount - nodeCount) * zoomed > room;
   const heightOf = row => {
     if (nodeOf[row] !== undefined) return nodeHeight;
+    if (packed && groupOf[row] >= 0) {  // A round makes sense only with all nodes in sight.
+      const share = Math.max(Math.min(3 * labelledHeight, room / nodeCount - nodeHeight - 1), labelledHeight);
+      return counts[row] === 0 ? 0 : Math.min(labelledHeight, share / busy[groupOf[row]]);
+    }
     const thin = groupOf[row] < 0 ? ownRow : Math.max(Math.floor(clientsHeight / sharers[groupOf[row]]), 1);
     return crowded && counts[row] === 0 ? thin : Math.max(thin, zoomed);
   };
@@ -116,7 +134,7 @@ const geometry = () => {
   for (let used = heightOf(lastTop); lastTop > 0 && (used += heightOf(lastTop - 1)) <= room;)
     --lastTop;
   timeline.top = Math.min(Math.max(timeline.top, 0), lastTop);
-  const head = nodeCount > 0 ? 16 : faultSpace, tops = [head];
+  const head = packed ? 32 : nodeCount > 0 ? 16 : faultSpace, tops = [head];
   for (let row = timeline.top; row < laneCount && tops.at(-1) + heightOf(row) <= head + room; ++row) {
     tops.push(tops.at(-1) + heightOf(row));
   }
@@ -156,7 +174,7 @@ const drawOperation = (context, i, y, height, width, until = 0) => {
 // shorter than the pause after them.
 const drawLabel = (context, i, y, left, right, until) => {
   const outcome = run.outcome[i], margin = 4, inside = right - left - 2 * margin, behind = until - right - 2 * margin;
-  if (Math.max(inside, behind) < 26) return;
+  if (Math.max(inside, behind) < 26 || (outcome === 1 && stormRounds.length > 0)) return;
   let text = ['', '\u2715 ', '? '][outcome] + describe(i);
   const needed = context.measureText(text).width, within = needed <= inside || inside >= behind;
   const room = Math.min(within ? inside : behind, needed);
@@ -204,6 +222,15 @@ const outline = (context, i, width, shape, colour) => {
   context.lineWidth = 2;
   context.strokeRect(from - 2, y - 1, to - from + 4, shape.tops[row + 1] - y + 2);
   context.lineWidth = 1;
+  if (stormRounds.length === 0 || colour !== palette.warn) return;
+  // Among the requests of a storm, it has no room for its usual label.
+  const empty = run.outcome[i] === 0 && page.functions[run.function[i]] === 'read' && !describe(i).includes('=');
+  const text = describe(i) + (empty ? ' = null' : ''), wide = context.measureText(text).width + 8;
+  const left = to + 4 + wide < width ? to + 4 : from - 4 - wide, top = Math.min(y, shape.tops.at(-1) - 15);
+  context.fillStyle = colour;
+  context.fillRect(left, top, wide, 15);
+  context.fillStyle = palette.surface;
+  context.fillText(text, left + 4, top + 8);
 };
 
 // Names the process whose operations a lane shows. One lane may have several, one after the other.
@@ -213,7 +240,7 @@ const processAt = lane => {
   const first = begun > 0 && endOf(lane.operations[begun - 1]) >= view.from ? begun - 1 :
                                                                               Math.min(begun, last);
   const [one, other] = [first, last].map(place => processOf(lane.operations[place]));
-  return one === other ? 'p ' + one : 'several';
+  return one === other ? 'p ' + one : `p ${one}\u2026`;
 };
 
 const drawNodeName = (context, name, y, width) => {
@@ -235,7 +262,8 @@ const drawMoments = (context, width, shape) => {
     if (!(time >= view.from && time <= view.to)) continue;
     const x = xOf(time, width), room = context.measureText(label).width;
     context.fillStyle = colour;
-    context.fillRect(x - 0.75, shape.head - 12, 1.5, shape.tops.at(-1) - shape.head + 12);
+    const top = timeline.nodeCount > 0 ? 4 : shape.head - 12;
+    context.fillRect(x - 0.75, top, 1.5, shape.tops.at(-1) - top);
     if (timeline.nodeCount > 0)
       context.fillText(label, x - room > laneLeft ? x - room - 4 : x + 4, 8);
   }
@@ -272,12 +300,13 @@ const drawTimeline = () => {
   if (timeline.hovered >= 0) outline(context, timeline.hovered, width, shape, palette.quiet);
   if (timeline.selected >= 0) outline(context, timeline.selected, width, shape, palette.accent);
   context.restore();
+  drawRounds(context, shape.head - 16, bottom, width);
   drawMoments(context, width, shape);
   rows.forEach((lane, row) => {
     if (nodes[row] !== undefined) return drawNodeName(context, nodes[row], shape.tops[row], width);
     context.fillStyle = palette.quiet;
     const middle = (shape.tops[row] + shape.tops[row + 1]) / 2;
-    if (shape.tops[row + 1] - shape.tops[row] >= 14)
+    if (shape.tops[row + 1] - shape.tops[row] >= 14 && stormRounds.length === 0)
       context.fillText(processAt(lane), 4, middle, laneLeft - 8);
   });
   context.fillStyle = palette.quiet;

@@ -1,10 +1,12 @@
 // The section "The violation", which fills the first screen of a failed run: the picture of one
 // anomaly, the faults before it unless its story has them, and the commands that come next.
+#include "harness/history/faults/storm_steps.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
 #include "reports/sections/destroyed.h"
 #include "reports/sections/evidence.h"
+#include "reports/short_keys.h"
 #include "reports/timeline/events.h"
 #include "reports/timeline/stalled_lines.h"
 
@@ -32,22 +34,28 @@ std::vector<std::string> DamageOfFault(const FaultSpan& fault) {
 }
 
 /// Stalls say more than a storm's rounds, and the screen has no room for both.
-std::vector<TimedLine> StallsOrRounds(const ReportInput& input, const FirstViolation& first) {
+std::vector<TimedLine> StallsOrRounds(const ReportInput& input, const FirstViolation& first,
+                                      bool rounds = true) {
   constexpr size_t kRoundsOnScreen = 5, kStallsOnScreen = 6;
   std::vector<TimedLine> steps = StallsBefore(input.history, first.focus, kStallsOnScreen);
-  return steps.empty() ? RoundsBefore(input, first.moment, kRoundsOnScreen) : steps;
+  return steps.empty() && rounds ? RoundsBefore(input, first.moment, kRoundsOnScreen) : steps;
 }
 
 std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstViolation& first) {
   const Clock clock(input.history);
+  // The story of a write has the steps of the rounds itself, unless an older release has stored it.
+  const bool has_rounds =
+      At(first.anomaly, "detail").contains("story") &&
+      std::ranges::count(StormSteps(input.history), StormStep::kRound, &StormStep::kind) > 0;
   std::vector<StoryContext> context;
   for (const FaultSpan& fault : first.faults) {
+    if (has_rounds && (fault.fault == "storm" || DamageOfFault(fault).empty())) continue;
     const std::vector<std::string> damage = DamageOfFault(fault);
     context.push_back({clock.At(fault.asked), fault.nodes, Shorten(Describe(fault), 200),
                        StateOfFault(fault, clock, first.moment),
                        damage.empty() ? "" : Shorten(damage[0], 300)});
   }
-  for (const TimedLine& step : StallsOrRounds(input, first)) {
+  for (const TimedLine& step : StallsOrRounds(input, first, !has_rounds)) {
     context.push_back({step.time, {}, step.text});
   }
   return context;
@@ -114,6 +122,8 @@ std::string RenderFirstViolation(const ReportInput& input) {
                                       ContextOfStory(input, *first));
   const bool told = IsToldAsStory(input.history, first->checker, first->anomaly);
   if (!told && (input.test || !first->faults.empty())) html += FaultsBefore(input, *first);
+  // A quote of a log stays as it is.
+  if (!OperationsOf(first->anomaly, input.history).empty()) html = WithShortKeys(html);
   if (input.test && !input.run_directory.empty()) html += NextCommandRows(input);
   const std::string particulars =
       ParticularsOfAnomaly(input.history, first->checker, first->anomaly, "");

@@ -8,6 +8,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/history/store_shape.h"
 #include "harness/run/faults/link_gate.h"
 #include "harness/run/nodes/server_exit.h"
@@ -84,8 +85,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   }
   for (const FaultEvent& event : history.faults()) {
     const std::string& name = history.FunctionName(event.function);
-    if (name != "phase" && name != "server-exit" && name != "term" && name != "storm-crash")
-      continue;
+    if (name != "phase" && name != "server-exit" && name != "term") continue;
     const Json value = history.values().ToJson(event.value);
     const int64_t time = clock.At({event.position, event.time});
     if (name == "phase") {
@@ -93,11 +93,6 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
       continue;
     }
     const std::string node = TextAt(value, "node");
-    if (name == "storm-crash") {
-      const bool power = At(value, "power") == true;
-      lines.push_back({time, LineKind::kFault, node,
-                       power ? "lost power in the storm" : "was killed in the storm"});
-    }
     if (name == "term" && At(value, "leads") == true) {
       lines.push_back(
           {time, LineKind::kLeader, node, "leads in term " + DumpJson(At(value, "term"))});
@@ -118,6 +113,12 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
                      node.empty() ? "the store names no leader" : "the store names it as leader"});
   }
   AddLinesOfGroups(history, &lines);
+  for (const StormStep& step : StormSteps(history)) {
+    if (step.text.empty()) continue;
+    lines.push_back({clock.At({0, step.time}),
+                     step.NamesLeader() ? LineKind::kLeader : LineKind::kFault,
+                     step.nodes.size() == 1 ? step.nodes[0] : "", step.Words()});
+  }
   if (!first) return lines;
   constexpr size_t kRoundsInLog = 60;
   std::ranges::move(RoundsBefore(input, first->moment, kRoundsInLog), std::back_inserter(lines));

@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "harness/history/faults/storm_steps.h"
 #include "reports/columns.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -28,6 +29,22 @@ std::string ColumnsOfLines(const std::vector<TimedLine>& lines, Json* sources) {
   if (lines.empty()) return "";
   return time.Render("log-time") + source.Render("log-source") + kind.Render("log-kind") +
          RenderBytesColumn("log-text", std::move(text));
+}
+
+/// A long storm keeps the steps around the focus. assets/storm.js draws them.
+Json StepsOfStormForPage(const History& history, int64_t focus) {
+  constexpr ptrdiff_t kStepsOnEachSide = 5000;
+  const Clock clock(history);
+  const std::vector<StormStep> steps = StormSteps(history);
+  const auto at = std::ranges::lower_bound(steps, focus, {}, &StormStep::time) - steps.begin();
+  const ptrdiff_t end = std::min(at + kStepsOnEachSide, std::ssize(steps));
+  Json list = Json::array();
+  for (ptrdiff_t i = std::max<ptrdiff_t>(0, at - kStepsOnEachSide); i < end; ++i) {
+    list.push_back(steps[i].ToJson());
+    list.back().erase("text");
+    list.back()["time"] = clock.At({0, steps[i].time});
+  }
+  return list;
 }
 
 }  // namespace
@@ -58,7 +75,9 @@ std::string TimelineColumns(const ReportInput& input, TimedLines timed, size_t b
   for (const auto& [time, node] : LeadersNamed(history)) {
     leaders.push_back({{"node", node}, {"time", time}});
   }
-  if (const std::optional<FirstViolation> first = FirstViolationOf(input)) {
+  const std::optional<FirstViolation> first = FirstViolationOf(input);
+  (*page)["storm"] = StepsOfStormForPage(history, first ? first->focus : 0);
+  if (first) {
     (*page)["first"] = {{"from", first->from},
                         {"moment", first->moment},
                         {"focus", first->focus},

@@ -128,7 +128,8 @@ void ChooseFaultsBefore(const History& history, const Clock& clock,
   });
   for (const auto& [distance, i] : by_distance) {
     first->faults.push_back(faults[i]);
-    first->from = std::min(first->from, clock.At(faults[i].asked));
+    // A storm may have begun minutes ago.
+    if (faults[i].fault != "storm") first->from = std::min(first->from, clock.At(faults[i].asked));
   }
 }
 

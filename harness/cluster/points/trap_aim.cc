@@ -15,6 +15,7 @@ TrapAim::TrapAim(const Json& trap)
       since_(std::chrono::nanoseconds(trap.at("since").get<int64_t>())),
       searches_(trap.contains("new")) {
   for (const Json& call : trap.at("calls")) calls_.insert(call.get<std::string>());
+  for (const Json& file : trap.value("skip", Json())) skipped_.insert(file.get<std::string>());
   if (!searches_) return;
   for (const Json& pair : trap.at("delays")) delays_[pair.at(0).get<std::string>()] = pair.at(1);
   if (trap.contains("passes")) trap["passes"].get_to(passes_);
@@ -33,7 +34,7 @@ SeenCall TrapAim::LineOf(const SeenCall& write) const {
 }
 
 bool TrapAim::Springs(const SeenCall& call, const RecentCalls* before, const std::string& point) {
-  if (!calls_.contains(call.kind)) return false;
+  if (!calls_.contains(call.kind) || skipped_.contains(call.file)) return false;
   if (!following_.empty() && (before == nullptr || before->following() != following_)) return false;
   const auto in_line = [&call](const std::string& part) { return LineHas(call.path, part); };
   if (!lines_.empty() && std::ranges::none_of(lines_, in_line)) return false;

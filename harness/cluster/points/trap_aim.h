@@ -27,7 +27,7 @@ class TrapAim {
  private:
   bool IsRipe(const SeenCall& call, const RecentCalls* before, const std::string& point) const;
 
-  std::set<std::string, std::less<>> calls_, common_;
+  std::set<std::string, std::less<>> calls_, common_, skipped_;
   std::string file_, following_;
   std::vector<std::string> lines_;
   int64_t left_;

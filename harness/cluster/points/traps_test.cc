@@ -81,6 +81,12 @@ TEST_F(Traps, AKillBeforeACallLeavesItUndone) {
   EXPECT_EQ(Finish(), "end\n");
 }
 
+TEST_F(Traps, ASkippedFileSpringsNoTrap) {
+  Set(R"({"calls": ["create", "mkdir"], "skip": ["new.#"]})");
+  Start(kSavesTwice);
+  EXPECT_EQ(Hit()["file"], "done.#");
+}
+
 TEST_F(Traps, OneThreadStallsWhileAnotherGoesOn) {
   Set(R"({"calls": ["mkdir"], "file": "slow"})");
   Start(R"(

@@ -197,7 +197,7 @@ CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
     result.reason = "the target file does not fit " + result.unchecked.front().subject;
   }
   if (!noted.empty() && (in_trouble || !result.unchecked.empty())) {
-    result.reason += "; `cleave doctor FILE` rehearses the file";
+    result.reason += "; `cleave doctor FILE` makes a dry run of the file";
   }
   return result;
 }

@@ -37,6 +37,10 @@ Anomaly UnavailableMajority(const Json& seen, Position event) {
                         Grouped(CountAt(seen, "round")) +
                         ".\nThey had served alone before, and no majority had needed more than " +
                         time("longest-before-ms") + ".";
+  for (const Json& fault : ListAt(seen, "during")) {
+    if (!fault.is_string()) continue;
+    anomaly.explanation += " The fault `" + fault.get<std::string>() + "` was in force.";
+  }
   for (const auto& log : At(seen, "logs").items()) {
     anomaly.explanation += "\n" + log.key() + ": " + TextAt(At(seen, "logs"), log.key().c_str());
   }

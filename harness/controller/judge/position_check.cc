@@ -100,7 +100,7 @@ void PositionCheck::Take(const FactGap& gap) {
   if (!gap.owed) return;
   result_.verdict = Verdict::kUnknown;
   result_.reason = gap.subject + " has never told anything: " + gap.why +
-                   "; `cleave doctor FILE` rehearses the file";
+                   "; `cleave doctor FILE` makes a dry run of the file";
 }
 
 std::optional<Anomaly> PositionCheck::Take(const PositionFact& fact) {

@@ -231,7 +231,7 @@ std::optional<CheckResult> RuleCheck::Result() const {
   } else if (owed != result.unchecked.end()) {
     result.verdict = Verdict::kUnknown;
     result.reason = owed->subject + " was never evaluated: " + owed->cause +
-                    "; `cleave doctor FILE` rehearses the file";
+                    "; `cleave doctor FILE` makes a dry run of the file";
   } else {
     result.applies = states > 0;
     result.reason = result.applies ? CountOf(rules, "rule") + " held in " + CountOf(states, "state")

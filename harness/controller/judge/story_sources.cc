@@ -8,12 +8,23 @@
 
 namespace cleave {
 
-std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history) {
+std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history,
+                                                  const std::vector<StormStep>& storm) {
   std::vector<LeaderInStory> leaders;
   for (const auto& [time, node] : LeadersNamed(history)) leaders.push_back({time, node, false});
   for (const FaultEvent& event : history.faults()) {
     if (history.FunctionName(event.function) != kGuessedLeaderMark) continue;
     leaders.push_back({event.time, TextAt(history.values().ToJson(event.value), "node"), true});
+  }
+  if (const auto first = std::ranges::find_if(storm, &StormStep::NamesLeader);
+      first != storm.end()) {
+    std::erase_if(leaders, [&](const LeaderInStory& polled) {
+      return first->time <= polled.time && polled.time <= storm.back().time;
+    });
+  }
+  for (const StormStep& step : storm) {
+    if (!step.NamesLeader() || step.nodes.empty()) continue;
+    leaders.push_back({step.time, step.nodes[0], step.kind == StormStep::kGuessedLeader});
   }
   std::ranges::stable_sort(leaders, {}, &LeaderInStory::time);
   return leaders;

@@ -3,6 +3,7 @@
 
 #include "harness/controller/judge/keys_on_disks.h"
 #include "harness/controller/judge/write_fate.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/history/store_shape.h"
 #include "harness/run/record/run_effort.h"
 #include "reports/facts.h"
@@ -17,14 +18,17 @@ struct LeaderInStory {
   bool guessed;
 };
 
-/// Those that the store has named, and those that Cleave has guessed while it named none.
-std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history);
+/// Those that the store has named, and those that Cleave has guessed while it named none. A storm
+/// knows its leaders sooner than the polls do.
+std::vector<LeaderInStory> NamedAndGuessedLeaders(const History& history,
+                                                  const std::vector<StormStep>& storm);
 
 /// What all stories of a run draw on.
 struct StorySources {
   const History& history;
   const KeysOnDisks& disks;
-  std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history);
+  std::vector<StormStep> storm = StormSteps(history);
+  std::vector<LeaderInStory> leaders = NamedAndGuessedLeaders(history, storm);
   std::vector<FaultSpan> faults = FaultsAsStruck(history);
   int64_t end_of_watch = EndOfLeaderWatch(history);
   RecordedShape shape = RecordedShape(history);

@@ -10,6 +10,7 @@
 #include "harness/base/words.h"
 #include "harness/controller/judge/other_keys.h"
 #include "harness/controller/judge/story_sources.h"
+#include "harness/controller/judge/story_steps.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/store_shape.h"
@@ -17,6 +18,7 @@
 #include "harness/run/generator.h"
 #include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/run_effort.h"
+#include "nemesis/storm/storm.h"
 #include "reports/facts.h"
 #include "reports/run_summary.h"
 #include "reports/timeline/events.h"
@@ -33,7 +35,8 @@ class WriteStory {
         fate_(fate),
         write_(history_.times()[fate.write]),
         group_(GroupInStory(run, fate)),
-        leaders_(LeadersOfGroup(run, group_.name)) {}
+        leaders_(LeadersOfGroup(run, group_.name)),
+        storm_(StormBetween(run.storm, write_.call, history_.times()[fate.miss].ret)) {}
 
   /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
@@ -60,12 +63,7 @@ class WriteStory {
   }
 
  private:
-  struct Step {
-    int64_t time;
-    std::vector<std::string> nodes;
-    std::string kind, text;
-    bool decides = false;  // the story makes no sense without it
-  };
+  using Step = StoryStep;
 
   std::string NodeOf(uint32_t op) const { return history_.node_names()[history_.nodes()[op]]; }
   std::string ValueOf(uint32_t read) const {
@@ -111,6 +109,7 @@ class WriteStory {
     switch (fate_.kind) {
       case WriteFate::kNeverSeen: return "The write was never seen." + doubt;
       case WriteFate::kNotRead:
+        if (!storm_.rounds.empty()) return "No read found the write." + doubt;
         return "No read looked for the write before the fault, and none found it afterwards." +
                doubt;
       case WriteFate::kVanished: return "The write was seen, and then vanished." + doubt;
@@ -174,23 +173,31 @@ class WriteStory {
            !(fault.healed && fault.healed.time < from);
   }
 
+  bool IsToldByRounds(const FaultSpan& fault) const {
+    return fault.fault == kStorm && !storm_.rounds.empty();
+  }
+
   /// What happened until a read missed the write: "after a partition, when n5 had replaced the
   /// leader n1". It claims no cause.
   std::string Circumstances() const {
     constexpr size_t kMostKindsNamed = 3;
     const int64_t miss = history_.times()[fate_.miss].ret;
-    std::map<std::string, size_t> counts;
-    size_t all = 0;
+    const StormInStory storm = StormBetween(run_.storm, LastSignOfWrite(), miss);
+    std::map<std::string, size_t> counts = storm.faults;
     for (const FaultSpan& fault : run_.faults) {
       if (IsOfAudit(fault) || !Overlaps(fault, LastSignOfWrite(), miss)) continue;
-      ++counts[fault.fault];
-      ++all;
+      if (!IsToldByRounds(fault)) ++counts[fault.fault];
     }
     std::vector<std::string> faults, parts;
     faults.reserve(counts.size());
-    for (const auto& [fault, count] : counts) faults.push_back(CountOfFault(count, fault));
+    size_t all = 0;
+    for (const auto& [fault, count] : counts) {
+      faults.push_back(CountOfFault(count, fault));
+      all += count;
+    }
     if (faults.size() > kMostKindsNamed) faults = {CountOf(all, "fault")};
-    if (!faults.empty()) parts.push_back("after " + JoinWithAnd(faults));
+    const std::string rounds = storm.rounds.empty() ? "" : " in " + storm.rounds + " of a storm";
+    if (!faults.empty()) parts.push_back("after " + JoinWithAnd(faults) + rounds);
     const std::string before = NamedLeaderAt(write_.call), after = NamedLeaderAt(miss);
     const std::string last = NamedLeaderAt(EndOfLeaders());
     if (!before.empty() && before != after) {
@@ -245,7 +252,7 @@ class WriteStory {
                       {NodeOf(read)},
                       kind,
                       "A read on " + NodeOf(read) + verb + ValueOf(read) + ".",
-                      read == fate_.miss});
+                      read == fate_.miss || (read == fate_.seen_before && !Acknowledged())});
   }
 
   /// What follows the name of the node that got the write.
@@ -265,7 +272,8 @@ class WriteStory {
          !Acknowledged()});
     if (!group_.name.empty()) steps_.back().text += " The key was in " + group_.name + ".";
     if (Acknowledged()) {
-      std::string text = node + " acknowledged the write of " + WrittenValue() + " after " +
+      std::string text = node + " acknowledged the write of " + WrittenValue() +
+                         InRoundAt(run_.storm, write_.ret) + " after " +
                          Duration(write_.ret - write_.call) + ".";
       if (run_.disks.StepsOf(fate_.write) != nullptr) {
         text += " " + run_.disks.SyncedAtAnswer(fate_.write) + " had synced it.";
@@ -362,7 +370,7 @@ class WriteStory {
     const uint32_t last_read = std::max(fate_.last_miss, fate_.seen_after.value_or(0));
     std::set<std::string> kinds;
     for (const FaultSpan& fault : run_.faults) {
-      if (!Overlaps(fault, write_.call, end)) continue;
+      if (!Overlaps(fault, write_.call, end) || IsToldByRounds(fault)) continue;
       const bool first = !IsOfAudit(fault) && Overlaps(fault, LastSignOfWrite(), end) &&
                          kinds.insert(fault.fault).second;
       steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
@@ -388,8 +396,8 @@ class WriteStory {
       const bool decides = leader.node != old_leader && !std::exchange(changed, true);
       steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
     }
-    std::ranges::stable_sort(steps_, {}, &Step::time);
-    FoldSteps();
+    steps_ = FoldedSteps(std::move(steps_));
+    steps_.insert(steps_.end(), storm_.steps.begin(), storm_.steps.end());
   }
 
   /// Whether Cleave has named the key, or a disk outside its group has got it during the move.
@@ -426,28 +434,13 @@ class WriteStory {
     steps_.push_back({last->begin, {last->node}, "fault", last->Words(what), own == nullptr});
   }
 
-  /// Of many steps, those after the write and those before the read matter most.
-  void FoldSteps() {
-    constexpr size_t kStepsAtEachEnd = 3;
-    const std::vector<Step> all = std::exchange(steps_, {});
-    const auto stays = [&](size_t i) {
-      return all[i].decides || i < kStepsAtEachEnd || i + kStepsAtEachEnd >= all.size();
-    };
-    for (size_t i = 0; i < all.size();) {
-      size_t next = i + 1;
-      while (!stays(i) && !stays(next)) ++next;
-      const std::string gap = "… " + Grouped(next - i) + " more steps of faults and leaders";
-      steps_.push_back(next == i + 1 ? all[i] : Step{all[i].time, {}, "gap", gap});
-      i = next;
-    }
-  }
-
   const StorySources& run_;
   const History& history_;
   const WriteFate fate_;
   const Times write_;
   const ReplicaGroup group_;
   const std::vector<LeaderInStory> leaders_;
+  const StormInStory storm_;
   std::vector<Step> steps_;
 };
 

@@ -39,6 +39,28 @@ TEST(WriteStories, MarkAGuessedLeaderAsAGuess) {
                                               testing::HasSubstr("n2 was seen to lead.")));
 }
 
+std::string StepOfStorm(int round, const std::string& kind, const std::string& node) {
+  const Json step = {{"step", kind},
+                     {"round", round},
+                     {"nodes", Json::array({node})},
+                     {"text", kind + " of " + node}};
+  return "nemesis: info storm-step " + DumpJson(step) + "\n";
+}
+
+TEST(WriteStories, HaveTheRoundOfTheWriteAndCountTheLaterOnes) {
+  std::string notation = StepOfStorm(1, "links", "n2") + StepOfStorm(2, "links", "n3") +
+                         "p0@n1: w1 ok\n" +
+                         R"(nemesis: info storm-crash {"node":"n2","power":true})" + "\n";
+  for (int round = 3; round <= 20; ++round) notation += StepOfStorm(round, "links", "n1");
+  const std::string story = StoryOfStaleRead(notation + "p1@n2: r=nil");
+  for (const char* words : {"Round 2: links of n3", "the write of 1 in round 2",
+                            "Round 2: n2 lost power", "11 partitions in rounds 8 to 18", "Round 20",
+                            "after 19 partitions and a power loss in rounds 2 to 20 of a storm"}) {
+    EXPECT_THAT(story, testing::HasSubstr(words));
+  }
+  EXPECT_THAT(story, testing::Not(testing::HasSubstr("Round 1:")));
+}
+
 TEST(WriteStories, NameAMoveAndNoLeaderOfAnUnknownGroup) {
   const std::string story = StoryOfStaleRead(R"(nemesis: info leader {"node":"n1"}
       nemesis: info group {"name":"g1","members":["n1"],"leader":"n1","source":"declared"}

@@ -1,4 +1,6 @@
 // Lets a storm of leaders take the place of the clients, and finish its round before it ends.
+// Other faults keep their own rhythm beside it, except while it must know what a majority can do.
+#include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/plan_storm.h"
 #include "harness/run/generators/generator_parts.h"
@@ -42,7 +44,7 @@ class StormFilter : public gen::Wrapper {
 class LeaderStormPart : public RunPart {
  public:
   LeaderStormPart(const LiveRun& run, const StormEquipment& equipment)
-      : run_(run), stage_{run.setup.workload, equipment.without}, warnings_(equipment.lacking) {
+      : run_(run), stage_{run.setup.workload, equipment.without}, equipment_(equipment) {
     const Target& target = run.setup.target;
     const bool cheap =
         !target.Traits().users_client || TakesBursts(target, stage_.workload.interface);
@@ -54,6 +56,18 @@ class LeaderStormPart : public RunPart {
       if (!failing) return fatal.Heals(kErrorPoint, node.name());
       fatal.Starts(*FindFault(kErrorPoint), node.name(), {{"nodes", Json::array({node.name()})}});
     };
+    stage_.hindered = [this] { return std::ranges::any_of(OtherFaults(), Hinders); };
+    stage_.taken = [this](const Node& node) {
+      return std::ranges::any_of(OtherFaults(), [&](const auto& one) { return Takes(one, node); });
+    };
+    stage_.other_faults = [this] {
+      std::vector<std::string> words;
+      for (const auto& [row, values] : OtherFaults()) {
+        words.push_back(DescribeFault(row->name, *values));
+      }
+      return words;
+    };
+    stage_.blames = !HasAvoidedClock(run.plan);
     run.nemesis.context().leader_storm = &stage_;
   }
 
@@ -63,15 +77,22 @@ class LeaderStormPart : public RunPart {
     clients = std::make_shared<StormFilter>(clients, [this](const Step&, int64_t) {
       return stage_.playing ? StormFilter::kWait : StormFilter::kPass;
     });
-    co_return;
+    const auto aims = [](const std::string& word) { return StrikesAtPoints(*ResolveFault(word)); };
+    if (std::ranges::none_of(equipment_.faults, aims)) co_return;
+    const Json task = {{"do", "points"}};
+    for (const auto& node : run_.setup.cluster.nodes()) {
+      const Json points = co_await node->Perform(task);
+      stage_.probed[node->name()] = ProbedFiles(points);
+    }
   }
 
   GeneratorPtr WrapFaults(GeneratorPtr faults) override {
     return std::make_shared<StormFilter>(std::move(faults), [this](const Step& step, int64_t now) {
       const bool over = stage_.winds_down && !stage_.playing;
       if (over && stage_.most_rounds > 0) return StormFilter::kEnd;
-      if (!stage_.playing || step.op.f != FaultOperation{false, kStorm}.name()) {
-        return StormFilter::kPass;
+      if (!stage_.playing) return StormFilter::kPass;
+      if (step.op.f != FaultOperation{false, kStorm}.name()) {
+        return HoldsBack(step.op) ? StormFilter::kWait : StormFilter::kPass;
       }
       if (step.time <= now) stage_.winds_down = true;
       return StormFilter::kWait;
@@ -85,9 +106,44 @@ class LeaderStormPart : public RunPart {
     return std::make_shared<LastRound>(this);
   }
 
-  std::vector<std::string> Warnings() const override { return warnings_; }
+  std::vector<std::string> Warnings() const override { return equipment_.lacking; }
 
  private:
+  std::vector<Nemesis::FaultInForce> OtherFaults() const {
+    std::vector<Nemesis::FaultInForce> faults = run_.nemesis.InForce();
+    std::erase_if(faults, [](const auto& fault) { return fault.row->Has(kSendsRequests); });
+    return faults;
+  }
+
+  static bool Hinders(const Nemesis::FaultInForce& fault) {
+    return fault.row->strikes != Strikes::kClocks;
+  }
+
+  /// A fault at points names its node only once it has struck.
+  static bool Takes(const Nemesis::FaultInForce& fault, const Node& node) {
+    if (fault.row->strikes != Strikes::kNodes) return false;
+    const Json& nodes = ListAt(*fault.parameters, "nodes");
+    return StrikesAtPoints(*fault.row) ||
+           (fault.row->Has(kEndsServers | kHealsByRestart | kSilencesNodes) &&
+            std::count(nodes.begin(), nodes.end(), node.name()) > 0);
+  }
+
+  /// An overdue majority gets a time without new faults, but its clocks stay wrong. Nothing is
+  /// held that would keep a hindering fault from its end: only random stops overtake a start.
+  bool HoldsBack(const Op& op) const {
+    const std::optional<FaultOperation> step = FaultOperation::Parse(op.f);
+    const FaultInfo* const row = step ? ResolveFault(*step, op.value) : nullptr;
+    if (row == nullptr) return false;
+    if (!step->starts) {
+      return row->strikes == Strikes::kClocks && stage_.awaits_majority && stage_.blames &&
+             !stage_.hindered();
+    }
+    const TestOptions& options = run_.plan.options;
+    if (!options.schedule.empty()) return stage_.overdue && !stage_.hindered();
+    const bool has_later_rounds = options.rounds == 0 || options.rounds > options.nodes;
+    return stage_.overdue || (stage_.in_first_rounds && has_later_rounds);
+  }
+
   class LastRound : public Generator {
    public:
     explicit LastRound(const LeaderStormPart* part) : part_(part) {}
@@ -106,7 +162,7 @@ class LeaderStormPart : public RunPart {
 
   const LiveRun& run_;
   LeaderStormStage stage_;
-  const std::vector<std::string> warnings_;
+  const StormEquipment equipment_;
 };
 
 }  // namespace

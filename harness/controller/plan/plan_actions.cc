@@ -74,6 +74,7 @@ void RequireNeedsOfRows(const Plan& plan) {
   for (const std::string& word : FaultsToEquip(plan)) {
     const FaultInfo& row = *ResolveFault(word);
     if (row.Has(kNeedsLocalCluster) && !IsLocal(plan.options)) {
+      if (!row.Has(kForcesElections)) throw UsageError(word + " needs a local cluster");
       throw UsageError("a " + row.name +
                        " counts the messages of all links in one place, so it needs a local "
                        "cluster: use --nemesis hold with a short --nemesis-interval");

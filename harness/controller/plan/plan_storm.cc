@@ -4,12 +4,33 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/controller/doctor/mechanisms.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/leaders/round.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 #include "nemesis/storm/storm.h"
 
 namespace cleave {
+namespace {
+
+/// Once such a fault has ended, the same members have all their data.
+bool CanJoinStorm(const TargetInfo& target, const std::string& word) {
+  const FaultInfo* const row = ResolveFault(word);
+  if (row == nullptr || !MixesFreely(*row)) return false;
+  const StoreAction* const action = FindAction(target.actions, row->name);
+  return action == nullptr || (!action->changes_members && action->then == StoreAction().then);
+}
+
+}  // namespace
+
+bool HasAvoidedClock(const Plan& plan) {
+  const auto is_clock = [](const std::string& word) {
+    const FaultInfo* const row = ResolveFault(word);
+    return row != nullptr && row->strikes == Strikes::kClocks;
+  };
+  return std::ranges::any_of(plan.options.nemesis, is_clock) &&
+         std::ranges::any_of(plan.target->avoid, is_clock);
+}
 
 void RequireLeaderStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
@@ -26,8 +47,13 @@ void RequireLeaderStorm(const Plan& plan) {
   }
   for (const std::string& other : options.nemesis) {
     if (other == *storm || AnyFaultHas({other}, kOnlySharpens)) continue;
-    throw UsageError(*storm + " cannot be combined with " + other +
-                     ", because it must know which nodes can serve");
+    if (!CanJoinStorm(*plan.target, other)) {
+      throw UsageError(*storm + " cannot be combined with " + other +
+                       ", because it must know which nodes can serve");
+    }
+    if (options.nemesis_overlap != "none") continue;
+    throw UsageError(*storm + " lasts for the whole run, so " + other +
+                     " would never start with --nemesis-overlap none");
   }
   if (!plan.workload.write_once) {
     throw UsageError(*storm + " sends its own requests, so it needs --workload register, and a " +

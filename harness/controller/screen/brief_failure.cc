@@ -12,6 +12,7 @@
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
 #include "reports/sections/story.h"
+#include "reports/short_keys.h"
 #include "reports/timeline/violation.h"
 
 namespace cleave {
@@ -132,7 +133,7 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
   const Anomaly& anomaly = failed.anomalies[0];
   SummaryLines lines;
   const auto add = [&lines](const std::string& text) {
-    if (!text.empty()) lines.push_back({SummaryLine::kPlain, "  " + text});
+    if (!text.empty()) lines.push_back({SummaryLine::kPlain, "  " + WithShortKeys(text)});
   };
   Texts evidence = DecidingSteps(anomaly, history);
   const bool has_story = !evidence.empty();
@@ -145,7 +146,8 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
   add(anomaly.name + ": " + (summary.example.empty() ? summary.consequence : summary.example) +
       HeadlineOfStory(anomaly.detail));
   for (const std::string& text : evidence) {
-    lines.push_back({SummaryLine::kEvidence, "      " + text});
+    lines.push_back(
+        {SummaryLine::kEvidence, "      " + (by_operations ? WithShortKeys(text) : text)});
   }
   if (by_operations && !told) add(FaultsInALine(anomaly, history));
   add(OtherFailures(judgement, failed));

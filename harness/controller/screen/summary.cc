@@ -17,6 +17,7 @@
 #include "harness/run/record/severity.h"
 #include "reports/sections/failovers.h"
 #include "reports/sections/story.h"
+#include "reports/short_keys.h"
 
 namespace cleave {
 namespace {
@@ -282,7 +283,7 @@ void AddWhatWasLeftOut(const Judgement& judgement, const RunSummary& summary, Su
 SummaryLines HeadOfRun(const Judgement& judgement, const RunSummary& summary,
                        const History& history) {
   SummaryLines lines = HeadOfSummary(judgement, history);
-  lines[0].text = WordOfVerdict(judgement.verdict) + ": " + summary.headline;
+  lines[0].text = WordOfVerdict(judgement.verdict) + ": " + WithShortKeys(summary.headline);
   SummaryLines tested;
   AddLines(SummaryLine::kPlain, 2, summary.caveat, &tested);
   if (judgement.verdict != Verdict::kInvalid) {

@@ -11,6 +11,7 @@
 // A TRAP springs once, and holds the call. It stays set when the server starts again.
 //   calls      the kinds of call that count
 //   file       a pattern for the file or socket
+//   skip       the masked names of files that do not count
 //   lines      for the call "log": parts of the lines that count, as in line_kind.h
 //   following  what must have come just before
 //   count      it springs at this match

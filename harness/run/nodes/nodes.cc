@@ -43,6 +43,7 @@ fs::path NewestLog(const Node& node) {
     if (name == kViewRecordFile || name == kFollowedKeysFile || name == kInterruptedCallsFile) {
       continue;
     }
+    if (name.stem() == "clock" || name.string().starts_with('.')) continue;  // no logs of the store
     // The clients of a dead server keep logging that they cannot connect, which explains nothing.
     if (!node.Running() && entry.path().filename() == "client.log") continue;
     fs::file_time_type written = entry.last_write_time(error);

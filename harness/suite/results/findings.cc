@@ -10,6 +10,7 @@
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/record/calm_failure.h"
 #include "reports/sections/evidence.h"
+#include "reports/short_keys.h"
 
 namespace cleave {
 namespace {
@@ -253,7 +254,8 @@ std::string SentenceOf(const SeenAnomaly& anomaly) {
     return anomaly.sentence + " The last line of its log, which may not be the cause, is: " + last;
   }
   const char* source = anomaly.name == "corrupt" ? " The check says: " : " Its log says: ";
-  return anomaly.sentence + (anomaly.log_line.empty() ? "" : source + anomaly.log_line);
+  return WithShortKeys(anomaly.sentence) +
+         (anomaly.log_line.empty() ? "" : source + anomaly.log_line);
 }
 
 }  // namespace cleave

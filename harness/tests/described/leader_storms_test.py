@@ -18,6 +18,25 @@ COMPACTS = (APPLIES, APPLIES + """\
                 os.fsync(os.open(".", os.O_RDONLY))
 """)
 PADS = ('"index": index,', '"index": index, "padding": "x" * 300,')
+# Bugs for the corrected store, each of which needs its own trigger.
+PLANTED = {
+    "early-answer": [("            if self.log[after + 1:end + 1] != new:\n",
+                      '            self.send(peer, "appended", end=end)\n'
+                      "            if self.log[after + 1:end + 1] != new:\n")],
+    "wall-clock": [("time.monotonic()", "time.time()")],
+    "late-lease": [
+        ("        self.role = role\n", "        self.role, self.heard = role, 0.0\n"),
+        ("            self.matched[peer] = max(",
+         "            self.heard = time.monotonic()\n            self.matched[peer] = max("),
+        ('        if method == "GET":\n',
+         '        if method == "GET":\n'
+         "            if time.monotonic() < self.heard + ELECTION_TIMEOUT / 2:\n"
+         "                return self.read(key)\n")],
+    "last-conflict": [("            end = after + len(new)\n",
+                       "            end = after + len(new)\n"
+                       "            if after < self.last <= end and "
+                       "self.log[after + 1:-1] == new[:self.last - after - 1]:\n"
+                       "                new[self.last - after - 1] = self.log[-1]\n")]}
 
 
 class StormCase(BareCase):
@@ -75,13 +94,43 @@ class Leader(StormCase):
         self.assertIn("not checked: whether n1 and n3 must serve alone", said)
 
     def test_options_that_do_not_fit_are_refused(self):
-        for words, why in [("storm:leaders,kill", "cannot be combined with kill"),
+        for words, why in [("storm:leaders,damage", "cannot be combined with damage"),
+                           ("storm:leaders,kill --nemesis-overlap none", "would never start"),
                            ("storm:leaders --workload set", "needs --workload register"),
                            ("storm:leaders --nodes 2", "three or more nodes"),
                            ("storm:leaders --ops 5", "give --rounds"),
                            ("storm:snapshots --storm-without kil", "kill"),
                            ("kill --storm-without tail", "needs --nemesis storm:leaders")]:
             self.assertIn(why, self.cleave(254, "test", "raft", "--nemesis", *words.split()))
+
+
+class Joined(StormCase):
+    def test_a_correct_store_survives_ordinary_faults_in_a_storm(self):
+        faults = ["disk-slow", "clock", "pause#short", "kill"]
+        self.storm(0, self.raft(QUICK), "leaders,disk-slow:all,clock:backwards,pause:short,kill:one",
+                   "--rounds", "16", "--nemesis-overlap", "any")
+        for fault in faults:
+            stops = self.values(f"stop-{fault}")
+            self.assertTrue(any(stop["evidence"]["effective"] for stop in stops), fault)
+
+    def test_a_majority_is_not_blamed_while_another_fault_holds_it(self):
+        self.write("long.json", json.dumps({"faults": [
+            {"at": 1, "f": "start-storm", "value": {"shape": "leaders"}},
+            {"at": 8, "f": "start-pause", "value": {"shape": "all"}},
+            {"after": {"ms": 10_000}, "f": "stop-pause"}]}))
+        self.run_store(0, self.raft(QUICK), "--schedule", "long.json", "--time-limit", "22s",
+                       "--recovery-time", "8s", "--rate", "100", "--no-audit")
+        self.assertEqual(self.check("majorities")["anomalies"], [])
+
+    def test_a_wrong_clock_is_no_excuse_for_timers_that_stand_still(self):
+        said = self.storm(1, self.raft(QUICK, *PLANTED["wall-clock"]), "leaders,clock:backwards",
+                          "--recovery-time", "6s", "--no-audit")
+        self.assertRegex(said, r"(?s)majority-unavailable: .*The fault `clock n")
+
+    def test_a_lease_from_a_late_answer_gives_a_stale_read_whose_story_has_the_round(self):
+        self.storm(1, self.raft(QUICK, *PLANTED["late-lease"]), "leaders", "--no-audit")
+        story = self.check("linearizable")["anomalies"][0]["detail"]["story"]
+        self.assertRegex(json.dumps(story), r"Round \d+: n. (woke up|and n. were connected)")
 
 
 class Snapshot(StormCase):

@@ -14,6 +14,32 @@ TEST_F(Exploring, ItBeginsWithAStormOfLeadersAndSoonTakesThePower) {
   EXPECT_THAT(Trials("etcd", 1), HasSubstr("--storm-without pause,power-loss"));
 }
 
+TEST_F(Exploring, ItsStormsSoonGetTheOrdinaryFaultsThatTheStoreMustSurvive) {
+  for (const std::string fault : {"disk-slow", "clock", "pause", "disk-errors"}) {
+    const auto joins = ContainsRegex("storm:(leaders|snapshots),[^ ]*" + fault);
+    setup_.avoid = {};
+    EXPECT_THAT(Trials("raft", 8), joins);
+    setup_.avoid = {fault};
+    EXPECT_THAT(Trials("raft", 8), testing::Not(joins));
+  }
+}
+
+TEST_F(Exploring, AFaultThatTheUserNamesComesFirstAndTakesNoTurn) {
+  setup_.survives = {"damage"};
+  EXPECT_THAT(Trials("raft", 2), ContainsRegex("^[^\n]*--nemesis damage[^\n]*\n.*storm:leaders"));
+}
+
+TEST_F(Exploring, ALateSyncIsFollowedOnceByPowerLossesOnSlowDisks) {
+  const auto search = Search("raft");
+  for (uint64_t seed = 0; seed < 3; ++seed) {
+    NightRun run;
+    run.explored = search->Next(seed, 1000).value();
+    EXPECT_EQ(std::ranges::count(run.explored.words, "leader-returns-last,torn-writes"), seed == 1);
+    run.explored.covered = {"sign=late-sync"};
+    search->Learn(&run);
+  }
+}
+
 TEST_F(Exploring, AStormThatCoversNothingGetsNoSecondRun) {
   EXPECT_EQ(Draws("raft", 15, "order=snapshots", "valid", "valid"), 1);
 }

@@ -1,0 +1,32 @@
+// The steps of a write's story, and the choice among the hundreds that a storm has.
+#pragma once
+
+#include <map>
+
+#include "harness/history/faults/storm_steps.h"
+
+namespace cleave {
+
+struct StoryStep {
+  int64_t time;
+  std::vector<std::string> nodes;
+  std::string kind, text;
+  bool decides = false;  // the story makes no sense without it
+};
+
+/// Of many steps, those after the write and those before the read matter most.
+std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all);
+
+/// What storms did from a write until the read that missed it.
+struct StormInStory {
+  /// The cut in force at the write, the rounds of both operations, and a count of the rest.
+  std::vector<StoryStep> steps;
+  std::map<std::string, size_t> faults;  // how many of each, by the names of --nemesis
+  std::string rounds;                    // "rounds 5 to 7"; "" if the storm has none
+};
+StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss);
+
+/// " in round 5", or "" outside the rounds.
+std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time);
+
+}  // namespace cleave

@@ -1,0 +1,57 @@
+// Writes and reads the events, so that their keys stand in one place.
+#include "harness/history/faults/storm_steps.h"
+
+#include <algorithm>
+#include <array>
+
+#include "harness/base/json_at.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::array<std::string_view, StormStep::kEnd + 1> kNamesOfStormSteps = {
+    "round", "links", "kill", "power-loss", "pause", "resume", "leader", "guessed-leader", "end"};
+
+StormStep CrashInStorm(const Json& value) {
+  const bool power = At(value, "power") == true;
+  const std::string node = TextAt(value, "node");
+  const std::string what = TextAt(value, "text", node + (power ? " lost power" : " was killed"));
+  return {power ? StormStep::kPowerLoss : StormStep::kKill, {node}, what + ", and restarted."};
+}
+
+}  // namespace
+
+std::string StormStep::Words() const {
+  return round == 0 ? text : "Round " + std::to_string(round) + ": " + text;
+}
+
+Json StormStep::ToJson() const {
+  return {{"step", kNamesOfStormSteps[kind]}, {"nodes", nodes}, {"text", text}, {"round", round}};
+}
+
+std::vector<StormStep> StormSteps(const History& history) {
+  std::vector<StormStep> steps;
+  int64_t round = 0;
+  for (const FaultEvent& event : history.faults()) {
+    const std::string& name = history.FunctionName(event.function);
+    if ((name != kStormStepEvent && name != kStormCrashEvent) || event.time < 0) continue;
+    const Json value = history.values().ToJson(event.value);
+    if (name == kStormCrashEvent) {
+      steps.push_back(CrashInStorm(value));
+    } else {
+      const auto* const kind = std::ranges::find(kNamesOfStormSteps, TextAt(value, "step"));
+      if (kind == kNamesOfStormSteps.end()) continue;
+      round = static_cast<int64_t>(CountAt(value, "round"));
+      steps.push_back({.kind = static_cast<StormStep::Kind>(kind - kNamesOfStormSteps.begin()),
+                       .text = TextAt(value, "text")});
+      for (const Json& node : ListAt(value, "nodes")) {
+        if (node.is_string()) steps.back().nodes.push_back(node);
+      }
+    }
+    steps.back().round = round;
+    steps.back().time = event.time;
+  }
+  return steps;
+}
+
+}  // namespace cleave
