@@ -5,16 +5,22 @@
 
 namespace cleave {
 
-std::vector<std::string> UntriedNamedFaults(const SearchSpace& space, const ChoiceCounts& tonight) {
-  if (space.Fixed("nemesis") || !space.Has("order", kRandomKind)) return {};
-  std::vector<std::string> words = space.setup().survives;
-  std::erase_if(words, [&](const std::string& word) {
-    const std::string dimension = RequestedFault(word).shape ? "shape" : "fault";
+std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight) {
+  constexpr int kRunsPerFurtherSelector = 3;
+  if (space.Fixed("nemesis") || !space.Has("order", kRandomKind)) return "";
+  const std::vector<std::string>& named = space.setup().survives;
+  const bool has_room =
+      tonight.all.begun >= kRunsPerFurtherSelector * tonight.Of(kAimAtNamedFault).begun;
+  for (const auto& [word, weight] : space.Values("shape")) {
     // Storms come first anyway.
-    return !space.Has(dimension, word) || AnyFaultHas({word}, kForcesElections) ||
-           tonight.Of(dimension + "=" + word).begun > 0;
-  });
-  return words;
+    if (tonight.Of("shape=" + word).begun > 0 || AnyFaultHas({word}, kForcesElections)) continue;
+    const std::string fault = RequestedFault(word).fault;
+    const bool due = has_room || tonight.Of("fault=" + fault).begun == 0;
+    if (std::ranges::count(named, word) > 0 || (due && std::ranges::count(named, fault) > 0)) {
+      return word;
+    }
+  }
+  return "";
 }
 
 std::vector<std::string> SequencesAfterLateSync(const SearchSpace& space,

@@ -5,10 +5,14 @@
 
 namespace cleave {
 
-/// The words of --survives that are possible, and that no run of this search has had.
-std::vector<std::string> UntriedNamedFaults(const SearchSpace& space, const ChoiceCounts& tonight);
+inline constexpr char kSlowDisks[] = "disk-slow:all";
 
-/// Empty unless a run has seen a late sync, and none has tried to turn that into a loss.
+/// A fault of --survives with a selector that this search has not tried; "" if none is due. One
+/// kind of damage can undo another, so each selector gets its own run.
+std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight);
+
+/// Empty unless a run has seen a late sync, and none has tried to turn that into a loss. A storm on
+/// kSlowDisks takes their place where it can, because it strikes at the very acknowledgement.
 std::vector<std::string> SequencesAfterLateSync(const SearchSpace& space,
                                                 const ChoiceCounts& tonight);
 

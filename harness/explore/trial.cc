@@ -231,13 +231,14 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
   const auto pick = [&](const char* wanted) {
     return turns.Pick(space, "order", [wanted](const std::string& kind) { return kind == wanted; });
   };
-  if (!UntriedNamedFaults(space, turns.tonight()).empty()) {
+  if (!NamedFaultDue(space, turns.tonight()).empty()) {
     turns.Aim(kAimAtNamedFault);
     return pick(kRandomKind);
   }
   if (!SequencesAfterLateSync(space, turns.tonight()).empty()) {
     turns.Aim(kAimAtLateSync);
-    return pick(kWrittenKind);
+    const bool storm = space.Has("order", kLeadersKind) && space.Has("shape", kSlowDisks);
+    return pick(storm ? kLeadersKind : kWrittenKind);
   }
   // A store with logs starts slowly, so a short search may have time only for these.
   const bool logs_first = std::ranges::any_of(KindsOfLogs(space), [&](const std::string& kind) {

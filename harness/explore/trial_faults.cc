@@ -68,7 +68,9 @@ class FaultChooser {
     const std::vector<bool>& stalls = turns_.kind().stalls;
     const bool has_stalls = std::ranges::any_of(
         faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
-    if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls) MayAdd(1, {kLogStalls});
+    if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls && turns_.aim().empty()) {
+      MayAdd(1, {kLogStalls});
+    }
     std::erase_if(faults_, [this, all = faults_](const std::string& word) {
       return ClashesWithMembership(*space_.base().target, all, word);
     });
@@ -148,13 +150,9 @@ class FaultChooser {
 
   /// The fault is alone, so that the run says something about it.
   void AddNamed() {
-    const std::string word = UntriedNamedFaults(space_, turns_.tonight()).at(0);
-    const RequestedFault named(word);
-    Pick("fault", [&](const std::string& one) { return one == named.fault; });
-    const auto fits = [&](const std::string& one) {
-      return named.shape ? one == word : RequestedFault(one).fault == named.fault;
-    };
-    for (std::string shape; !(shape = Pick("shape", fits)).empty();) faults_.push_back(shape);
+    const std::string word = NamedFaultDue(space_, turns_.tonight());
+    Pick("fault", [&](const std::string& one) { return one == RequestedFault(word).fault; });
+    MayAdd(1, {word});
     run_.seconds = std::max(run_.seconds, PreferencesOfSearch().late.seconds);
     Scatter(std::max(0.5, beat_));
   }
@@ -186,10 +184,12 @@ class FaultChooser {
   /// About half of the storms get one or two.
   void AddCompanions() {
     if (space_.base().options.nemesis_overlap == "none") return;
+    if (turns_.aim() == kAimAtLateSync) return void(MayAdd(1, {kSlowDisks}));
     const InTurn<std::vector<std::string>>& first = turns_.kind().companions;
-    const bool listed = turns_.RunsOfKind() < first.size();
-    const std::vector<std::string>& words =
-        listed ? first[turns_.RunsOfKind()] : PreferencesOfSearch().companions;
+    const size_t aimed = turns_.tonight().Of(kAimAtLateSync).by_kind.count(turns_.kind().name);
+    const size_t run = turns_.RunsOfKind() - aimed;
+    const bool listed = run < first.size();
+    const std::vector<std::string>& words = listed ? first[run] : PreferencesOfSearch().companions;
     const int64_t count = listed ? std::ssize(words) : random_.Between(-1, 2);
     for (int64_t i = 0; i < count; ++i) MayAdd(1, {words.begin(), words.end()});
   }

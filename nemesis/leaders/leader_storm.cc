@@ -17,9 +17,14 @@ constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that ta
 class LeaderStorm : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without", "wide"});
+    RequireMembers(parameters,
+                   {"shape", "seed", "timeout-ms", "rounds", "without", "wide", "blackouts"});
     if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
-    if (!parameters.contains("seed")) parameters.emplace("wide", true);
+    if (!parameters.contains("seed")) {
+      parameters.emplace("wide", true);
+      const LeaderStormStage* const stage = context.leader_storm;
+      if (stage != nullptr && stage->slow_disks) parameters.emplace("blackouts", true);
+    }
     CompleteStormNumbers(context.random, &parameters);
     std::set<std::string> without = ReadLeaderStorm(parameters).without;
     if (const LeaderStormStage* stage = context.leader_storm) {
@@ -87,9 +92,13 @@ LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
     }
     plan.without.insert(word);
   }
-  const Json& wide = At(parameters, "wide");
-  if (!wide.is_null() && !wide.is_boolean()) throw FaultError(R"("wide" must be true or false)");
-  plan.wide = wide == true;
+  const auto flag = [&parameters](const std::string& name) {
+    const Json& value = At(parameters, name);
+    if (value.is_null() || value.is_boolean()) return value == true;
+    throw FaultError(DumpJson(name) + " must be true or false");
+  };
+  plan.wide = flag("wide");
+  plan.blackouts = flag("blackouts");
   const Json& rounds = At(parameters, "rounds");
   for (const Json& number : rounds) {
     if (!rounds.is_array() || !number.is_number_integer() || number < 1) {

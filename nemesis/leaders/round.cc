@@ -12,6 +12,7 @@ namespace {
 constexpr double kChanceOfAbsence = 0.1, kChanceOfRestart = 0.15;
 /// Most bugs of elections and of log repair need uncommitted entries.
 constexpr double kChanceOfTail = 0.75;
+constexpr int kLongestTail = 50;
 constexpr double kOften = 0.5, kSometimes = 0.25;
 
 class RoundDice {
@@ -74,7 +75,7 @@ void DrawUsualRound(RoundDice& dice, LeaderRound* round) {
   round->asks_old_leader = dice.Has(kOften);
   round->bare_majority = dice.Has(kOften);
   round->slow = dice.Has(kOften, "delay");
-  const int tail = dice.OneOf({2, 10, 50});
+  const int tail = dice.OneOf({2, 10, kLongestTail});
   round->tail = dice.Has(kChanceOfTail, "tail") ? tail : 0;
   round->one_way = dice.Has(kSometimes, "one-way");
   round->drops = dice.Has(kOften, "reset");
@@ -83,15 +84,18 @@ void DrawUsualRound(RoundDice& dice, LeaderRound* round) {
 }
 
 /// A blackout and late answers each need a quiet moment, so they take the place of other steps.
-void WidenRound(RoundDice& dice, LeaderRound* round) {
-  constexpr double kChanceOfLateAnswers = 0.15, kChanceOfBlackout = 0.08;
+void WidenRound(RoundDice& dice, bool blackouts, LeaderRound* round) {
+  constexpr double kChanceOfLateAnswers = 0.15, kChanceOfBlackout = 0.05;
+  constexpr int kRoundsPerBlackout = 4;
   const bool lone_entry = dice.Has(kSometimes);
   if (lone_entry) round->tail = std::min(round->tail, 1);
-  round->outgrows_tail = dice.Has(kOften, "absence");
+  round->outgrows_tail = dice.Has(1 - kSometimes, "absence");
   // Some stores log their reads.
   round->follower_reads = dice.Has(kOften, "follower-reads") && !lone_entry;
   round->silence = dice.Has(kSometimes, "silence");
-  const bool late = dice.Has(kChanceOfLateAnswers), dark = dice.Has(kChanceOfBlackout);
+  const bool late = dice.Has(kChanceOfLateAnswers);
+  const bool dark =
+      blackouts ? round->number % kRoundsPerBlackout == 0 : dice.Has(kChanceOfBlackout);
   if (!late && !dark) return;
   round->tail = 0;
   round->one_way = round->slow = round->false_start = round->pauses = round->follower_reads = false;
@@ -101,6 +105,21 @@ void WidenRound(RoundDice& dice, LeaderRound* round) {
   const auto when = dice.Has(kSometimes) ? LeaderRound::kBeforeWaking : LeaderRound::kAfterWaking;
   if (late && dice.Has(1, "late-answers") && dice.Has(1, "pause")) round->late_answers = when;
   round->blackout = !late && dice.Has(1, "kill") && dice.Has(1, "power-loss");
+}
+
+/// Once each node has led after an absence, some rounds go through the log in steps of one tail. So
+/// a snapshot ends within a tail that contradicts it.
+void WidenSnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
+  const auto steps = [nodes](int64_t number) {
+    const int64_t cycle = (number - 1) / nodes;
+    return cycle > 2 && cycle % 2 == 1;
+  };
+  if (steps(round->number + 1) && dice.Has(1, "tail")) round->tail = kLongestTail;
+  if (!steps(round->number)) return;
+  round->outgrows_tail = dice.Has(1, "absence");
+  round->drops_at_return = dice.Has(1, "reset");
+  round->long_absence = false;
+  round->aimed.clear();
 }
 
 }  // namespace
@@ -121,7 +140,8 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   for (int node = 0; node < nodes; ++node) {
     round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
   }
-  if (plan.wide && !plan.snapshots) WidenRound(dice, &round);
+  if (plan.wide && !plan.snapshots) WidenRound(dice, plan.blackouts, &round);
+  if (plan.wide && plan.snapshots) WidenSnapshotRound(nodes, dice, &round);
   return round;
 }
 

@@ -66,6 +66,7 @@ struct LeaderStormPlan {
   std::vector<int64_t> rounds = {};    // only these numbers, again and again; empty: all
   /// A stored schedule that lacks this must go on playing the rounds that it was shrunk to.
   bool wide = false;
+  bool blackouts = false;  // more of them, because the run has slow disks
 };
 
 /// The round at this place, from 0 on. The first `nodes` rounds are plain. They show which

@@ -65,6 +65,16 @@ TEST(LeaderRounds, OnlyAWideStormHasTheFurtherStepsAndNoneThatIsAvoided) {
             (std::set<std::string>{"silence", "reads"}));
 }
 
+TEST(LeaderRounds, AStormOfSnapshotsOutgrowsTailsBetweenItsAbsences) {
+  std::string course;
+  for (int place = 0, tail = 0; place < 19; ++place) {
+    const LeaderRound round = DrawLeaderRound({.snapshots = true, .wide = true}, 3, place);
+    EXPECT_EQ(std::exchange(tail, round.tail) > 0, round.outgrows_tail);
+    course += round.long_absence ? 'A' : round.outgrows_tail ? 't' : '.';
+  }
+  EXPECT_EQ(course, "...A..A..tttA..tttA");
+}
+
 TEST(LeaderRounds, WrongParametersAreRefused) {
   for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})"}) {
     EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;

@@ -187,6 +187,8 @@ asio::awaitable<void> LeaderScript::Commit() {
     if (connected_.contains(node)) load_.Connect(node, tail);
   }
 
+  // On a fast disk, a sync that comes too late is still in time.
+  if (round_.blackout && plan_.blackouts) co_await work_.Wait(2s, stage_.hindered);
   std::string last;
   if (round_.bare_majority && connected_ == members()) {
     order.insert(order.begin(), leader_);

@@ -29,6 +29,7 @@ struct LeaderStormStage {
   std::function<bool(const Node& node)> taken = nullptr;
   /// Describes the other faults that are in force.
   std::function<std::vector<std::string>()> other_faults = nullptr;
+  bool slow_disks = false;
   bool blames = true;  // false: the run has a fault that may stall a correct store for good
   std::map<std::string, ProbedFiles> probed = {};  // by node
 

@@ -67,6 +67,9 @@ class LeaderStormPart : public RunPart {
       }
       return words;
     };
+    stage_.slow_disks = std::ranges::any_of(run.plan.options.nemesis, [](const std::string& word) {
+      return RequestedFault(word).fault == "disk-slow";
+    });
     stage_.blames = !HasAvoidedClock(run.plan);
     run.nemesis.context().leader_storm = &stage_;
   }
@@ -140,6 +143,9 @@ class LeaderStormPart : public RunPart {
     }
     const TestOptions& options = run_.plan.options;
     if (!options.schedule.empty()) return stage_.overdue && !stage_.hindered();
+    // A heartbeat sets timers and leases anew, so a jump of the clock does most harm after a cut.
+    if (row->strikes == Strikes::kClocks && !stage_.awaits_majority) return true;
+    if (stage_.awaits_majority && !OtherFaults().empty() && !stage_.hindered()) return true;
     const bool has_later_rounds = options.rounds == 0 || options.rounds > options.nodes;
     return stage_.overdue || (stage_.in_first_rounds && has_later_rounds);
   }

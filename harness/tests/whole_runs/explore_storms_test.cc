@@ -30,13 +30,16 @@ TEST_F(Exploring, AFaultThatTheUserNamesComesFirstAndTakesNoTurn) {
 }
 
 TEST_F(Exploring, ALateSyncIsFollowedOnceByPowerLossesOnSlowDisks) {
-  const auto search = Search("raft");
-  for (uint64_t seed = 0; seed < 3; ++seed) {
-    NightRun run;
-    run.explored = search->Next(seed, 1000).value();
-    EXPECT_EQ(std::ranges::count(run.explored.words, "leader-returns-last,torn-writes"), seed == 1);
-    run.explored.covered = {"sign=late-sync"};
-    search->Learn(&run);
+  for (const char* aimed : {"storm:leaders,disk-slow:all", "leader-returns-last,torn-writes"}) {
+    const auto search = Search("raft");
+    for (uint64_t seed = 0; seed < 3; ++seed) {
+      NightRun run;
+      run.explored = search->Next(seed, 1000).value();
+      EXPECT_EQ(std::ranges::count(run.explored.words, aimed), seed == 1);
+      run.explored.covered = {"sign=late-sync"};
+      search->Learn(&run);
+    }
+    setup_.avoid = {"storm"};
   }
 }
 
