@@ -52,6 +52,24 @@ def appends(chance: random.Random) -> Operations:
         yield "txn", f"[{' '.join(asked)}]", f"[{' '.join(done)}]"
 
 
+def log_transactions(chance: random.Random, count: int) -> Operations:
+    """A group's transactions poll what is new in one of eight logs, and send two records."""
+    margin = 200  # operations in which all members subscribe, or consume the rest
+    yield from [("subscribe", "[0 1 2 3 4 5 6 7]", "[0 1 2 3 4 5 6 7]")] * margin
+    ends, values = [0] * 8, itertools.count()
+    unread: list[list[str]] = [[] for _ in ends]
+    for left in itertools.count(count - margin, -1):
+        log = chance.randrange(len(ends))
+        asked, done = "[:poll]", f"[:poll {{{log} [{' '.join(unread[log])}]}}]"
+        unread[log] = []
+        for log, value in zip(chance.sample(range(len(ends)), 2 * (left > margin)), values):
+            unread[log].append(f"[{ends[log]} {value}]")
+            ends[log] += 1
+            asked += f" [:send {log} {value}]"
+            done += f" [:send {log} {unread[log][-1]}]"
+        yield "txn", f"[{asked}]", f"[{done}]"
+
+
 def lines(operations: Operations, count: int, shuffle: bool) -> Iterator[str]:
     """Each kind of event has its own order of keys; with `shuffle`, each event has."""
     chance = random.Random(2)
@@ -163,6 +181,10 @@ def cases(group: str, count: int, shuffle: bool) -> list[Case]:
                      ("--model", "cas-register", "--independent")),
                 Case("appends", ".edn", lines(appends(random.Random(1)), count, shuffle),
                      ("--model", "list-append"))]
+    if group == "log":
+        text = lines(log_transactions(chance, count), count, shuffle)
+        return [Case("log transactions", ".edn", text,
+                     ("--model", "kafka", "--consistency", "exactly-once"))]
     first = itertools.islice
     return [Case("blind writes", ".jsonl",
                  json_lines(first(blind_writes(chance), count), 10, at_once=True)),
@@ -212,14 +234,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("older", help="the program to compare with")
     parser.add_argument("newer", nargs="?", default="build/release/cleave")
-    parser.add_argument("--only", choices=("edn", "search"),
-                        help="large files in EDN, or histories that need a search")
+    parser.add_argument("--only", choices=("edn", "log", "search"),
+                        help="large files in EDN, one of logs, or histories that need a search")
     parser.add_argument("--operations", type=int, default=1_000_000)
     parser.add_argument("--runs", type=int, default=7, help="their median counts")
     parser.add_argument("--timeout", default="30s", help="of each check")
     parser.add_argument("--shuffle", action="store_true", help="EDN: a random order of keys")
     options = parser.parse_args()
-    for group in [options.only] if options.only else ["edn", "search"]:
+    for group in [options.only] if options.only else ["edn", "log", "search"]:
         for case in cases(group, options.operations, options.shuffle):
             with tempfile.NamedTemporaryFile("w", suffix=case.suffix) as file:
                 file.writelines(case.text)
