@@ -1,4 +1,4 @@
-// mvcc: a versioned key-value store, used as etcd's users do. See docs/reference/mvcc.md. Busy
+// mvcc: a versioned key-value store, used as etcd's users do. See targets/etcd/mvcc.md. Busy
 // phases alternate with idle ones. In those, one client puts a key, deletes it, compacts at that
 // revision and watches from there, with rests in between, while the others only read. Many bugs of
 // compaction need that the last change is a delete, and a write hides them.

@@ -5,7 +5,7 @@
 
 namespace cleave {
 
-/// For the operations of docs/reference/mvcc.md.
+/// For the operations of targets/etcd/mvcc.md.
 CheckResult CheckMvcc(const History& history, const CheckOptions& options);
 /// For the reports of etcd's robustness tests.
 CheckResult CheckEtcd(const History& history, const CheckOptions& options);

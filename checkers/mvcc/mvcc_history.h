@@ -1,5 +1,5 @@
 // The requests and watches of a versioned key-value store, as the checker needs them. Two readers
-// make them: one of the operations in docs/reference/mvcc.md, and one of the reports of etcd's
+// make them: one of the operations in targets/etcd/mvcc.md, and one of the reports of etcd's
 // robustness tests. Keys and leases are dense numbers, and an entry that many answers show is
 // stored once.
 #pragma once

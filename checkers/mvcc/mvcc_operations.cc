@@ -1,4 +1,4 @@
-// Reads the operations that docs/reference/mvcc.md describes.
+// Reads the operations that targets/etcd/mvcc.md describes.
 #include "checkers/mvcc/mvcc_builder.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"

@@ -103,7 +103,7 @@ constexpr ValueShape kVersionRead{kVersionedWords, [](Values values, Op, ValueId
                                   }};
 constexpr ValueShape kOfEtcd{"a request or a response as etcd's robustness tests write them",
                              [](Values values, Op, ValueId v) { return IsMap(values, v); }};
-constexpr ValueShape kOfMvcc{"a map, as docs/reference/mvcc.md describes it",
+constexpr ValueShape kOfMvcc{"a map, as targets/etcd/mvcc.md describes it",
                              [](Values values, Op, ValueId v) { return IsMap(values, v); }};
 constexpr ValueShape kOfSql{"an object, as checkers/predicates/README.md describes it",
                             [](Values values, Op, ValueId v) { return IsMap(values, v); }};

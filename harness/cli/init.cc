@@ -156,7 +156,7 @@ int InitWorkload(const InitArguments& arguments) {
   }
   if (!python && arguments.language != "javascript") {
     throw UsageError("--workload takes --language python or javascript; a workload in " +
-                     arguments.language + " speaks docs/reference/workload-protocol.md itself");
+                     arguments.language + " speaks workloads/own/protocol.md itself");
   }
   const std::string name = python ? "orders.py" : "orders.js";
   const std::map<std::string, std::string> words = {{"@NAME@", folder.filename()},

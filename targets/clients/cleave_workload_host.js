@@ -1,5 +1,5 @@
 // cleave_workload_host.js FILE ROLE: loads a workload, and speaks
-// docs/reference/workload-protocol.md for it. Whatever goes wrong in the file becomes an answer
+// workloads/own/protocol.md for it. Whatever goes wrong in the file becomes an answer
 // that names its line.
 'use strict';
 

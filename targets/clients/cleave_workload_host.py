@@ -1,6 +1,6 @@
 """cleave_workload_host.py FILE ROLE: loads a workload, and speaks its protocol for it.
 
-See docs/reference/workload-protocol.md.
+See workloads/own/protocol.md.
 Whatever goes wrong in the file becomes an answer that names its line.
 """
 from __future__ import annotations

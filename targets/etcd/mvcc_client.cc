@@ -1,4 +1,4 @@
-// The client of the data type "mvcc", whose operations docs/reference/mvcc.md describes. Each
+// The client of the data type "mvcc", whose operations targets/etcd/mvcc.md describes. Each
 // is one request, and each watch is one connection that the clients of a run share.
 #include <map>
 

@@ -100,7 +100,7 @@ void WorkloadProgram::FailAsEnded() {
 
 void WorkloadProgram::Reject(const std::string& expected) {
   Fail("its answer to \"" + std::string(asked_) + "\" was " + Shortened(line_) + "\n  It must be " +
-       expected + ": see docs/reference/workload-protocol.md.");
+       expected + ": see workloads/own/protocol.md.");
 }
 
 void WorkloadProgram::Fail(const std::string& words) {

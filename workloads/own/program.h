@@ -1,4 +1,4 @@
-// A process of a user's workload in the role `workload`: see docs/reference/workload-protocol.md.
+// A process of a user's workload in the role `workload`: see workloads/own/protocol.md.
 // Calls block, because generators and checkers do. Its standard error is Cleave's.
 #pragma once
 

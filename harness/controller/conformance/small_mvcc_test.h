@@ -1,4 +1,4 @@
-// The data type mvcc of the small store: see docs/reference/mvcc.md. Its leases never expire.
+// The data type mvcc of the small store: see targets/etcd/mvcc.md. Its leases never expire.
 #pragma once
 
 #include <map>

@@ -30,9 +30,7 @@ NUMBER = r"\d+(?:[.,]\d+)*(?: ?(?:ns|µs|ms|s|min)\b)?"
 BY_CHANCE = [r"(  (?!stats)\S+: (?:valid|invalid|vacuous|unknown) \().*",
              r"(      event \d+–\d+: process \d+ on n\d+: ).*", r"()      .*",
              r"(    \S+: ).*", r"()  (?:stale-read|lost): The .*", r"(  \S+: )[A-Z].*",
-             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |\d+ of \d+ written).*"]
-# These pages show what a screen shows. A terminal without a size gets the output of a pipe.
-ON_SCREEN = sys.argv[2:3] and Path(sys.argv[2]).name in ("README.md", "tutorial.md", "ci.md")
+             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |n\d, the old |\d+ of ).*"]
 
 
 def skip(reason):
@@ -77,9 +75,9 @@ def missing_lines(shown, output, exact):
 def on_terminal(command):
     """Returns the exit code and the output without the progress line. Agrees to every question."""
     screen, terminal = os.openpty()
-    if ON_SCREEN:
-        termios.tcsetwinsize(terminal, (100, 1000))  # so wide that no line is wrapped
-    shell = subprocess.Popen(command, shell=True, stdin=terminal, stdout=terminal, stderr=terminal)
+    termios.tcsetwinsize(terminal, (100, 1000))  # so wide that no line is wrapped
+    shell = subprocess.Popen(command, shell=True, stdin=terminal, stdout=terminal, stderr=terminal,
+                             env={**os.environ, "TERM": "xterm"})
     os.close(terminal)
     output = b""
     with contextlib.suppress(OSError):  # EIO is the end of a terminal's output.

@@ -1,6 +1,6 @@
 #!/bin/sh
 # On any target with registers: all threads submit the same order, and only one may create it.
-# This workload speaks docs/reference/workload-protocol.md itself.
+# This workload speaks workloads/own/protocol.md itself.
 
 # field NAME TEXT: sets `found` to the first number of that name.
 field() {
