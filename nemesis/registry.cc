@@ -23,7 +23,7 @@ using FaultMaker = std::unique_ptr<Fault>();
 FaultMaker MakePartition, MakeHold, MakePause, MakeProcessor, MakeOomKill, MakeShutdown,
     MakeReplace, MakePowerLoss, MakeClock, MakeDamage, MakeUpgrade, MakeAnswerLost,
     MakeRequestDelayed, MakeClientReset, MakeClientCut, MakeCommandFault;
-FaultMaker MakeDeletePod, MakeShortPauses;
+FaultMaker MakeShortPauses, MakeDeletePod;
 
 namespace {
 

@@ -4,13 +4,11 @@
 
 #include <string>
 
-#include "workloads/types/written_once.h"
-
 namespace cleave {
 
 /// "k1200000019" becomes "k…19". assets/data.js does the same for the timeline.
 inline std::string WithShortKeys(std::string text) {
-  static const std::string kFirst = "k" + std::to_string(kFirstKeyWrittenOnce);
+  static const std::string kFirst = "k1200000000";  // see workloads/types/written_once.h
   static const std::string kLead = kFirst.substr(0, 5);
   for (size_t at = text.find(kLead); at != std::string::npos; at = text.find(kLead, at + 1)) {
     const size_t end = std::min(text.find_first_not_of("0123456789", at + 1), text.size());
