@@ -1,4 +1,4 @@
-"""What the requests of the workload `api` are written with. See docs/reference/workloads.md.
+"""What the requests of the workload `api` are written with. See workloads/own/api/README.md.
 
 `python3 -m cleave_api FILE [SEED]` prints some requests of a file, and needs no store.
 """
