@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import json
 import os
 import subprocess
@@ -92,10 +93,17 @@ def dump() -> None:
 
 def leave() -> None:
     def gone() -> bool:
-        return all(HOME not in ring(peer) for peer in PEERS if peer != HOME)
+        rings = [ring(peer) for peer in PEERS if peer != HOME]
+        return all(HOME not in one for one in rings)
 
     if PREFIX:
         sys.exit("Cleave decommissions no node of a cluster that it did not start")
+    # Cassandra takes one change at a time. While another node is out, gone() cannot reach it.
+    try:
+        nodes = os.open(os.path.expanduser("~/../.."), os.O_RDONLY)
+        fcntl.flock(nodes, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit("another node is leaving")
     if not gone():
         subprocess.call(["sh", "nodetool.sh", HOME, "decommission", "--force"])
     if not gone():
