@@ -278,8 +278,12 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
       if (!end.disk_full) return std::nullopt;
       throw std::runtime_error("the disk of " + night.path().string() + " is full");
     }
-  } else if (!fs::exists(directory / "junit.xml")) {  // the last file that a run writes
-    RunProgram({"report", directory}, run.test->timeout, night, stop);
+  }
+  // A run writes this file last. The end of a search may have interrupted it after its verdict.
+  if (IsFinished(attempt) && !end.disk_full && !fs::exists(directory / "junit.xml")) {
+    const std::atomic<bool> never = false;
+    RunProgram({"report", directory}, run.test->timeout, night,
+               ShowsWrongData(attempt) ? never : stop);
     attempt = ReadAttempt(directory);
   }
   // A violation needs no end of its run.
