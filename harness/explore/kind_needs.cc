@@ -9,6 +9,7 @@
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm/storm.h"
+#include "workloads/registry.h"
 
 namespace cleave {
 
@@ -46,6 +47,11 @@ std::vector<const char*> KindsOfLogs(const SearchSpace& space) {
     return !offered || FaultsFor(SequenceNamed(kind), space.limits()).empty();
   });
   return kinds;
+}
+
+bool HasMainDataType(const SearchSpace& space, const std::string& kind) {
+  const WorkloadInfo& info = *FindWorkload(RunKindNamed(kind).workload);
+  return info.make({}).interface == space.base().workload.interface;
 }
 
 std::string SequenceOfAimedWrites(const SearchSpace& space) {

@@ -18,6 +18,9 @@ bool CanStrikeMoves(const SearchSpace& space);
 /// The kinds of run for a store with logs, as far as the search has their workloads and faults.
 std::vector<const char*> KindsOfLogs(const SearchSpace& space);
 
+/// Whether the kind's workload uses the same data type as the search's default workload.
+bool HasMainDataType(const SearchSpace& space, const std::string& kind);
+
 /// The sequence that suits the promise of a store without a leader; "" if none can be played.
 std::string SequenceOfAimedWrites(const SearchSpace& space);
 

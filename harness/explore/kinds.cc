@@ -17,15 +17,15 @@ const SearchPreferences& PreferencesOfSearch() {
       // half of the time. A store that cannot have it gets plain storms instead. Each sequence has
       // shown bugs of real stores. Crash points come next, because a store has dozens, and each
       // takes a restart.
-      .kinds = {kLeadersKind,    kLateRequestsKind, kLastReplicaKind, kAimedWritesKind,
-                kWrittenKind,    kSnapshotsKind,    kLeadersKind,     kMixedStormKind,
-                kStormKind,      kComposedKind,     kLeadersKind,     kPointsKind,
-                kSnapshotsKind,  kWrittenKind,      kLeadersKind,     kMaintenanceKind,
-                kStormKind,      kWrittenKind,      kLargeValuesKind, kLeadersKind,
-                kMixedStormKind, kComposedKind,     kRequestsKind,    kSnapshotsKind,
-                kPointsKind,     kWrittenKind,      kLeadersKind,     kRandomKind,
-                kPointsKind,     kMixedStormKind,   kCalmKind,        kLeadersKind,
-                kRecoveryKind},
+      .kinds = {kLeadersKind,     kAimedWritesKind, kWrittenKind,    kSnapshotsKind,
+                kLeadersKind,     kMixedStormKind,  kStormKind,      kComposedKind,
+                kLeadersKind,     kPointsKind,      kSnapshotsKind,  kWrittenKind,
+                kLeadersKind,     kMaintenanceKind, kStormKind,      kWrittenKind,
+                kLargeValuesKind, kLeadersKind,     kMixedStormKind, kComposedKind,
+                kRequestsKind,    kSnapshotsKind,   kPointsKind,     kWrittenKind,
+                kLeadersKind,     kRandomKind,      kPointsKind,     kMixedStormKind,
+                kCalmKind,        kLeadersKind,     kRecoveryKind,   kLateRequestsKind,
+                kLastReplicaKind},
       // Three take a second each, and show whether a store keeps its basic promises. Two reach code
       // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Four
       // strike where no other replica repairs the damage. Then each other sequence runs once, and

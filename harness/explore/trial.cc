@@ -240,11 +240,12 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
     const bool storm = space.Has("order", kLeadersKind) && space.Has("shape", kSlowDisks);
     return pick(storm ? kLeadersKind : kWrittenKind);
   }
-  // A store with logs starts slowly, so a short search may have time only for these.
-  const bool logs_first = std::ranges::any_of(KindsOfLogs(space), [&](const std::string& kind) {
-    return space.Has("order", kind) && turns.tonight().earlier_runs == 0 &&
-           turns.tonight().Of("order=" + kind).begun == 0;
-  });
+  // These runs are long, so they come first only if the store is mainly a log.
+  InTurn<std::string> kinds;
+  for (const char* kind : {kLateRequestsKind, kLastReplicaKind}) {
+    if (space.Has("order", kind) && HasMainDataType(space, kind)) kinds.emplace_back(kind);
+  }
+  const bool logs_first = turns.tonight().all.begun < std::ssize(kinds);
   if (space.Has("order", kMovesKind) && MovesAreBehind(turns.tonight()) && !logs_first) {
     return pick(kMovesKind);
   }
@@ -252,7 +253,6 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
   for (const auto& one : space.Values("workload")) {
     isolation = isolation || TraitsOfWorkload(one.first).needs_no_faults;
   }
-  InTurn<std::string> kinds;
   for (const std::string& kind : PreferencesOfSearch().kinds) {
     kinds.push_back(kind);
     if (isolation && space.Has("order", kind)) kinds.emplace_back(kCalmKind);

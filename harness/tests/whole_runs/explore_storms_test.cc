@@ -43,6 +43,11 @@ TEST_F(Exploring, ALateSyncIsFollowedOnceByPowerLossesOnSlowDisks) {
   }
 }
 
+TEST_F(Exploring, OnlyASearchOfLogsBeginsWithTheLastReplica) {
+  EXPECT_THAT(Trials("raft --workload log", 1), HasSubstr("last-replica"));
+  EXPECT_THAT(Trials("raft", 10), testing::Not(HasSubstr("last-replica")));
+}
+
 TEST_F(Exploring, AStormThatCoversNothingGetsNoSecondRun) {
   EXPECT_EQ(Draws("raft", 15, "order=snapshots", "valid", "valid"), 1);
 }

@@ -23,7 +23,7 @@ using testing::Not;
 TEST_F(Exploring, SeventyRunsTryEverySequenceAndTheBroadWorkloads) {
   const std::string words = Trials("raft", 70);
   for (const FaultSequence& sequence : FaultSequences()) {
-    if (sequence.leaderless) continue;
+    if (sequence.leaderless || sequence.name == kLateRequestsKind) continue;  // for log-txn
     const auto is_action = [](const Json& step) {
       return step.value("start", "") == "action" || step.value("start", "") == "membership";
     };
@@ -219,11 +219,13 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
   for (const std::string& kind : PreferencesOfSearch().kinds) {
     if (kind == kLargeValuesKind) continue;  // Only a table of requests gets it.
     if (kind == kStormKind) continue;        // The storm of leaders has its place.
+    if (kind == kAimedWritesKind || kind == kLateRequestsKind) continue;  // for other stores
     const ExploredRun run = search->Next(++seed, 1000).value();
     EXPECT_EQ(ValueChosen(run, "order="), kind);
     kinds.insert("order=" + kind);
     const std::string words = Join(run.words, " ");
     EXPECT_THAT(words, Not(testing::ContainsRegex("--(nodes [45]|burst|ballast|rate 3000)")));
+    if (kind == kLastReplicaKind) continue;  // It is long, and so comes last.
     if (kind == kWrittenKind || RunKindNamed(kind).SendsOwnRequests()) continue;  // by --rounds
     EXPECT_LE(ParseTestWords(run.words).options().time_limit, 15 * kSecond) << words;
   }
