@@ -2,6 +2,7 @@
 #include "reports/banner.h"
 
 #include "harness/base/words.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -106,6 +107,9 @@ std::string FiguresOfRun(const ReportInput& input) {
   if (std::ranges::any_of(faults, [](const FaultSpan& f) { return f.effective.has_value(); })) {
     html += Figure(Grouped(std::ranges::count(faults, true, &FaultSpan::effective)), "took effect");
   }
+  const auto rounds =
+      std::ranges::count(StormSteps(input.history), StormStep::kRound, &StormStep::kind);
+  if (rounds > 1) html += Figure(Grouped(rounds), "rounds of a storm");
   const RunFigures figures = FiguresOf(input.results);
   if (!faults.empty() && !figures.served_share.empty())
     html += Figure(Percent(figures.served_share[0]), "availability");

@@ -66,7 +66,8 @@ void DrawSnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
   round->bare_majority = true;
 }
 
-void DrawUsualRound(RoundDice& dice, LeaderRound* round) {
+/// Returns the length of the tail, even if the round leaves it out.
+int DrawUsualRound(RoundDice& dice, LeaderRound* round) {
   round->long_absence = dice.Has(kChanceOfAbsence, "absence");
   round->returns = dice.Has(kOften);
   round->drops_at_return = dice.Has(kOften, "reset");
@@ -81,21 +82,25 @@ void DrawUsualRound(RoundDice& dice, LeaderRound* round) {
   round->drops = dice.Has(kOften, "reset");
   round->false_start = dice.Has(kSometimes, "false-start");
   round->pauses = dice.Has(kSometimes, "pause");
+  return tail;
 }
 
 /// A blackout and late answers each need a quiet moment, so they take the place of other steps.
-void WidenRound(RoundDice& dice, bool blackouts, LeaderRound* round) {
-  constexpr double kChanceOfLateAnswers = 0.15, kChanceOfBlackout = 0.05;
+/// But a wrong vote needs an absent node whose log is longer than that of the leaders after it. So
+/// the longest tails stay, and no tail is outgrown unless its node returns anyway.
+void WidenRound(RoundDice& dice, bool blackouts, int tail, LeaderRound* round) {
+  constexpr double kChanceOfLateAnswers = 0.45;
   constexpr int kRoundsPerBlackout = 4;
-  const bool lone_entry = dice.Has(kSometimes);
+  const bool lone_entry = dice.Has(1 - kSometimes) && tail == 2;
   if (lone_entry) round->tail = std::min(round->tail, 1);
-  round->outgrows_tail = dice.Has(1 - kSometimes, "absence");
+  round->outgrows_tail = dice.Has(1, "absence") && round->returns;
   // Some stores log their reads.
   round->follower_reads = dice.Has(kOften, "follower-reads") && !lone_entry;
   round->silence = dice.Has(kSometimes, "silence");
-  const bool late = dice.Has(kChanceOfLateAnswers);
+  const bool spare = round->returns && tail < kLongestTail;
+  const bool late = dice.Has(kChanceOfLateAnswers) && spare;
   const bool dark =
-      blackouts ? round->number % kRoundsPerBlackout == 0 : dice.Has(kChanceOfBlackout);
+      blackouts ? round->number % kRoundsPerBlackout == 0 : dice.Has(kSometimes) && spare;
   if (!late && !dark) return;
   round->tail = 0;
   round->one_way = round->slow = round->false_start = round->pauses = round->follower_reads = false;
@@ -132,15 +137,12 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   RoundDice dice(plan, round.number);
   round.seed = dice.Seed();
   if (round.number <= nodes) return round;
-  if (plan.snapshots) {
-    DrawSnapshotRound(nodes, dice, &round);
-  } else {
-    DrawUsualRound(dice, &round);
-  }
+  if (plan.snapshots) DrawSnapshotRound(nodes, dice, &round);
+  const int tail = plan.snapshots ? 0 : DrawUsualRound(dice, &round);
   for (int node = 0; node < nodes; ++node) {
     round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
   }
-  if (plan.wide && !plan.snapshots) WidenRound(dice, plan.blackouts, &round);
+  if (plan.wide && !plan.snapshots) WidenRound(dice, plan.blackouts, tail, &round);
   if (plan.wide && plan.snapshots) WidenSnapshotRound(nodes, dice, &round);
   return round;
 }

@@ -75,6 +75,16 @@ TEST(LeaderRounds, AStormOfSnapshotsOutgrowsTailsBetweenItsAbsences) {
   EXPECT_EQ(course, "...A..A..tttA..tttA");
 }
 
+TEST(LeaderRounds, AWideStormKeepsEachLongTailThatCanWinAVote) {
+  for (int place = 0; place < 200; ++place) {
+    const LeaderRound narrow = DrawLeaderRound({}, 3, place);
+    const LeaderRound wide = DrawLeaderRound({.wide = true}, 3, place);
+    EXPECT_EQ(wide.tail == 50, narrow.tail == 50);
+    EXPECT_EQ(wide.returns, narrow.returns);
+    EXPECT_TRUE(wide.returns || !wide.outgrows_tail);
+  }
+}
+
 TEST(LeaderRounds, WrongParametersAreRefused) {
   for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})"}) {
     EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;

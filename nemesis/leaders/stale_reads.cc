@@ -40,7 +40,7 @@ asio::awaitable<void> LeaderScript::WakeWithLateAnswers(int old) {
   }
   load_.Send(old, load_.ReadOfNewest());
   co_await work_.Wait(moment);
-  const std::string circumstance = " cut off, and got the old answers";
+  const std::string circumstance = " cut off, and got its followers' old answers";
   ResumeAll(circumstance);
   Tell(NodeAt(old).name() + " woke up" + circumstance);
   for (const int node : others) {
