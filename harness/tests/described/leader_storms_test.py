@@ -107,7 +107,8 @@ class Leader(StormCase):
 class Joined(StormCase):
     def test_a_correct_store_survives_ordinary_faults_in_a_storm(self):
         faults = ["disk-slow", "clock", "pause#short", "kill"]
-        self.storm(0, self.raft(QUICK), "leaders,disk-slow:all,clock:backwards,pause:short,kill:one",
+        self.storm(0, self.raft(QUICK),
+                   "leaders,disk-slow:all,clock:backwards,pause:short,kill:one",
                    "--rounds", "16", "--nemesis-overlap", "any")
         for fault in faults:
             stops = self.values(f"stop-{fault}")
