@@ -80,10 +80,11 @@ class Logs {
   void Order() {
     const LogPlace* before = nullptr;
     for (const LogPlace& place : log_.places) {
+      log_.PrefetchAround(place);
       const bool same =
           before != nullptr && before->key == place.key && before->offset == place.offset;
       if (!same) {
-        at_.push_back(place.message);
+        at_.push_back(static_cast<uint32_t>(&place - log_.places.data()));
       } else if (before->message == place.message) {
         continue;
       } else {
@@ -93,15 +94,20 @@ class Logs {
       ++m.places;
       if (m.index == kNone) {
         m.index = static_cast<uint32_t>(at_.size() - 1);
-        first_place_.resize(std::max<size_t>(first_place_.size(), place.message + 1));
-        first_place_[place.message] = place;
       } else if (at_least_once_) {
         ++redelivered_;
       } else if (m.places > std::max(m.sends, 1u)) {
-        Duplicate(first_place_[place.message], place, m);
+        Duplicate(FirstPlace(place.message), place, m);
       }
       before = &place;
     }
+  }
+
+  const LogPlace& FirstPlace(uint32_t message) const {
+    const uint32_t index = log_.messages[message].index;
+    const LogPlace* const places = log_.places.data();
+    return *std::ranges::lower_bound(places + at_[index], places + at_[index + 1], message, {},
+                                     &LogPlace::message);
   }
 
   void TwoAtOnce(const LogPlace& a, const LogPlace& b) {
@@ -248,7 +254,7 @@ class Logs {
     }
     const char* name = delta > 1 ? (inside ? "int-poll-skip" : "poll-skip")
                                  : (inside ? "int-nonmonotonic-poll" : "nonmonotonic-poll");
-    const uint32_t skipped = delta > 1 ? at_[a.index + 1] : kNone;
+    const uint32_t skipped = delta > 1 ? log_.places[at_[a.index + 1]].message : kNone;
     const uint32_t writer = skipped == kNone ? kNone : log_.messages[skipped].send;
     findings_.Report(name, Independent(b), {before.operation, operation, writer}, [&] {
       std::string text = findings_.Name(operation) + " returned " + Text(b) + " after " +
@@ -281,8 +287,7 @@ class Logs {
 
   Findings& findings_;
   LogHistory log_;
-  std::vector<uint32_t> at_;           // the message at each known offset, log after log
-  std::vector<LogPlace> first_place_;  // by message
+  Column<uint32_t> at_;  // the first of the places at each known offset, log after log
   boost::unordered_flat_map<int32_t, LogProcess> processes_;
   boost::unordered_flat_map<uint64_t, Reached> polled_, sent_;  // by (process, log)
   uint64_t send_skips_ = 0, rebalanced_ = 0, redelivered_ = 0;

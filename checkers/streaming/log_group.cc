@@ -69,6 +69,7 @@ class ConsumerGroup {
     std::map<uint32_t, std::vector<Gap>> gaps;
     Gap gap;
     for (const LogPlace& place : log_.places) {
+      log_.PrefetchAround(place);
       const LogMessage& m = log_.messages[place.message];
       if (gap.count > 0 && log_.messages[gap.first].key != place.key) gap = {};
       if (m.lost || m.displaced || m.sends == 0 || m.places > 1) continue;

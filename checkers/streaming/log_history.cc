@@ -2,6 +2,8 @@
 #include "checkers/streaming/log_history.h"
 
 #include <algorithm>
+#include <boost/sort/pdqsort/pdqsort.hpp>
+#include <numeric>
 #include <stdexcept>
 #include <tuple>
 
@@ -28,22 +30,27 @@ LogHistory::LogHistory(Findings* findings)
       linearizable_(findings->history().real_time() &&
                     ForbidsStaleReads(findings->options().consistency_models)) {
   const auto ops = findings_.history().operations();
-  operations.reserve(ops.size());
-  mops.reserve(ops.size());
-  messages.reserve(ops.size());
-  message_of_.reserve(ops.size());
+  first_message_.resize(values_.size(), kNone);
   entry_.assign(ops.size(), kNone);
   const auto names = findings_.history().keys();
   for (KeyId key = 0; key < names.size(); ++key) independent_.emplace(same_(names[key]), key);
   for (uint32_t i = 0; i < ops.size(); ++i) Take(i);
   InferCommits();
-  std::sort(places.begin(), places.end(), [](const LogPlace& a, const LogPlace& b) {
-    return std::tie(a.key, a.offset, a.message) < std::tie(b.key, b.offset, b.message);
-  });
+  SortPlaces();
 }
 
-bool LogHistory::Is(ValueId word, std::string_view name) const {
-  return values_.kind(word) == ValueKind::kString && values_.AsText(word) == name;
+/// The places of one log come almost in order, so it pays to separate the logs first.
+void LogHistory::SortPlaces() {
+  std::vector<size_t> next(keys.size() + 1);
+  for (const LogPlace& place : places) ++next[place.key + 1];
+  std::partial_sum(next.begin(), next.end(), next.begin());
+  Column<LogPlace> sorted;
+  sorted.extend(places.size());
+  for (const LogPlace& place : places) sorted[next[place.key]++] = place;
+  boost::sort::pdqsort(sorted.begin(), sorted.end(), [](const LogPlace& a, const LogPlace& b) {
+    return std::tie(a.key, a.offset, a.message) < std::tie(b.key, b.offset, b.message);
+  });
+  places.swap(sorted);
 }
 
 void LogHistory::Bad(uint32_t operation, ValueId value) const {
@@ -72,7 +79,8 @@ void LogHistory::Take(uint32_t i) {
   const bool answered = op.outcome == Outcome::kOk && values_.IsList(op.output);
   if (!plain && !answered && !values_.IsList(op.input)) return;  // a poll without content
   entry_[i] = static_cast<uint32_t>(operations.size());
-  LogOperation& o = operations.emplace_back(LogOperation{i, begin, begin});
+  operations.push_back({i, begin, begin});
+  LogOperation& o = operations[entry_[i]];
   o.subscribed = subscribed_[op.process];
   if (plain) {
     TakePlain(i);
@@ -120,17 +128,17 @@ void LogHistory::TakeSteps(LogOperation* o) {
   for (size_t at = 0; at < answers.size(); ++at) {
     if (!values_.IsList(answers[at])) Bad(i, answers[at]);
     const auto parts = values_.Elements(answers[at]);
-    if (parts.size() == 3 && Is(parts[0], "send")) {
+    if (parts.size() == 3 && parts[0] == send_step_) {
       const bool known = at < questions.size() && values_.IsList(questions[at]) &&
                          values_.Elements(questions[at]).size() == 3;
       Send(i, known ? values_.Elements(questions[at]) : std::span<const ValueId>(), parts);
-    } else if (!parts.empty() && Is(parts[0], "poll") && parts.size() <= 2) {
+    } else if (!parts.empty() && parts[0] == poll_step_ && parts.size() <= 2) {
       const bool told = answered && parts.size() == 2 && parts[1] != kNull;
       if (told) Poll(i, parts[1]);
       o->blind_polls += !told && !ok;
-    } else if (parts.size() == 2 && Is(parts[0], "rebalance") && values_.IsList(parts[1])) {
+    } else if (parts.size() == 2 && parts[0] == rebalance_step_ && values_.IsList(parts[1])) {
       Rebalanced(*o, parts[1]);
-    } else if (ok || parts.size() != 1 || !Is(parts[0], "abort")) {
+    } else if (ok || parts.size() != 1 || parts[0] != abort_step_) {
       Bad(i, answers[at]);
     }
   }
@@ -175,8 +183,9 @@ void LogHistory::Poll(uint32_t i, ValueId logs) {
     const auto polled = values_.Elements(pairs[at + 1]);
     findings_.Step(polled.size(), i);
     for (const ValueId& entry : polled) {
-      LogMop& mop = mops.emplace_back(Record(i, key, entry));
+      LogMop mop = Record(i, key, entry);
       mop.first = &entry == polled.data();
+      mops.push_back(mop);
       if (findings_.op(i).outcome != Outcome::kOk) messages[mop.message].glimpsed = true;
     }
   }
@@ -222,7 +231,6 @@ void LogHistory::Believe(uint32_t i, const LogMop& mop) {
     if (m.shown == kNone || findings_.op(i).ret < findings_.op(m.shown).ret) m.shown = i;
     ++polls;
   }
-  if (placed_.size() < messages.size()) placed_.resize(messages.capacity(), kNoOffset);
   if (mop.offset == kNoOffset || placed_[mop.message] == mop.offset) return;
   placed_[mop.message] = mop.offset;
   places.push_back({m.key, mop.message, mop.offset, i});
@@ -307,10 +315,16 @@ uint32_t LogHistory::FindKey(KeyId independent, ValueId name) const {
 }
 
 uint32_t LogHistory::Message(uint32_t key, ValueId value) {
-  const auto [it, fresh] =
-      message_of_.try_emplace(PackedPair(key, value), static_cast<uint32_t>(messages.size()));
-  if (fresh) messages.push_back({key, value});
-  return it->second;
+  uint32_t* id = &first_message_[value];
+  if (*id != kNone && messages[*id].key != key) {
+    id = &other_messages_.try_emplace(PackedPair(key, value), kNone).first->second;
+  }
+  if (*id == kNone) {
+    *id = static_cast<uint32_t>(messages.size());
+    messages.push_back({key, value});
+    placed_.push_back(kNoOffset);
+  }
+  return *id;
 }
 
 }  // namespace cleave

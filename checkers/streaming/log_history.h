@@ -80,12 +80,12 @@ class LogHistory {
   explicit LogHistory(Findings* findings);
 
   std::vector<LogKey> keys;
-  std::vector<LogMessage> messages;
-  std::vector<LogMop> mops;
+  Column<LogMessage> messages;
+  Column<LogMop> mops;
   /// Sends, polls, txns, assigns, subscribes and crashes in call order, without failed assignments.
-  std::vector<LogOperation> operations;
+  Column<LogOperation> operations;
   /// Sorted by key, then offset. The same message at the same offset may occur more than once.
-  std::vector<LogPlace> places;
+  Column<LogPlace> places;
   /// In call order. They are not among `operations`, because their process keeps no position.
   std::vector<LogSeek> seeks;
   uint64_t polls = 0;  // messages of committed polls
@@ -105,6 +105,15 @@ class LogHistory {
   uint32_t Sender(const LogMessage& m) const {
     return m.send == kNone || m.sends > 1 ? kNone : entry_[m.send];
   }
+  /// The messages of one log lie far apart, so a walk along `places` asks for them in advance.
+  void PrefetchAround(const LogPlace& place) const {
+    constexpr ptrdiff_t kAhead = 24;
+    if (&place - places.begin() < kAhead || places.end() - &place <= kAhead) return;
+    for (const LogPlace* other : {&place - kAhead, &place + kAhead}) {
+      __builtin_prefetch(&messages[other->message].key);
+      __builtin_prefetch(&messages[other->message].glimpsed);
+    }
+  }
   /// Keeps LogKey::newest up to date.
   void ReadUpTo(uint32_t message);
   /// A message that was in this linearizable log before that event has been polled, or is lost.
@@ -123,20 +132,24 @@ class LogHistory {
   void Believe(uint32_t operation, const LogMop& mop);
   void Commit(LogOperation* o, uint32_t proof);
   void InferCommits();
+  void SortPlaces();
   uint64_t KeyCode(KeyId independent, ValueId name) const;
   uint32_t Key(KeyId independent, ValueId name);
   uint32_t Message(uint32_t key, ValueId value);
   [[noreturn]] void Bad(uint32_t operation, ValueId value) const;
-  bool Is(ValueId word, std::string_view name) const;
 
   Findings& findings_;
   const ValueTable& values_;
   mutable SameNumbers same_;  // a cache
   const FunctionId send_, poll_, debug_;
+  const ValueId send_step_ = values_.FindString("send"), poll_step_ = values_.FindString("poll"),
+                rebalance_step_ = values_.FindString("rebalance"),
+                abort_step_ = values_.FindString("abort");
   const bool linearizable_;
   boost::unordered_flat_map<uint64_t, uint32_t> key_of_name_;  // (independent key, name)
-  boost::unordered_flat_map<uint64_t, uint32_t> message_of_;   // (key, value)
-  std::vector<int64_t> placed_;                                // by message: its last known offset
+  Column<uint32_t> first_message_;  // by value; most values are sent to one log only
+  boost::unordered_flat_map<uint64_t, uint32_t> other_messages_;  // (key, value)
+  Column<int64_t> placed_;       // by message: its last known offset
   std::vector<uint32_t> entry_;  // by operation: its place in `operations`
   boost::unordered_flat_map<ValueId, KeyId> independent_;  // by name
   boost::unordered_flat_map<int32_t, bool> subscribed_;    // by process

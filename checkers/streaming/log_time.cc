@@ -198,6 +198,7 @@ void JudgeRealTime(const LogHistory& log, Findings* findings) {
   };
   const LogMessage* oldest = nullptr;
   for (size_t at = log.places.size(); at-- > 0;) {
+    log.PrefetchAround(log.places[at]);
     const LogMessage* m = &log.messages[log.places[at].message];
     if (m->sends != 1 || m->places != 1 || early(*m)) continue;
     if (oldest == nullptr || oldest->key != m->key || known(m) < known(oldest)) {

@@ -46,6 +46,12 @@ uint64_t HashBytes(const void* data, size_t size, uint64_t seed) {
   return Fold(h ^ tail);
 }
 
+ValueId HighestId(std::span<const ValueId> ids) {
+  ValueId highest = kNull;
+  for (const ValueId id : ids) highest = std::max(highest, id);
+  return highest;
+}
+
 uint64_t MapEntry(std::span<const ValueId> map, size_t at) {
   return uint64_t{map[at]} << 32 | map[at + 1];
 }
@@ -211,18 +217,31 @@ bool ValueTable::HasElements(const Entry& entry, std::span<const ValueId> elemen
          std::equal(elements.begin(), elements.end(), elements_.begin() + entry.payload);
 }
 
-ValueId ValueTable::InternElements(ValueKind kind, std::span<const ValueId> elements) {
-  return Intern(
-      kind, HashBytes(elements.data(), elements.size_bytes(), 2),
-      [&](const Entry& e) { return HasElements(e, elements); },
-      [&] {
-        const std::pair<uint64_t, size_t> place(elements_.size(), elements.size());
-        elements_.append(elements);
-        return place;
-      });
+template <class Hash, class Equal>
+ValueId ValueTable::InternElements(ValueKind kind, std::span<const ValueId> elements, Hash hash,
+                                   Equal equal) {
+  const auto make = [&] {
+    const std::pair<uint64_t, size_t> place(elements_.size(), elements.size());
+    elements_.append(elements);
+    return place;
+  };
+  if (const ValueId highest = HighestId(elements); highest != kNoValue) {
+    constexpr size_t kAhead = 256;
+    if (highest >= holders_.size()) {
+      std::ranges::fill(holders_.extend(highest + kAhead - holders_.size()), kNull);
+    }
+    ValueId& holder = holders_[highest];
+    if (holder == kNull) return holder = Add(make().first, elements.size(), kind);
+    if (entries_[holder].kind == kind && equal(entries_[holder])) return holder;
+  }
+  return Intern(kind, hash(), equal, make);
 }
 
 void ValueTable::PrefetchList(std::span<const ValueId> elements) const {
+  constexpr size_t kSlotsInCache = size_t{1} << 15;
+  if (slots_.size() <= kSlotsInCache) return;
+  const ValueId highest = HighestId(elements);
+  if (highest >= holders_.size() || holders_[highest] == kNull) return;
   const uint64_t hash = Mix(HashBytes(elements.data(), elements.size_bytes(), 2) ^
                             (static_cast<uint64_t>(ValueKind::kList) << 56));
   __builtin_prefetch(&slots_[FirstSlot(static_cast<uint32_t>(hash >> 32))]);
@@ -275,21 +294,24 @@ ValueId ValueTable::FindShortString(uint64_t packed) {
   return id;
 }
 ValueId ValueTable::List(std::span<const ValueId> elements) {
-  return InternElements(ValueKind::kList, elements);
+  return InternElements(
+      ValueKind::kList, elements,
+      [&] { return HashBytes(elements.data(), elements.size_bytes(), 2); },
+      [&](const Entry& e) { return HasElements(e, elements); });
 }
 ValueId ValueTable::Map(std::span<const ValueId> elements) {
-  uint64_t hash = 0;  // a sum, which no order changes
-  for (size_t i = 0; i + 1 < elements.size(); i += 2) hash += Mix(MapEntry(elements, i));
-  return Intern(
-      ValueKind::kMap, hash,
+  const auto hash = [](std::span<const ValueId> map) {
+    uint64_t sum = 0;  // which no order changes
+    for (size_t i = 0; i + 1 < map.size(); i += 2) sum += Mix(MapEntry(map, i));
+    return sum;
+  };
+  return InternElements(
+      ValueKind::kMap, elements, [&] { return hash(elements); },
       [&](const Entry& e) {
+        const std::span<const ValueId> known(elements_.data() + e.payload, e.size);
         return HasElements(e, elements) ||
-               SortedEntries({elements_.data() + e.payload, e.size}) == SortedEntries(elements);
-      },
-      [&] {
-        const std::pair<uint64_t, size_t> place(elements_.size(), elements.size());
-        elements_.append(elements);
-        return place;
+               (e.size == elements.size() && hash(known) == hash(elements) &&
+                SortedEntries(known) == SortedEntries(elements));
       });
 }
 
@@ -403,7 +425,8 @@ Json ValueTable::ToShortJson(ValueId id) const {
 
 size_t ValueTable::MemoryUse() const {
   return entries_.size() * sizeof(Entry) + slots_.size() * sizeof(Slot) +
-         small_ints_.size() * sizeof(ValueId) + text_.size() + elements_.size() * sizeof(ValueId);
+         (small_ints_.size() + holders_.size()) * sizeof(ValueId) + text_.size() +
+         elements_.size() * sizeof(ValueId);
 }
 
 }  // namespace cleave

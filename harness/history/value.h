@@ -136,7 +136,8 @@ class ValueTable {
   ValueId Intern(ValueKind kind, uint64_t hash, Equal equal, Make make);
   ValueId InternText(ValueKind kind, std::string_view text);
   bool HasElements(const Entry& entry, std::span<const ValueId> elements) const;
-  ValueId InternElements(ValueKind kind, std::span<const ValueId> elements);
+  template <class Hash, class Equal>
+  ValueId InternElements(ValueKind kind, std::span<const ValueId> elements, Hash hash, Equal equal);
   ValueId Loose(ValueKind kind, std::span<const ValueId> elements);
   ValueId Add(uint64_t payload, size_t size, ValueKind kind);
   ValueId NewInt(int64_t value);
@@ -153,6 +154,9 @@ class ValueTable {
   size_t hashed_ = 0;           // how many entries slots_ holds
   size_t hashed_ints_ = 0;      // how many of those are integers
   Column<ValueId> small_ints_;  // the ids of dense small integers, which slots_ does not hold
+  /// By id: the first list or map whose highest element it is, which slots_ does not hold. Most new
+  /// lists have a new element, so this is in the cache where their slot would not be.
+  Column<ValueId> holders_;
   static constexpr unsigned kRecentTextBits = 10;
   struct ShortText {
     uint64_t packed = 0;

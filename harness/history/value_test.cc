@@ -115,6 +115,17 @@ TEST(ValueTable, MapsAreEqualInAnyOrderAndKeepTheFirst) {
   EXPECT_EQ(table.ToText(first), R"({"b":[{"x":1,"y":2}],"a":2})");
 }
 
+TEST(ValueTable, CollectionsOfTheSameElementsKeepTheirOwnIds) {
+  ValueTable values;
+  const Json all = Json::parse(R"([["a",1], {"a":1}, [1,"a"], [1], [1,1], {"a":1,"b":1},
+                                   ["a",1,"b",1], {"a":"b","b":1}, [], {}, [null]])");
+  const ValueId first = values.FromJson(all);
+  const size_t size = values.size();
+  EXPECT_EQ(values.ToJson(first), all);
+  EXPECT_EQ(values.FromJson(all), first);
+  EXPECT_EQ(values.size(), size);
+}
+
 TEST(ValueTable, EmptyStringEmptyListAndNullAreDifferentValues) {
   ValueTable table;
   const ValueId text = table.String(""), list = table.List({}), map = table.Map({});

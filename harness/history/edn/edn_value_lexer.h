@@ -90,6 +90,10 @@ class ValueLexer {
     const Lexed f = Atom(p + 1);
     if (f.end == nullptr || *f.end != ' ') return Vector(p, 1);
     const Lexed key = Atom(f.end + 1);
+    if (key.end != nullptr && *key.end == ']') {  // A poll's answer is too long to lex twice.
+      const EdnRef pair[] = {f.ref, key.ref};
+      return {key.end + 1, Loose(pair)};
+    }
     if (key.end == nullptr || *key.end != ' ') return Vector(p, 1);
     const Lexed value = key.end[1] == '[' ? Remembered(key.end + 1, 0) : Atom(key.end + 1);
     if (value.end == nullptr || *value.end != ']') return Vector(p, 1);
