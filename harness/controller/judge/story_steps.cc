@@ -102,7 +102,15 @@ StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, in
   return told;
 }
 
+bool IsBeforeFirstRound(const std::vector<StormStep>& storm, int64_t time) {
+  if (storm.empty() || storm.front().Crashes()) return false;
+  return std::ranges::none_of(storm, [time](const StormStep& step) {
+    return step.time <= time && (step.round > 0 || step.Crashes());
+  });
+}
+
 std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time) {
+  if (IsBeforeFirstRound(storm, time)) return " before round 1,";
   const auto next = std::ranges::upper_bound(storm, time, {}, &StormStep::time);
   if (next == storm.begin() || (next - 1)->round == 0) return "";
   return " in round " + std::to_string((next - 1)->round);

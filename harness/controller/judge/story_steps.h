@@ -26,7 +26,10 @@ struct StormInStory {
 };
 StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss);
 
-/// " in round 5", or "" outside the rounds.
+/// A storm of leaders injects nothing until it has found a leader.
+bool IsBeforeFirstRound(const std::vector<StormStep>& storm, int64_t time);
+
+/// " in round 5", " before round 1,", or "" at other times.
 std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time);
 
 }  // namespace cleave

@@ -174,7 +174,10 @@ class WriteStory {
   }
 
   bool IsToldByRounds(const FaultSpan& fault) const {
-    return fault.fault == kStorm && !storm_.rounds.empty();
+    if (fault.fault != kStorm) return false;
+    return !storm_.rounds.empty() ||
+           (IsBeforeFirstRound(run_.storm, history_.times()[fate_.miss].ret) &&
+            Overlaps(fault, run_.storm.front().time, run_.storm.front().time));
   }
 
   /// What happened until a read missed the write: "after a partition, when n5 had replaced the

@@ -61,6 +61,18 @@ TEST(WriteStories, HaveTheRoundOfTheWriteAndCountTheLaterOnes) {
   EXPECT_THAT(story, testing::Not(testing::HasSubstr("Round 1:")));
 }
 
+TEST(WriteStories, DoNotBlameAStormBeforeItsFirstRound) {
+  const std::string notation = R"(nemesis: invoke start-storm {"nodes":["n1","n2"]}
+      nemesis: info start-storm {"nodes":["n1","n2"],"evidence":{"effective":true}}
+      p0@n1: w1 ok
+      p1@n2: r=nil
+)";
+  EXPECT_THAT(StoryOfStaleRead(notation), testing::HasSubstr("after a storm"));
+  EXPECT_THAT(StoryOfStaleRead(notation + StepOfStorm(1, "links", "n2")),
+              testing::AllOf(testing::HasSubstr("the write of 1 before round 1"),
+                             testing::Not(testing::HasSubstr("after a storm"))));
+}
+
 TEST(WriteStories, NameAMoveAndNoLeaderOfAnUnknownGroup) {
   const std::string story = StoryOfStaleRead(R"(nemesis: info leader {"node":"n1"}
       nemesis: info group {"name":"g1","members":["n1"],"leader":"n1","source":"declared"}
