@@ -22,8 +22,9 @@ class RoundDice {
 
   uint64_t Seed() { return random_.Next(); }
   bool Has(double chance, const char* ingredient = "") {
-    return random_.Chance(chance) && !plan_.without.contains(ingredient);
+    return random_.Chance(chance) && Allows(ingredient);
   }
+  bool Allows(const char* ingredient) const { return !plan_.without.contains(ingredient); }
   int OneOf(const std::vector<int>& values) { return values[random_.Below(values.size())]; }
 
   StormBlow Crash(double chance, double of_power_loss) {
@@ -66,8 +67,13 @@ void DrawSnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
   round->bare_majority = true;
 }
 
-/// Returns the length of the tail, even if the round leaves it out.
-int DrawUsualRound(RoundDice& dice, LeaderRound* round) {
+/// It does not depend on the ingredients that the storm leaves out.
+struct DrawnTail {
+  int length = 0;
+  bool occurs = false;
+};
+
+DrawnTail DrawUsualRound(RoundDice& dice, LeaderRound* round) {
   round->long_absence = dice.Has(kChanceOfAbsence, "absence");
   round->returns = dice.Has(kOften);
   round->drops_at_return = dice.Has(kOften, "reset");
@@ -76,8 +82,8 @@ int DrawUsualRound(RoundDice& dice, LeaderRound* round) {
   round->asks_old_leader = dice.Has(kOften);
   round->bare_majority = dice.Has(kOften);
   round->slow = dice.Has(kOften, "delay");
-  const int tail = dice.OneOf({2, 10, kLongestTail});
-  round->tail = dice.Has(kChanceOfTail, "tail") ? tail : 0;
+  const DrawnTail tail = {dice.OneOf({2, 10, kLongestTail}), dice.Has(kChanceOfTail)};
+  round->tail = tail.occurs && dice.Allows("tail") ? tail.length : 0;
   round->one_way = dice.Has(kSometimes, "one-way");
   round->drops = dice.Has(kOften, "reset");
   round->false_start = dice.Has(kSometimes, "false-start");
@@ -88,20 +94,26 @@ int DrawUsualRound(RoundDice& dice, LeaderRound* round) {
 /// A blackout and late answers each need a quiet moment, so they take the place of other steps.
 /// But a wrong vote needs an absent node whose log is longer than that of the leaders after it. So
 /// the longest tails stay, and no tail is outgrown unless its node returns anyway.
-void WidenRound(RoundDice& dice, bool blackouts, int tail, LeaderRound* round) {
+void WidenRound(RoundDice& dice, bool blackouts, DrawnTail tail, LeaderRound* round) {
   constexpr double kChanceOfLateAnswers = 0.45;
   constexpr int kRoundsPerBlackout = 4;
-  const bool lone_entry = dice.Has(1 - kSometimes) && tail == 2;
+  const bool lone_entry = dice.Has(1 - kSometimes) && tail.length == 2;
   if (lone_entry) round->tail = std::min(round->tail, 1);
   round->outgrows_tail = dice.Has(1, "absence") && round->returns;
   // Some stores log their reads.
   round->follower_reads = dice.Has(kOften, "follower-reads") && !lone_entry;
   round->silence = dice.Has(kSometimes, "silence");
-  const bool spare = round->returns && tail < kLongestTail;
+  const bool spare = round->returns && tail.length < kLongestTail;
   const bool late = dice.Has(kChanceOfLateAnswers) && spare;
   const bool dark =
       blackouts ? round->number % kRoundsPerBlackout == 0 : dice.Has(kSometimes) && spare;
-  if (!late && !dark) return;
+  if (!late && !dark) {
+    if (tail.occurs || !round->returns) return;
+    // The old leader votes for nobody whose log is shorter than its own.
+    round->bare_majority = round->slow = round->follower_reads = false;
+    round->rivals = dice.Allows("rivals");
+    return;
+  }
   round->tail = 0;
   round->one_way = round->slow = round->false_start = round->pauses = round->follower_reads = false;
   round->returns = true;
@@ -138,7 +150,7 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   round.seed = dice.Seed();
   if (round.number <= nodes) return round;
   if (plan.snapshots) DrawSnapshotRound(nodes, dice, &round);
-  const int tail = plan.snapshots ? 0 : DrawUsualRound(dice, &round);
+  const DrawnTail tail = plan.snapshots ? DrawnTail() : DrawUsualRound(dice, &round);
   for (int node = 0; node < nodes; ++node) {
     round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
   }

@@ -12,9 +12,9 @@ namespace cleave {
 
 /// What a storm can do without. The first seven are also faults, which a target may avoid.
 inline constexpr std::array kStormIngredients = {
-    "kill",        "power-loss", "pause",        "crash-point",   "error-point",
-    "reset",       "delay",      "absence",      "tail",          "one-way",
-    "false-start", "silence",    "late-answers", "follower-reads"};
+    "kill",        "power-loss", "pause",        "crash-point",    "error-point",
+    "reset",       "delay",      "absence",      "tail",           "one-way",
+    "false-start", "silence",    "late-answers", "follower-reads", "rivals"};
 
 /// What happens to a server. It starts again at once.
 enum class StormBlow : uint8_t { kNone, kKill, kPowerLoss, kTornPowerLoss, kDiskError };
@@ -53,6 +53,7 @@ struct LeaderRound {
   bool follower_reads = false;  // all the time, if followers serve any
   bool blackout = false;        // of the nodes with the last write, at its acknowledgement
   bool silence = false;         // the links stay closed until every node is a candidate
+  bool rivals = false;          // two candidates reach the old leader, but not each other
   /// The leader is paused while answers to it are in flight. It gets them after the election.
   enum LateAnswers : uint8_t { kNever, kBeforeWaking, kAfterWaking } late_answers = kNever;
 

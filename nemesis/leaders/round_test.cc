@@ -85,6 +85,20 @@ TEST(LeaderRounds, AWideStormKeepsEachLongTailThatCanWinAVote) {
   }
 }
 
+TEST(LeaderRounds, RivalsMeetOnlyEqualLogs) {
+  int rounds = 0;
+  for (int place = 0; place < 200; ++place) {
+    EXPECT_FALSE(DrawLeaderRound({}, 3, place).rivals);
+    LeaderRound round = DrawLeaderRound({.wide = true}, 3, place);
+    EXPECT_EQ(DrawLeaderRound({.without = {"tail"}, .wide = true}, 3, place).rivals, round.rivals);
+    if (!std::exchange(round.rivals, false)) continue;
+    ++rounds;
+    EXPECT_TRUE(round.returns && round.tail == 0 && !round.bare_majority);
+    EXPECT_EQ(DrawLeaderRound({.without = {"rivals"}, .wide = true}, 3, place), round);
+  }
+  EXPECT_GT(rounds, 5);
+}
+
 TEST(LeaderRounds, WrongParametersAreRefused) {
   for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})"}) {
     EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;
@@ -163,6 +177,8 @@ TEST(SwitchedLinks, OnlyOpenLinksPassAndOnlyWhatWasHeldIsDropped) {
   EXPECT_TRUE(links.Admit({0, 1}, 10, 1, 6));
   EXPECT_TRUE(links.Admit({2, 0}, 30, 1, 6));
   EXPECT_FALSE(links.Admit({0, 2}, 90, 1, 6));
+  EXPECT_TRUE(links.Holds({0, 2}));
+  EXPECT_FALSE(links.Holds({0, 1}));
   EXPECT_EQ(links.TakeLoudest(), 2);
   links.DropHeld({2});
   EXPECT_TRUE(links.Drops({0, 2}, 1));

@@ -156,6 +156,7 @@ asio::awaitable<void> LeaderScript::Play() {
     if (round_.late_answers != LeaderRound::kNever) co_await PauseAmidAnswers();
     co_await CollectTail();
     if (round_.blackout) co_await CutPower();
+    if (round_.rivals) co_await LetRivalsAskForVotes();
     co_await Elect();
   }
   if (steps_.empty() && leader_ >= 0) steps_.push_back(NodeAt(leader_).name() + " served");
@@ -205,6 +206,7 @@ asio::awaitable<void> LeaderScript::Commit() {
 }
 
 asio::awaitable<void> LeaderScript::CollectTail() {
+  if (round_.rivals) co_await work_.Wait(timeout_ / 4);  // until all have the last write
   const int listener = Followers()[0];
   std::set<Link> one_way;
   if (round_.one_way) one_way.emplace(leader_, listener);
@@ -241,8 +243,8 @@ asio::awaitable<void> LeaderScript::Elect() {
     Tell("all links stayed closed for two more timeouts");
     co_await work_.Wait(2 * timeout_);
   }
-  const bool plain =
-      steps_.size() == steps_before && !round_.slow && !round_.false_start && !round_.blackout;
+  const bool plain = steps_.size() == steps_before && !round_.slow && !round_.false_start &&
+                     !round_.blackout && !round_.rivals;
 
   const int old = leader_;
   marked_leader_ = -1;  // It may win again.

@@ -50,6 +50,7 @@ class LeaderScript {
   asio::awaitable<void> CollectTail();
   asio::awaitable<void> Elect();
   asio::awaitable<void> CutPower();
+  asio::awaitable<void> LetRivalsAskForVotes();
 
   asio::awaitable<void> PauseAmidAnswers();
   asio::awaitable<void> WakeWithLateAnswers(int old);

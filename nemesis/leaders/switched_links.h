@@ -31,11 +31,17 @@ class SwitchedLinks : public LinkGate {
     further_ = std::move(further);
     absent_cut_off_ = false;
     released_until_.clear();
+    held_.clear();
   }
   /// Until the next Connect, a closed link passes what has come before this time.
   void Release(Link link, std::chrono::steady_clock::time_point until) {
     const std::lock_guard lock(mutex_);
     released_until_[link] = until.time_since_epoch().count();
+  }
+  /// Whether the closed link has held a message since the last Connect.
+  bool Holds(Link link) {
+    const std::lock_guard lock(mutex_);
+    return held_.contains(link);
   }
   void SetDelay(std::chrono::nanoseconds delay) {
     const std::lock_guard lock(mutex_);
@@ -75,7 +81,9 @@ class SwitchedLinks : public LinkGate {
     }
     if (released_until_.contains(link) && came < released_until_[link]) return true;
     const bool within = group_.contains(link.first) && group_.contains(link.second);
-    if ((!within && !further_.contains(link)) || now < came + delay_) return false;
+    const bool closed = !within && !further_.contains(link);
+    if (closed) held_.insert(link);
+    if (closed || now < came + delay_) return false;
     // What was held for long says only who has led before.
     if (now < came + delay_ + 5 * kPoll.count()) bytes_[link.first] += bytes;
     return true;
@@ -87,7 +95,7 @@ class SwitchedLinks : public LinkGate {
   std::mutex mutex_;
   NodeGroup group_, outsiders_;
   bool absent_cut_off_ = false;
-  std::set<Link> further_;
+  std::set<Link> further_, held_;
   int64_t delay_ = 0;
   std::map<int, int64_t> dropped_until_;
   std::map<Link, int64_t> released_until_;
