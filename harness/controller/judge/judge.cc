@@ -268,9 +268,7 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
     // A violation of the promise says nothing about another question.
     if (Join(levels) == promised && options.anomalies.empty()) violation = run.test->violation;
     // A run that stopped at a violation has tested something, and had no time for all its faults.
-    if (!run.test->violation.empty() && !run.test->options.keep_going) {
-      std::erase(checkers, "vacuous");
-    }
+    if (!violation.empty() && !run.test->options.keep_going) std::erase(checkers, "vacuous");
     // A shrunk list of requests is short on purpose.
     const TestOptions& given = run.test->options;
     if (!given.requests.empty() && given.nemesis.empty()) std::erase(checkers, "vacuous");

@@ -24,6 +24,23 @@ Verdict OfRun(History history, const TestRecord& test = {}, Verdict checked = Ve
   return judgement.verdict;
 }
 
+TEST(JudgeRun, ARunThatStoppedBeforeItsFaultsPassesNoWeakerModel) {
+  std::string notation = "p0: w1 ok | p1: r=nil";
+  for (int i = 0; i < 10; ++i) notation += " | p0: r=1";
+  TestRecord test;
+  test.options.workload = "register";
+  test.options.consistency = "linearizable";
+  test.violation = "stale-read";
+  const auto verdict = [&](const std::string& model) {
+    const RecordedRun run = {"", ParseNotation(notation), test, Json()};
+    return Judge(run.history, JudgesOf(run, {}, {model})).verdict;
+  };
+  EXPECT_EQ(verdict("sequential"), Verdict::kValid);
+  test.options.nemesis = {"partition"};
+  EXPECT_EQ(verdict("sequential"), Verdict::kVacuous);
+  EXPECT_EQ(verdict("linearizable"), Verdict::kInvalid);
+}
+
 Verdict OfFinalReads(const std::string& before, const std::string& reads) {
   return OfRun(ParseNotation(before + R"( | nemesis: info phase {"phase":"final"} | )" + reads));
 }
