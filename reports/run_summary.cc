@@ -143,10 +143,10 @@ std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
   const std::string broken =
       adjective.empty() ? "violates " + even + NounOfLevel(level) : "is not " + even + adjective;
   std::string text = "The history " + broken;
-  const uint64_t keys = CountAt(judge.data, "keys");
+  const uint64_t keys = CountAt(judge.data, "keys"), invalid = CountAt(judge.data, "invalid-keys");
   const bool per_key = CheckNamed(judge.name).Has(CheckInfo::kPerKey);
-  if (per_key && keys > 1)
-    text += " in " + Grouped(judge.anomaly_count) + " of " + Grouped(keys) + " keys";
+  if (per_key && keys > 1 && invalid > 0)
+    text += " in " + Grouped(invalid) + " of " + Grouped(keys) + " keys";
   const Json& holds = ListAt(judge.data, "holds");
   if (per_key && holds.size() == 1 && holds[0].is_string())
     text += ", but it keeps " + NounOfLevel(holds[0]);

@@ -291,6 +291,7 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options) 
     case Verdict::kInvalid: {
       const std::vector<std::string> holds = WhatHolds(history, options);
       result.data["holds"] = holds;
+      result.data["invalid-keys"] = invalid.size();
       result.reason = (results.size() == 1 ? std::string("the register is not linearizable")
                                            : std::to_string(invalid.size()) + " of " + total +
                                                  " are not linearizable") +

@@ -18,7 +18,7 @@ struct CheckInfo {
     kRecovery = 1 << 3,      // it says whether the store served again at the end
     kReadsBack = 1 << 4,     // it counts the acknowledged writes that the final reads miss
     kComparesRows = 1 << 5,  // its reason counts the rows that a migration has damaged
-    kPerKey = 1 << 6,        // it has one anomaly for each key that is not linearizable
+    kPerKey = 1 << 6,        // its data counts the keys that are not linearizable
     kCitesHints = 1 << 7,    // it sees only the end, and its operations may all be innocent
     kUnfair = 1 << 8,        // if it is unknown, the run was no fair test
 

@@ -8,9 +8,11 @@
 #include "harness/base/words.h"
 #include "harness/controller/plan/plan_workload.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
 #include "harness/run/request/run_place.h"
+#include "nemesis/storm/storm.h"
 #include "reports/facts.h"
 #include "workloads/registry.h"
 
@@ -61,11 +63,18 @@ std::vector<std::string> UntriedFaults(const TestOptions& options, const History
     if (NeverStruck(fault) || fault.effective == false) continue;
     if (fault.fault == "command") return {};  // It may do anything.
     std::erase(faults, fault.fault);
+    if (fault.fault == kStorm) std::erase(faults, "partition");
     // These bring other faults about, and the history does not list all of them.
-    if (fault.fault != "storm" && EvidenceOfPlace(fault).is_null()) continue;
+    const bool aims = fault.fault == kStorm &&
+                      TextAt(fault.injected, "shape", kSnapshotsStorm) == kSnapshotsStorm;
+    if (!aims && EvidenceOfPlace(fault).is_null()) continue;
     for (const char* means : {"kill", "pause", "power-loss", "disk-errors"})
       std::erase(faults, means);
-    if (fault.fault == "storm") std::erase(faults, "partition");
+  }
+  for (const StormStep& step : StormSteps(history)) {
+    if (step.kind == StormStep::kKill) std::erase(faults, "kill");
+    if (step.kind == StormStep::kPause) std::erase(faults, "pause");
+    if (step.kind == StormStep::kPowerLoss) std::erase(faults, "power-loss");
   }
   return faults;
 }

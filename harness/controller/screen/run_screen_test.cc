@@ -61,6 +61,13 @@ TEST_F(RunScreen, AValidRunNamesItsFaultsAndWhatItHasNotTried) {
   }
 }
 
+TEST_F(RunScreen, AKeyWithSeveralAnomaliesCountsOnce) {
+  const std::string screen = ScreenOf(R"(p0: k1.w1 ok | p1: k1.r=nil | p1: k1.r=1 | p0: k1.w2 ok
+      p0: k1.w3 ok | p1: k1.r=2 | p1: k1.r=3 | p0: k2.w4 ok)");
+  EXPECT_GT(results_["checkers"][0]["anomaly-count"], 1);
+  EXPECT_THAT(screen, HasSubstr("in 1 of 2 keys"));
+}
+
 TEST_F(RunScreen, ALossHasItsSizeAndItsDecidingSteps) {
   const std::string screen = ScreenOf(std::string(kCutOffLeader) + R"(
       p0@n1: k1.w1 ok | p0@n1: k2.w2 ok | nemesis: info leader {"node":"n2"} | p1@n2: k3.w3 ok
@@ -166,6 +173,14 @@ TEST(UntriedByRun, NamesTheOptionsForReplicasAndTransactionsUntilTheyAreUsed) {
   options.workload = "bank";
   EXPECT_THAT(UntriedByRun(postgres, options, history),
               ElementsAre(HasSubstr("other workloads"), StartsWith("the faults partition, ")));
+}
+
+TEST(UntriedByRun, CountsOnlyTheCrashesThatAStormHasRecorded) {
+  const History history = ParseNotation(R"(nemesis: info start-storm {"shape":"kill"} | p0: w1 ok
+      nemesis: info storm-crash {"node":"n1","power":false})");
+  EXPECT_THAT(
+      UntriedByRun(nullptr, {}, history),
+      ElementsAre("the faults pause, shutdown, power-loss, disk-errors, clock, among others"));
 }
 
 TEST(UntriedByRun, CallsNoFaultUntriedThatAStormMayHaveCaused) {

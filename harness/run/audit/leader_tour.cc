@@ -31,8 +31,7 @@ class TourOfLeaders {
       : tour_(tour), group_(std::move(group)), nodes_(std::move(nodes)) {}
 
   asio::awaitable<bool> Applies() const {
-    if (!group_.empty()) co_return true;
-    if (followers_refuse_) co_return CanHandOver();
+    if (!group_.empty() || followers_refuse_) co_return true;
     if (view_.HasLeader() || !CanHandOver()) co_return view_.HasLeader();
     // The faults may have hidden the leader for most of the run.
     const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
@@ -40,6 +39,13 @@ class TourOfLeaders {
   }
 
   asio::awaitable<void> VisitAll() {
+    if (!CanHandOver() && followers_refuse_) {
+      for (const Node* node : nodes_) {
+        if (AnswersThrough(node) > 0) answers_[node] = AnswersThrough(node);
+      }
+      why_not_ = "a follower answers no reads, and this run cannot make it lead";
+      co_return;
+    }
     if (!CanHandOver()) {
       const Node* const leader = group_.empty() ? view_.leader().node : LeaderOfGroup();
       if (leader != nullptr) answers_[leader] = phase_.calls.reads().size();
@@ -78,7 +84,7 @@ class TourOfLeaders {
       (answers_.contains(node) ? read : unread).push_back(node->name());
       if (answers_.contains(node)) fewest = std::min(fewest, answers_.at(node));
     }
-    if (read.size() > 1) {
+    if (read.size() > 1 && CanHandOver()) {
       record->Passed(Join(read) + " led " + (group_.empty() ? "" : group_ + " ") + "in turn" +
                      (by_guess_ ? ", as their packets suggest" : "") +
                      ", and each answered " + CountOf(fewest, "final read"));
@@ -272,8 +278,9 @@ asio::awaitable<void> VisitGroup(const LeaderTour& tour, std::string group,
 }  // namespace
 
 asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* record) {
-  if (tour.phase.calls.reads().empty() || tour.phase.nodes.size() < 2) co_return;
+  if (tour.phase.calls.reads().empty()) co_return;
   const StoreShape shape = tour.setup.view->groups().shape();
+  if (!shape.grouped() && tour.phase.nodes.size() < 2) co_return;
   if (!shape.grouped()) co_return co_await VisitGroup(tour, "", tour.phase.nodes, record);
   if (tour.setup.target.Traits().leader.none) co_return;
   for (const ReplicaGroup& group : shape.groups) {

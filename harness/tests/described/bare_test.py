@@ -81,6 +81,10 @@ class Replicas(BareCase):
         self.assertIn("not checked: the data of n1, n3", said)
         self.assertIn("on 1 of 3 nodes", said)
 
+    def test_a_run_without_faults_names_the_followers_that_refused_its_reads(self):
+        said = self.run_store(0, self.mock("sound", leader_only=True), *CALM)
+        self.assertIn("not checked: the data of n1, n3", said)
+
     def in_turns(self, followers: str, **keys: object) -> dict:
         shared = Path(tempfile.mkdtemp(dir=self.folder))
         (shared / "leader").write_text("9001")

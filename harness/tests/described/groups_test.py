@@ -1,7 +1,7 @@
 """groups_test.py CLEAVE CLASS: stores with replica groups, or without a leader."""
 import json
 
-from bare_test import HTTP
+from bare_test import CALM, HTTP
 
 from described_test import HERE
 
@@ -45,6 +45,8 @@ class Storms(GroupCase):
             settings={"topology": ["plain", "routed"]})
         self.cut_in_rounds(0, store, "--topology", "routed", "--rounds", "3")
         self.assertEqual(self.evidence()["rounds-by-group"], {"a": 3})
+        said = self.run_store(0, store, "--topology", "routed", *CALM)
+        self.assertIn("not checked: the replicas of a", said)
 
     def test_a_store_is_not_blamed_for_the_slow_links_of_the_storm(self):
         # The links are slower than the store's deadline. This seed draws them for an early round.
