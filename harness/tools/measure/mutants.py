@@ -99,9 +99,7 @@ class Trial:
 
     def search(self) -> tuple[Outcome, str]:
         runs = 0
-        # Known bugs belong to the shipped file, so here only the control run rules them out.
-        known = [] if self.options.bare else accepted(self.library)
-        with self.start("explore", *self.store, *self.library.avoid, *known,
+        with self.start("explore", *self.store, *self.library.avoid, *accepted(self.library),
                         "--no-shrink", "--budget", self.options.budget, "--output", "search",
                         "--seed", str(self.options.seed)) as search:
             try:
