@@ -75,6 +75,7 @@ Hints HintsOf(const History& history) {
   for (const Operation& op : history.operations()) {
     if (op.function >= kWellKnownFunctions) continue;
     hints.seen[op.function] = true;
+    if (op.function == kTxn && (hints.appends || hints.sends)) continue;  // It can add nothing.
     if (op.function == kAdd) {
       hints.adds_again = hints.adds_again || (op.input == last_add && values.IsInt(op.input));
       last_add = op.input;

@@ -88,6 +88,7 @@ class ValueLexer {
   /// Any loose vector, but [f key value] without a loop.
   [[gnu::noinline]] Lexed MicroOperation(const char* p) {
     const Lexed f = Atom(p + 1);
+    if (f.end != nullptr && *f.end == ']') return {f.end + 1, Loose({&f.ref, 1})};
     if (f.end == nullptr || *f.end != ' ') return Vector(p, 1);
     const Lexed key = Atom(f.end + 1);
     if (key.end != nullptr && *key.end == ']') {  // A poll's answer is too long to lex twice.
@@ -130,7 +131,7 @@ class ValueLexer {
 
   EdnRef Interned(Kind kind, std::span<const EdnRef> elements) {
     const auto offset = static_cast<int64_t>(out_.elements.size());
-    out_.elements.append(elements);
+    for (const EdnRef element : elements) out_.elements.push_back(element);  // mostly two
     return Add({offset, static_cast<uint32_t>(elements.size()), kind});
   }
 
