@@ -12,6 +12,7 @@ from scripted_test import main, needs_namespaces, run
 
 CLEAVE = Path(sys.argv.pop(1)).resolve()
 # Presses + again and again, and notes each time what the timeline writes. Printing paints it.
+# The address keeps a write in view, because a slow set-up may fill the middle of the run.
 PROBE = """<script>(async () => {
   const root = document.documentElement, canvas = document.getElementById('timeline-canvas');
   while (!root.dataset.ready && !root.dataset.error) await new Promise(go => setTimeout(go, 50));
@@ -22,6 +23,8 @@ PROBE = """<script>(async () => {
     views.push([]);
     dispatchEvent(new Event('beforeprint'));
     press('+');
+    location.hash = 'time=SECONDS';
+    dispatchEvent(new Event('hashchange'));
   }
   const legend = document.getElementById('timeline-legend').innerText;
   document.body.textContent = JSON.stringify({views, legend});
@@ -37,8 +40,11 @@ class Timeline(unittest.TestCase):
                    "--store", target)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         folder = Path(target, "latest").resolve()
+        events = [json.loads(line) for line in (folder / "history.jsonl").read_text().splitlines()]
+        writes = [event for event in events if event.get("f") == "write"]
+        probe = PROBE.replace("SECONDS", str(writes[len(writes) // 2]["time"] / 1e9))
         page = re.sub("<meta http-equiv=[^>]*>", "", (folder / "report.html").read_text(), 1)
-        (folder / "probed.html").write_text(page.replace("</body>", PROBE + "</body>"))
+        (folder / "probed.html").write_text(page.replace("</body>", probe + "</body>"))
         as_root = ["--no-sandbox"] if os.geteuid() == 0 else []
         dom = run("chromium", "--headless", *as_root, "--disable-gpu", "--no-first-run",
                   "--disable-background-networking", "--disable-component-update",
@@ -47,9 +53,7 @@ class Timeline(unittest.TestCase):
                   (folder / "probed.html").as_uri()).stdout
         seen = json.loads(html.unescape(re.search("<body>(.*)</body>", dom, re.S)[1]))
 
-        events = [json.loads(line) for line in (folder / "history.jsonl").read_text().splitlines()]
-        written = {f'write "{event["key"]}" {event["value"]}' for event in events
-                   if event.get("f") == "write"}
+        written = {f'write "{event["key"]}" {event["value"]}' for event in writes}
         labels = {text for view in seen["views"] for text in view}
         self.assertGreater(len(written & labels), 1, labels)
         self.assertTrue(any(re.fullmatch(r'read "\w+" = \w+', text) for text in labels), labels)
