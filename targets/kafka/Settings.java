@@ -13,7 +13,7 @@ final class Settings {
   static final String TOPIC = text("TOPIC");
 
   /** Only a cluster that the user runs has a prefix before the topic. */
-  static final boolean CONNECTED = !TOPIC.equals("log");
+  static final boolean CONNECTED = !text("PREFIX").isEmpty();
 
   /** HOST:PORT of all nodes. The first ones are the brokers, and the last three the voters. */
   private static final List<String> PEERS = List.of(text("NODES").split(","));

@@ -102,7 +102,7 @@ def restore() -> None:
 
 
 try:
-    if TOPIC != "log":  # Only a cluster that the user runs has a prefix.
+    if os.environ["KAFKA_PREFIX"]:  # Only a cluster that the user runs has one.
         connected.run(sys.argv[1], BROKER, TOPIC, partition_count())
     else:
         {f.__name__: f for f in (ready, groups, setup, reassign, restore)}[sys.argv[1]]()
