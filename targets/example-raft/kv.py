@@ -75,9 +75,13 @@ class Node:
         """Replaces the log from `index` on, and makes it durable with the term and the vote."""
         self.log[index:] = entries
         record = {"term": self.term, "vote": self.vote, "index": index, "entries": entries}
-        self.journal.write(json.dumps(record).encode() + b"\n")
-        self.journal.flush()
-        os.fsync(self.journal)
+        try:
+            self.journal.write(json.dumps(record).encode() + b"\n")
+            self.journal.flush()
+            os.fsync(self.journal)
+        except OSError as error:  # No later sync would save this record.
+            print(f"cannot write the journal: {error}", flush=True)
+            os._exit(1)
 
     def save_vote(self, term: int, vote: int | None) -> None:
         self.term, self.vote = term, vote

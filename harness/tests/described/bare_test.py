@@ -75,6 +75,11 @@ class Replicas(BareCase):
         said = self.strike(1, self.raft(lossy), "pause", {"nodes": ["follower"]})
         self.assertIn("linearizable: invalid", said)
 
+    def test_the_store_of_the_guide_stops_at_a_failed_sync(self):
+        failure = {"how": "eio", "call": "sync", "nodes": ["n1"]}
+        said = self.strike(0, self.raft(), "error-point", failure, "--no-audit")
+        self.assertIn("every exit is explained: n1", said)
+
     def test_nodes_that_never_lead_are_not_blamed(self):
         said = self.strike(0, self.mock("sound", leader_only=True), "pause", {"shape": "leader"})
         self.assertEqual(self.values("start-pause")[0]["nodes"], ["n2"])
