@@ -45,6 +45,7 @@ class Storms(GroupCase):
             settings={"topology": ["plain", "routed"]})
         self.cut_in_rounds(0, store, "--topology", "routed", "--rounds", "3")
         self.assertEqual(self.evidence()["rounds-by-group"], {"a": 3})
+        del store["leader"]  # The audit visits the replicas only if they may have a leader.
         said = self.run_store(0, store, "--topology", "routed", *CALM)
         self.assertIn("not checked: the replicas of a", said)
 

@@ -2,10 +2,11 @@
 
 GROUPS lists the ports of each group, as in 9001,9002,9003/9004,9005,9006. Any node asks a majority
 of the key's group for the newest version, and then stores a version on a majority. With `stops`,
-the last node ignores its peers once it has 170 keys.
+the last node ignores its peers once it has 170 keys. A node outside the groups is a router.
 """
 import http.client
 import http.server
+import itertools
 import json
 import os
 import queue
@@ -22,6 +23,7 @@ Version = tuple[Any, ...]
 port = int(sys.argv[1])
 groups = [[int(word) for word in group.split(",")] for group in sys.argv[2].split("/")]
 stops = "stops" in sys.argv and port == groups[-1][-1]
+coordinators = itertools.cycle(groups[0])
 lock = threading.Lock()
 versions: dict[str, Version] = {}
 journal = open(f"journal-{port}", "a+")
@@ -57,10 +59,23 @@ def merge_on_majority(key: str, version: Version) -> Version:
     return max(replies.get(timeout=DEADLINE) for _ in range(len(group) // 2 + 1))
 
 
+def route(method: str, key: str, body: str) -> tuple[int, str]:
+    """A member coordinates, or the members would send each other nothing that a storm can hold."""
+    try:
+        call = http.client.HTTPConnection("127.0.0.1", next(coordinators), timeout=3 * DEADLINE)
+        call.request(method, key, body)
+        response = call.getresponse()
+        return response.status, response.read().decode()
+    except (OSError, http.client.HTTPException):
+        return 504, "no answer"
+
+
 def serve(method: str, key: str, body: str) -> tuple[int, str]:
     if key == "/status":
         listed = [{"members": group} for group in groups]
         return 200, json.dumps({"node": port, "groups": listed})
+    if not any(port in group for group in groups):
+        return route(method, key, body)
     if method == "POST":
         if stops and len(versions) >= 170:
             return 503, "stopped"
