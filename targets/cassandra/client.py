@@ -35,7 +35,10 @@ class Client:
         try:
             return self.node.run(text, WRITE, seconds_left())
         except Unavailable as error:
-            # At the level of the commit, Paxos has already chosen the value.
+            # The coordinator sends one partition before it checks the replicas of the next.
+            if text.startswith("BEGIN UNLOGGED BATCH"):
+                raise Unknown("crash", error) from None
+            # At the level of the commit, Paxos may have chosen the value already.
             chosen = paxos and error.consistency != ConsistencyLevel.SERIAL
             if MODE == "accord" or (chosen and os.environ["UNAVAILABLE"] == "by-level"):
                 raise Unknown("crash", error) from None
