@@ -11,6 +11,7 @@
 #include "harness/base/write_file.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
+#include "harness/run/record/left_data.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -156,6 +157,11 @@ RunAttempt ReadAttempt(const fs::path& run) {
   attempt.build = BuildOfTest(test);
   for (const Json& warning : ListAt(At(At(test, "target"), "build"), "warnings")) {
     if (warning.is_string()) attempt.warnings.push_back(warning);
+  }
+  for (const Json& warning : ListAt(test, "warnings")) {
+    if (warning.is_string() && TellsOfLeftData(warning.get<std::string>())) {
+      attempt.warnings.push_back(warning);
+    }
   }
   attempt.missing = TextAt(test, "missing");
   attempt.recovery = LongestRecovery(results, test);

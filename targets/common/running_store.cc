@@ -6,6 +6,7 @@
 #include "harness/base/consent.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/record/left_data.h"
 #include "targets/common/running/time_limits.h"
 #include "targets/common/store_socket.h"
 #include "workloads/types/data_types.h"
@@ -291,7 +292,7 @@ asio::awaitable<void> RunningStore::CleanUp() {
     }
     co_await SpareTheStore();
   }
-  throw std::runtime_error("please remove " + ScopeWords() + " from " + urls_[0].PublicText() +
+  throw std::runtime_error(kPleaseRemove + ScopeWords() + " from " + urls_[0].PublicText() +
                            ", because Cleave could not: " + why + HealAdvice());
 }
 
