@@ -82,6 +82,23 @@ class Routes(ConnectedCase):
         self.assertIn(f'send "ready" to http://localhost:{admin.port}', said)
         self.assertEqual(admin.saw[0][1]["x-a"], "b")
 
+    def test_tls_that_no_request_would_get_is_refused_before_any_is_sent(self):
+        server = self.serve()
+        said = self.connect(254, server, url="http://me:made-up@127.0.0.1:%d?sslmode=require")
+        self.assertIn("cannot honour ?sslmode=", said)
+        self.assertEqual(server.saw, [])
+        self.assertIn("ignore ?pool=", self.connect(0, server, url="http://127.0.0.1:%d?pool=1"))
+
+    def test_a_night_tells_of_the_data_that_it_had_to_leave(self):
+        self.write("store.json", {"name": "web", "client": {"register": REGISTER},
+                                  "cleanup": ["false", "{prefix}"]})
+        args = f"store.json --connect 127.0.0.1:{self.serve().port} --ops 300 --op-timeout 30s"
+        suite = self.write("suite.json", {"seeds": 1, "tests": [{"name": "web", "args": args}]})
+        said = self.cleave(0, "suite", suite, "--history", "nights", "--yes")
+        night = self.folder / "nights/latest"
+        for text in said, (night / "index.html").read_text(), (night / "junit.xml").read_text():
+            self.assertIn("please remove the keys that begin with cleave_", text)
+
     def test_a_refused_login_is_sent_once_and_stays_hidden(self):
         for fields in {}, {"ready": AT + "/"}, {"setup": AT + "/login"}:
             for status in 401, 403:

@@ -158,8 +158,10 @@ TEST_F(ConnectEndToEnd, ADescribedStoreNeedsNoStartAndItsKeysGetAPrefix) {
                       "REDISCLI_AUTH": "{password}"},
       "client": ["sh", "client.sh"],
       "cleanup": ["sh", "-c", "sh cli.sh --scan --pattern '*/{prefix}*' | xargs sh cli.sh DEL"]})");
-  ExpectEnd(Connect("mine.json", Url(), "--ops 40"), 0);
-  ExpectEnd(Connect("mine.json", Url("127.0.0.3")), 255, "refused");
+  const std::string login = "redis://me:s3cr3t%2Fp%40ss@";
+  ExpectEnd(Connect("mine.json", login + "127.0.0.1:" + port_, "--ops 40"), 0);
+  ExpectEnd(Connect("mine.json", login + "127.0.0.3:" + port_), 255, "refused");
+  ExpectEnd(Connect("mine.json", Url()), 254, "cannot honour the scheme rediss");
   ExpectEnd(Connect("mine.json", Url(), "--workload set"), 254, "could touch your data");
   ExpectEnd(kProgram + std::string(" test mine.json"), 254, "\"start\" is missing");
   ExpectNoTrace();

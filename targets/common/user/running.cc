@@ -6,7 +6,9 @@
 #include <string>
 
 #include "harness/base/words.h"
+#include "harness/run/record/left_data.h"
 #include "harness/run/sleep.h"
+#include "targets/common/access/unused_parts.h"
 #include "targets/common/http_client.h"
 #include "targets/common/running_store.h"
 #include "targets/common/store_socket.h"
@@ -27,12 +29,25 @@ bool MayPassLater(const ProbeAnswer& answer) {
          answer.kind == ProbeAnswer::kFailed;
 }
 
+/// What the URLs have, and the run does without. Throws UsageError if it must not.
+std::string IgnoredPartsOfUrls(const UserDescription& running, const TargetOptions& options) {
+  std::set<std::string> ignored;
+  for (const std::string& text : options.urls) {
+    const UnusedParts parts = PartsThatNothingGets(running, ParseStoreUrls(text)[0], options.empty);
+    parts.RequireNone(running.name);
+    ignored.insert(parts.ignored.begin(), parts.ignored.end());
+  }
+  if (ignored.empty()) return "";
+  return Join({ignored.begin(), ignored.end()}) + ", which " + running.name + " does not use";
+}
+
 class RunningDescribed : public RunningStore, public FactTeller, public ResponseKeeper {
  public:
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
       : RunningStore(options),
         description_(ForRunningStore(description, options.interface)),
         prefix_(options.scope + "_"),
+        ignored_(IgnoredPartsOfUrls(description_, options)),
         opened_(options.empty) {
     patience_ = 2 * kCheckTime;  // Each command has a shorter limit of its own.
   }
@@ -44,12 +59,13 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     if (!store_) return {};
     std::vector<std::string> warnings = store_->Warnings();
     warnings.insert(warnings.end(), left_out_.begin(), left_out_.end());
+    if (!ignored_.empty()) warnings.push_back("the run has ignored " + ignored_);
     if (const std::string shown = PasswordAsArgument(description_, urls_[0]); !shown.empty()) {
       warnings.push_back(shown + " as an argument, so `ps` shows the password to every user of " +
                          "this machine: pass it in \"environment\"");
     }
     if (opened_ && description_.cleanup.empty()) {
-      warnings.push_back(ScopeWords() + " stay in the store: the target file has no \"cleanup\"");
+      warnings.push_back(ScopeWords() + kStayWithoutCleanup);
     }
     return warnings;
   }
@@ -80,6 +96,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
       if (facts || !field.starts_with("facts")) fields[request.origin].insert('"' + field + '"');
     }
     std::vector<std::string> actions;
+    if (!ignored_.empty()) actions.push_back("ignore " + ignored_);
     for (const auto& [origin, names] : fields) {
       actions.push_back("send " + Join({names.begin(), names.end()}) + " to " + origin);
     }
@@ -199,7 +216,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   UserDescription description_;
-  const std::string prefix_;
+  const std::string prefix_, ignored_;
   std::vector<Placeholders> values_;
   std::unique_ptr<DescribedStore> store_;
   std::vector<std::string> left_out_;  // a warning for each probe that is not sent
@@ -225,7 +242,9 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
     return std::make_unique<RunningDescribed>(description, options);
   };
   info.why_not = [description](const TargetOptions& options) {
-    return WhyNotSafe(description, options.interface);
+    std::string why = WhyNotSafe(description, options.interface);
+    if (why.empty()) IgnoredPartsOfUrls(ForRunningStore(description, options.interface), options);
+    return why;
   };
   const UserDescription running = ForRunningStore(description, "");
   Command used = running.client;

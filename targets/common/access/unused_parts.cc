@@ -1,0 +1,133 @@
+// TLS and the place must reach the clients themselves. A login may also go to "setup", which often
+// trades it for a token.
+#include "targets/common/access/unused_parts.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "harness/base/text.h"
+#include "harness/base/words.h"
+#include "harness/run/logins/secrets.h"
+#include "targets/common/user/connected_file.h"
+#include "targets/common/user/requests/route.h"
+#include "targets/common/user/running.h"
+
+namespace cleave {
+namespace {
+
+/// Whether the URL's value of a placeholder reaches these texts, also through a variable or a file.
+bool GetsFromUrl(const UserDescription& file, Command texts, const std::string& name) {
+  for (const auto& [variable, value] : file.environment) texts.push_back(value);
+  for (const FileTemplate& each : file.files) {
+    if (!UsesPlaceholder(texts, each.placeholder)) continue;
+    texts.insert(texts.end(), each.lines.begin(), each.lines.end());
+  }
+  if (UsesPlaceholder(texts, "peers") || UsesPlaceholder(texts, "others")) {
+    texts.push_back(file.peer);
+  }
+  return UsesPlaceholder(texts, name) && std::ranges::count(ConnectPlaceholders(file), name) > 0;
+}
+
+/// What all requests of the clients take from the URL.
+struct ClientReach {
+  bool whole = true, tls = true, login = true, path = true;
+  bool encrypted = true;  // by the file's own schemes
+};
+
+ClientReach ReachOfClients(const UserDescription& file) {
+  if (file.table.empty()) {
+    return {GetsFromUrl(file, file.NeedsOfClients(), "url"), false, false, false, false};
+  }
+  ClientReach reach;
+  for (const TableFunction& function : file.table) {
+    for (const RequestForm& form : function.probe.requests()) {
+      const bool command = form.transport == Transport::kCommand;
+      if (command && GetsFromUrl(file, form.command, "url")) continue;
+      reach.whole = false;
+      reach.tls &= !command;
+      reach.login &= !command && form.transport != Transport::kLines;
+      reach.path &= form.transport == Transport::kHttp;
+      reach.encrypted &= form.encrypted;
+    }
+  }
+  return reach;
+}
+
+/// Most schemes only name the store. By custom, those with TLS add an "s" or a further word.
+bool MayAskForMore(const std::string& scheme, const std::string& store) {
+  static const RE2 kMore(R"(s$|[+_]|ssl|tls|secure)"), kPlain("redis|nats|postgres|ws");
+  return scheme != store && RE2::PartialMatch(scheme, kMore) && !RE2::FullMatch(scheme, kPlain);
+}
+
+}  // namespace
+
+std::optional<bool> TurnsTlsOn(const std::string& value) {
+  static const RE2 kOn("(?i)|1|true|yes|on|required?|verify[-_]?(full|ca|identity|peer)");
+  static const RE2 kOff("(?i)0|false|no|off|disabled?");
+  if (RE2::FullMatch(value, kOn)) return true;
+  if (RE2::FullMatch(value, kOff)) return false;
+  return std::nullopt;
+}
+
+void UnusedParts::AddParameter(const std::string& name, const std::string& value) {
+  static const RE2 kSwitch("(?i)(use)?[-_]?(ssl|tls)[-_]?(mode)?");
+  static const RE2 kRequest(
+      "(?i)ssl|tls|https|cert|secur|crypt|cipher|verif|trust|fingerprint|plaintext|key|^ca$|^sni$|"
+      "^ca[-_.]?(file|path|bundle)|server.?name|sasl|auth|user|login|cred|jaas|gss|kerberos|jwt|"
+      "mechanism|role|account|config|prefix|root|schema|space|v(irtual.?)?host|tenant|bucket|"
+      "database|path|mount|^(db|dbname|ns|dc|partition)$");
+  static const RE2 kValue(R"((?i)ssl|tls|https|[.](pem|crt|jks|p12)$)");
+  const bool off = RE2::FullMatch(name, kSwitch) && TurnsTlsOn(value) == false;
+  const bool asks =
+      IsSecretName(name) || RE2::PartialMatch(name, kRequest) || RE2::PartialMatch(value, kValue);
+  (asks && !off ? refused : ignored).push_back("?" + name + "=");
+}
+
+void UnusedParts::RequireNone(const std::string& store) const {
+  if (refused.empty()) return;
+  throw UsageError("--connect: " + store + " cannot honour " + Join(refused) + "\n  it accepts " +
+                   accepted);
+}
+
+UnusedParts PartsThatNothingGets(const UserDescription& file, const StoreUrl& url,
+                                 bool own_client) {
+  UnusedParts parts;
+  const ClientReach reach = ReachOfClients(file);
+  if (reach.whole || own_client) return parts;
+  Command all = file.NeedsOfClients();
+  all.insert(all.end(), file.setup.needs.begin(), file.setup.needs.end());
+  const auto gets = [&](const std::string& name) {
+    return GetsFromUrl(file, all, name) || GetsFromUrl(file, all, "url");
+  };
+  const std::optional<bool> encrypts = SchemeEncrypts(url.scheme);
+  const bool encrypted = reach.tls && encrypts.value_or(reach.encrypted);
+  const bool has_password = !(url.password + url.Parameter("password", "CLEAVE_PASSWORD")).empty();
+  const bool basic = reach.login && !url.user.empty() && has_password;
+  const bool password = basic || gets("password");
+
+  if (MayAskForMore(url.scheme, file.name) && !encrypted) {
+    parts.refused.push_back("the scheme " + url.scheme + "://");
+  }
+  if (!url.user.empty() && !basic && !gets("user")) parts.refused.emplace_back("the user");
+  if (!url.password.empty() && !password) parts.refused.emplace_back("the password");
+  if (has_password && !password) parts.ignored.emplace_back("CLEAVE_PASSWORD");
+  if (!url.path.empty() && !(reach.path && encrypts)) parts.refused.emplace_back("the path");
+  for (const auto& [name, value] : url.parameters) {
+    const bool tls_file =
+        name == "cacert" || name == "cert" || (name == "key" && url.parameters.contains("cert"));
+    if ((tls_file && encrypted) || (name == "password" && password)) continue;
+    parts.AddParameter(name, value);
+  }
+
+  parts.accepted = "HOST:PORT";
+  if (reach.login) parts.accepted += ", a user with a password";
+  if (!reach.login && gets("user")) parts.accepted += ", a user";
+  if (!reach.login && gets("password")) parts.accepted += ", a password";
+  if (reach.path) parts.accepted += ", a path after http:// or https://";
+  if (reach.tls) parts.accepted += ", and https://, grpcs:// or tls:// with ?cacert=&cert=&key=";
+  if (!reach.tls) parts.accepted += "\n  a client that gets {url} can take more";
+  return parts;
+}
+
+}  // namespace cleave
