@@ -7,18 +7,18 @@
 #include "checkers/words.h"
 #include "harness/base/json_at.h"
 #include "harness/history/convergence.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
 
 HistoryEnd::HistoryEnd(const History& history)
     : history_(history), marks_(MarksFinalReads(history)), phase_(FinalPhase(history)) {
-  for (const FaultEvent& event : history.faults()) {
+  for (const RunMark& event : history.course().Marks({kOverdueMark, kCaughtUpMark})) {
     if (event.position < phase_) continue;
-    if (history.FunctionName(event.function) == kOverdueMark) overdue_ = event.position;
-    if (history.FunctionName(event.function) != kCaughtUpMark || event.value == kNoValue) continue;
-    const Json mark = history.values().ToJson(event.value);
-    for (const Json& key : ListAt(mark, "keys")) caught_up_.insert(key);
+    if (event.name == kOverdueMark) overdue_ = event.position;
+    if (event.name != kCaughtUpMark) continue;
+    for (const Json& key : ListAt(event.value, "keys")) caught_up_.insert(key);
   }
 }
 

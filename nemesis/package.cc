@@ -431,4 +431,13 @@ int64_t NemesisInterval(int64_t time_limit, const std::vector<std::string>& faul
   return std::clamp<int64_t>(time_limit / intervals, kSecond / 10, 5 * kSecond);
 }
 
+std::vector<std::string> FaultsByName(const TestOptions& options) {
+  if (options.failovers > 0) return {};  // Any of its faults will do.
+  std::vector<std::string> faults = options.nemesis;
+  for (const std::string& fault : ExpandPackages(options.packages, options.nodes)) {
+    std::erase(faults, fault);
+  }
+  return faults;
+}
+
 }  // namespace cleave

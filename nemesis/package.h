@@ -10,6 +10,7 @@
 #include "harness/run/fault.h"
 #include "harness/run/generator.h"
 #include "harness/run/nodes/roles.h"
+#include "harness/run/record/test_record.h"
 
 namespace cleave {
 
@@ -77,5 +78,8 @@ GeneratorPtr OnlyWhile(std::function<bool()> may_start, GeneratorPtr nemesis);
 /// The interval for a run of `time_limit` nanoseconds, short enough that each fault starts and
 /// stops at least once, even one after the other: at most a fifth of the run, and 5 s.
 int64_t NemesisInterval(int64_t time_limit, const std::vector<std::string>& faults);
+
+/// Those of options.nemesis that are not there only because a package has them.
+std::vector<std::string> FaultsByName(const TestOptions& options);
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/faults/storm_steps.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -99,7 +100,7 @@ std::string FiguresOfRun(const ReportInput& input) {
                      Figure(Grouped(counts[2]), "info (unknown outcome)");
   const Clock clock(input.history);
   if (input.test && clock.has_times()) html += Figure(Duration(clock.end()), "duration");
-  const std::vector<FaultSpan> faults = FaultSpans(input.history);
+  const std::vector<FaultSpan>& faults = input.history.course().faults;
   if (input.test || !faults.empty()) {
     html += Figure(Grouped(faults.size()), faults.size() == 1 ? "fault" : "faults");
   }

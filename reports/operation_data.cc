@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/history/run_course.h"
 #include "reports/columns.h"
 #include "reports/drawing/histogram.h"
 #include "reports/facts.h"
@@ -53,7 +54,7 @@ std::string SelectionNote(const ReportInput& input, const Selection& selection, 
   std::string text = "This run is too long for one page. The timeline has " + Grouped(shown) +
                      " of its " + Grouped(all) + " operations: the first and the last";
   if (!AnomaliesOf(input.results).empty()) text += ", those around each explained anomaly";
-  if (!FaultSpans(input.history).empty()) {
+  if (!input.history.course().faults.empty()) {
     text += std::string(", and those around the start and the end of ") +
             (selection.every_fault ? "each fault" : "a sample of the faults");
   }

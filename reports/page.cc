@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "harness/base/write_file.h"
+#include "harness/history/run_course.h"
 #include "reports/banner.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
@@ -83,7 +84,7 @@ std::vector<std::string> SectionContents(const ReportInput& input, size_t bytes)
 }
 
 std::string UndrawnFaultsNote(const History& history, size_t most) {
-  const size_t faults = FaultSpans(history).size();
+  const size_t faults = history.course().faults.size();
   if (faults <= most) return "";
   return "<p class=\"note\">The timeline and the charts draw only " + Grouped(most) + " of " +
          Grouped(faults) + " faults.</p>";

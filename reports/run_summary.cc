@@ -8,6 +8,7 @@
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "harness/history/convergence.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/run_effort.h"
 #include "reports/facts.h"
@@ -15,21 +16,6 @@
 
 namespace cleave {
 namespace {
-
-constexpr std::pair<const char*, std::string RunSummary::*> kTextsOfSummary[] = {
-    {"headline", &RunSummary::headline},
-    {"tested", &RunSummary::tested},
-    {"load", &RunSummary::load},
-    {"caveat", &RunSummary::caveat},
-    {"consequence", &RunSummary::consequence},
-    {"example", &RunSummary::example}};
-
-constexpr std::pair<const char*, std::string KnownCause::*> kTextsOfCause[] = {
-    {"kind", &KnownCause::kind},
-    {"id", &KnownCause::id},
-    {"title", &KnownCause::title},
-    {"link", &KnownCause::link},
-    {"by_design", &KnownCause::by_design}};
 
 std::string AsSentence(const std::string& text) {
   return Uppercase(text.substr(0, 1)) + text.substr(std::min<size_t>(1, text.size())) + ".";
@@ -64,7 +50,7 @@ std::string WhatWasTested(const ReportInput& input, const StoredResults& results
 std::string LoadOfRun(const ReportInput& input) {
   constexpr size_t kMostKindsNamed = 6;
   std::map<std::string, size_t> counts;
-  for (const FaultSpan& fault : FaultSpans(input.history)) {
+  for (const FaultSpan& fault : input.history.course().faults) {
     if (!NeverStruck(fault) && fault.effective != false) ++counts[fault.fault];
   }
   std::vector<std::pair<std::string, size_t>> kinds(counts.begin(), counts.end());
@@ -211,11 +197,6 @@ void SummarizeViolation(const ReportInput& input, const StoredResults& results,
 
 }  // namespace
 
-std::string KnownCause::Words() const {
-  if (by_design.empty()) return "Looks like a known bug: " + title + ".";
-  return "By design (" + kind + "): " + title + ". " + by_design;
-}
-
 RunSummary Summarize(const ReportInput& input) {
   const StoredResults results(input.results);
   RunSummary summary;
@@ -245,36 +226,6 @@ RunSummary SummaryOfRun(const ReportInput& input) {
   return stored.is_object() ? SummaryFromJson(stored) : Summarize(input);
 }
 
-Json ToJson(const RunSummary& summary) {
-  Json json;
-  for (const auto& [key, text] : kTextsOfSummary) json[key] = summary.*text;
-  json["untried"] = summary.untried;
-  json["unchecked"] = summary.unchecked;
-  json["anomaly"] = summary.anomaly;
-  for (const KnownCause& one : summary.known) {
-    Json& stored = json["known"].emplace_back(Json{{"anomaly", one.anomaly}});
-    for (const auto& [key, text] : kTextsOfCause) stored[key] = one.*text;
-  }
-  return json;
-}
-
-RunSummary SummaryFromJson(const Json& json) {
-  RunSummary summary;
-  for (const auto& [key, text] : kTextsOfSummary) summary.*text = TextAt(json, key);
-  for (const Json& one : ListAt(json, "untried")) {
-    if (one.is_string()) summary.untried.push_back(one);
-  }
-  for (const Json& one : ListAt(json, "unchecked")) {
-    if (one.is_string()) summary.unchecked.push_back(one);
-  }
-  summary.anomaly = CountAt(json, "anomaly");
-  for (const Json& stored : ListAt(json, "known")) {
-    KnownCause& one = summary.known.emplace_back(KnownCause{CountAt(stored, "anomaly")});
-    for (const auto& [key, text] : kTextsOfCause) one.*text = TextAt(stored, key);
-  }
-  return summary;
-}
-
 std::vector<std::string> ChangedOptions(const TestOptions& options) {
   std::vector<std::string> words;
   for (const auto& [name, value] : options.target_flags) {
@@ -289,28 +240,6 @@ std::vector<std::string> ChangedOptions(const TestOptions& options) {
   if (std::ranges::count(options.command, "--consistency") > 0)
     words.insert(words.end(), {"--consistency", options.consistency});
   return words;
-}
-
-std::string CountOfFault(size_t count, const std::string& fault) {
-  static const std::map<std::string, std::pair<const char*, const char*>> kNouns = {
-      {"partition", {"partition", "partitions"}},
-      {"kill", {"kill", "kills"}},
-      {"pause", {"pause", "pauses"}},
-      {"shutdown", {"shutdown", "shutdowns"}},
-      {"storm", {"storm", "storms"}},
-      {"clock", {"clock fault", "clock faults"}},
-      {"power-loss", {"power loss", "power losses"}}};
-  const auto noun = kNouns.find(fault);
-  if (noun == kNouns.end()) return Grouped(count) + " × " + Shorten(fault, 40);
-  return count == 1 ? std::string("a ") + noun->second.first
-                    : Grouped(count) + " " + noun->second.second;
-}
-
-std::string JoinWithAnd(std::vector<std::string> parts) {
-  if (parts.size() < 2) return Join(parts);
-  const std::string last = parts.back();
-  parts.pop_back();
-  return Join(parts) + " and " + last;
 }
 
 }  // namespace cleave

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/history/run_course.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 
@@ -33,10 +34,11 @@ struct WindowCentre {
 std::map<FunctionId, std::vector<size_t>> NemesisCentres(const History& history) {
   std::map<FunctionId, std::vector<size_t>> centres;
   const auto operations = history.operations();
-  size_t next = 0;
-  for (const FaultEvent& event : history.faults()) {
-    while (next < operations.size() && operations[next].call < event.position) ++next;
-    centres[event.function].push_back(next);
+  for (const auto& [function, moments] : history.course().moments) {
+    for (const FaultMoment& event : moments) {
+      const auto next = std::ranges::lower_bound(operations, event.position, {}, &Operation::call);
+      centres[function].push_back(next - operations.begin());
+    }
   }
   return centres;
 }
@@ -78,14 +80,16 @@ Selection SelectWindows(const History& history, const std::vector<WindowCentre>&
                         size_t most) {
   const size_t operations = history.operations().size();
   const auto by_function = NemesisCentres(history);
-  for (size_t each = history.faults().size();; each /= 2) {
+  size_t all = 0;
+  for (const auto& [function, events] : by_function) all += events.size();
+  for (size_t each = all;; each /= 2) {
     std::vector<WindowCentre> centres = fixed;
     for (const auto& [function, events] : by_function) {
       for (const size_t at : EvenSample(events, each)) centres.push_back({at});
     }
     const size_t radius = LargestRadius(centres, operations, most);
     if (radius < kLeastRadius && each > 0) continue;
-    const bool every_fault = centres.size() == fixed.size() + history.faults().size();
+    const bool every_fault = centres.size() == fixed.size() + all;
     return {WindowsAround(centres, radius, operations), {}, every_fault};
   }
 }

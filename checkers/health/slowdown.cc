@@ -7,7 +7,7 @@
 #include "checkers/health/health.h"
 #include "checkers/run/service_times.h"
 #include "harness/base/percentile.h"
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -25,7 +25,7 @@ struct FaultedTime {
 /// The times in which any fault was in force, in order.
 std::vector<FaultedTime> FaultedTimes(const History& history) {
   std::vector<FaultedTime> times;
-  for (const FaultSpan& span : FaultSpans(history)) {
+  for (const FaultSpan& span : history.course().faults) {
     if (span.refused || span.asked.time == kNoTime) continue;
     const int64_t end = span.healed.time == kNoTime ? kNotInTheRun : span.healed.time;
     if (times.empty() || times.back().end < span.asked.time)

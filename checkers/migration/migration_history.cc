@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/function_named.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -49,10 +50,9 @@ void MigrationHistory::FollowProcedure() {
   bool clients = false;
   bool ended = false;
   std::string failed_step, failure;
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& f = history.FunctionName(event.function);
-    if (f != "begin-step" && f != "end-step" && f != "clients") continue;
-    const Json value = history.values().ToJson(event.value);
+  for (const RunMark& event : history.course().Marks({"begin-step", "end-step", "clients"})) {
+    const std::string& f = event.name;
+    const Json& value = event.value;
     const std::string step = TextIn(value, "step");
     if (f == "begin-step") {
       if (began == nullptr) began = &event;

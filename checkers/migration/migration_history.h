@@ -7,6 +7,7 @@
 
 #include "checkers/migration/steps.h"
 #include "checkers/no_index.h"
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
 
 namespace cleave {
@@ -35,8 +36,8 @@ struct MigrationHistory {
   std::vector<uint32_t> watches;       // those that show the destination, in call order
 
   /// The first step of the procedure while clients write; null if there is none.
-  const FaultEvent* began = nullptr;
-  const FaultEvent* moved = nullptr;  // clients went on at the destination; null if they never did
+  const FaultMoment* began = nullptr;
+  const FaultMoment* moved = nullptr;  // clients went on at the destination; null if they never did
   /// The return of the last acknowledged write before the clients moved.
   Position last_before_move = 0;
   /// An application writes to both stores at once, so the clients never move.

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -14,18 +14,14 @@ namespace {
 std::vector<std::pair<Position, Position>> TimesOfWrongClocks(const History& history) {
   std::vector<std::pair<Position, Position>> times;
   const Json::json_pointer mark("/evidence/clocks");
-  for (const FaultSpan& span : FaultSpans(history)) {
+  for (const FaultSpan& span : history.course().faults) {
     const bool marked = span.injected.contains(mark) && span.injected[mark] == true;
     if (marked || (span.fault == "clock" && !span.action)) {
       times.emplace_back(span.asked.position, span.last());
     }
   }
-  for (const FaultEvent& fault : history.faults()) {
-    const std::string& f = history.FunctionName(fault.function);
-    if (f != "bump-clock" && f != "strobe-clock" && f != "scramble-clock") continue;
-    times.emplace_back(fault.position, kNever);
-    break;
-  }
+  const auto of_jepsen = history.course().Marks({"bump-clock", "strobe-clock", "scramble-clock"});
+  if (!of_jepsen.empty()) times.emplace_back(of_jepsen.front().get().position, kNever);
   return times;
 }
 

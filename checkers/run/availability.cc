@@ -9,7 +9,7 @@
 #include "checkers/run/service_times.h"
 #include "checkers/run/write_times.h"
 #include "checkers/words.h"
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -68,12 +68,10 @@ std::string Reason(const std::vector<FaultSpan>& spans, const ServiceTimes& all,
 /// store that never comes back is also down while the run waits for it. `last` is the time of the
 /// clients' last event.
 int64_t EndOfAsking(const History& history, const ServiceTimes& all, int64_t begin, int64_t last) {
-  const int64_t stopped = ClientsStopped(history);
+  const int64_t stopped = history.course().phases.clients_stopped;
   if (stopped == kNoTime) return last;
   int64_t dead = history.times().back().call > stopped ? last : kNoTime;  // final reads
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) == "server-exit") dead = std::max(dead, event.time);
-  }
+  for (const RecordedExit& exit : history.course().exits) dead = std::max(dead, exit.time);
   const bool for_good = dead > stopped && all.FirstAnswerSince(stopped) == kNotInTheRun;
   return std::max(begin, for_good ? dead : std::min(stopped, last));
 }
@@ -92,7 +90,7 @@ bool OnlyLeadersAnswer(const History& history, const std::vector<ServiceTimes>& 
     return node.ServedBefore(spans[0].asked.time);
   };
   return !spans.empty() && std::count_if(nodes.begin() + 1, nodes.end(), served) == 1 &&
-         Leaders(history).named().size() > 1;
+         history.course().leaders.named().size() > 1;
 }
 
 /// When every node that had served before the fault had served again.
@@ -233,9 +231,10 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
     return result;
   }
   for (ServiceTimes& node : nodes) node.Sort();
-  begin = std::clamp(ClientsStarted(history), begin, end);  // Until then the store was not asked.
+  begin = std::clamp(history.course().phases.clients_started, begin,
+                     end);  // Until then the store was not asked.
   end = EndOfAsking(history, nodes[0], begin, end);
-  const std::vector<FaultSpan> spans = FaultSpans(history);
+  const std::vector<FaultSpan>& spans = history.course().faults;
   const size_t awaited = OnlyLeadersAnswer(history, nodes, spans) ? 1 : nodes.size();
   const std::vector<Strike> strikes = Strikes(spans, std::span(nodes).first(awaited), end);
   Json faults = Json::array();

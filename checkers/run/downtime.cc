@@ -6,6 +6,7 @@
 #include <map>
 
 #include "checkers/run/service_times.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -19,23 +20,19 @@ constexpr int64_t kHarmlessDowntimeOfOneFault = 250;
 constexpr double kMostDowntime = 0.9;
 
 /// A migration stops its clients on purpose.
-bool MovesClients(const History& history) {
-  return std::ranges::any_of(history.faults(), [&](const FaultEvent& event) {
-    return history.FunctionName(event.function) == "clients";
-  });
-}
+bool MovesClients(const History& history) { return !history.course().Marks({"clients"}).empty(); }
 
 }  // namespace
 
 std::string HardlyServed(const History& history, size_t faults) {
-  const int64_t stopped = ClientsStopped(history);
+  const int64_t stopped = history.course().phases.clients_stopped;
   if (stopped == kNoTime || MovesClients(history)) return "";
   struct Tick {
     bool answer = false, error = false;
   };
   std::map<int64_t, Tick> ticks;
   const int64_t end = stopped / kDowntimeTick;
-  const int64_t started = std::min(ClientsStarted(history), stopped);
+  const int64_t started = std::min(history.course().phases.clients_started, stopped);
   int64_t begin = end;
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const Times& t = history.times()[i];

@@ -9,6 +9,7 @@
 #include "checkers/run/key_outages.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/run_course.h"
 #include "harness/history/store_shape.h"
 
 namespace cleave {
@@ -187,56 +188,6 @@ void AddTwoLeaders(const History& history, std::vector<Failover>* all) {
 
 }  // namespace
 
-Leaders::Leaders(const History& history) {
-  const RecordedShape shapes(history);
-  for (const auto& [time, group, source] : shapes.changes()) {
-    if (source != StoreShape::kDeclared) continue;
-    recorded_ = true;
-    if (!group.leader.empty() && !group.guessed) Add({time, group.leader, group.name});
-  }
-  const bool of_groups = recorded_;
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& name = history.FunctionName(event.function);
-    if ((name != "leader" && name != "rejoined") || event.time == kNoTime) continue;
-    recorded_ = true;
-    const Json value = history.values().ToJson(event.value);
-    if (!value.contains("node") || !value.at("node").is_string()) continue;
-    const std::string node = value.at("node");
-    if (name == "rejoined") {
-      rejoined_.push_back({event.time, node});
-    } else if (!of_groups) {
-      Add({event.time, node});
-    }
-  }
-}
-
-void Leaders::Add(Change change) {
-  std::vector<Change>& own = groups_[change.group];
-  if (!own.empty() && own.back().node == change.node) return;
-  own.push_back(change);
-  named_.push_back(std::move(change));
-}
-
-std::string Leaders::At(int64_t time, const std::string& group) const {
-  const auto own = groups_.find(grouped() ? group : "");
-  if (own == groups_.end()) return "";
-  const auto next = std::ranges::upper_bound(own->second, time, {}, &Change::time);
-  return next == own->second.begin() ? "" : (next - 1)->node;
-}
-
-bool Leaders::Led(const std::string& node, int64_t time) const {
-  return std::ranges::any_of(groups_, [&](const auto& one) { return At(time, one.first) == node; });
-}
-
-std::optional<int64_t> Leaders::Rejoined(const std::string& node, int64_t from,
-                                         int64_t until) const {
-  auto each = std::ranges::lower_bound(rejoined_, from, {}, &Change::time);
-  for (; each != rejoined_.end() && each->time < until; ++each) {
-    if (each->node == node) return each->time;
-  }
-  return std::nullopt;
-}
-
 size_t FailoverAt(const std::vector<Failover>& all, int64_t time) {
   const auto next = std::ranges::upper_bound(all, time, {}, &Failover::begin);
   return std::max<size_t>(1, next - all.begin()) - 1;
@@ -244,7 +195,7 @@ size_t FailoverAt(const std::vector<Failover>& all, int64_t time) {
 
 std::vector<Failover> FindFailovers(const History& history, const Leaders& leaders,
                                     bool nothing_lost) {
-  std::vector<FaultSpan> spans = FaultSpans(history);
+  std::vector<FaultSpan> spans = history.course().faults;
   std::erase_if(spans, [](const FaultSpan& span) {
     return span.asked.time == kNoTime || (span.refused && !span.parameters.contains("cause"));
   });

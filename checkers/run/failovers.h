@@ -9,6 +9,7 @@
 
 #include "checkers/run/write_times.h"
 #include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 
@@ -36,36 +37,6 @@ struct Failover {
   int64_t first_lost = 0, last_lost = 0;    // when these were acknowledged
   std::optional<int64_t> two_leaders = {};  // for how long both acknowledged writes
   std::optional<int64_t> back = {};         // from the healing until the old leader followed
-};
-
-/// The "leader" events of a history, or the leaders that the store has named for its groups.
-class Leaders {
- public:
-  explicit Leaders(const History& history);
-
-  struct Change {
-    int64_t time;
-    std::string node;
-    std::string group = {};
-  };
-  /// The first leader of each group, and then each one that differs from the one before it.
-  const std::vector<Change>& named() const { return named_; }
-  size_t changes() const { return named_.size() - groups_.size(); }
-  bool grouped() const { return !groups_.empty() && !groups_.contains(""); }
-  /// False for the runs of versions that did not ask.
-  bool recorded() const { return recorded_; }
-  /// "" if none was named yet.
-  std::string At(int64_t time, const std::string& group = "") const;
-  /// Whether the node was the leader of some group.
-  bool Led(const std::string& node, int64_t time) const;
-  std::optional<int64_t> Rejoined(const std::string& node, int64_t from, int64_t until) const;
-
- private:
-  void Add(Change change);
-
-  std::vector<Change> named_, rejoined_;
-  std::map<std::string, std::vector<Change>> groups_;  // the same as `named_`, by group
-  bool recorded_ = false;
 };
 
 /// The index of the failover during which this time lies; 0 for an earlier time.

@@ -6,6 +6,7 @@
 #include "checkers/run/run_checkers.h"
 #include "harness/base/random.h"
 #include "harness/history/notation.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -90,7 +91,7 @@ TEST(Failovers, RandomRunsHaveTheCostsThatTheyWereMadeWith) {
       wanted.push_back(CostOfFailover(PlayFailover(from, nodes[0], random, &script), 1));
     }
     const History history = script.End(nodes[0]);
-    for (const Failover& failover : FindFailovers(history, Leaders(history), false)) {
+    for (const Failover& failover : FindFailovers(history, history.course().leaders, false)) {
       found.push_back(CostOfFailover(failover, 1'000'000));
     }
     ASSERT_EQ(found, wanted) << script.text;
@@ -113,7 +114,7 @@ TEST(Failovers, AMoveIsNotTheCauseBecauseTheLeaderTookItsCall) {
   script.Fault("info", "leader", {{"node", "n2"}});
   const History history = script.End("n2");
   std::vector<std::string> causes;
-  for (const Failover& failover : FindFailovers(history, Leaders(history), false)) {
+  for (const Failover& failover : FindFailovers(history, history.course().leaders, false)) {
     if (!failover.to.empty()) causes.push_back(failover.cause);
   }
   EXPECT_EQ(causes, std::vector<std::string>{"promote"});
@@ -133,7 +134,7 @@ TEST(Failovers, WritesWithoutANodeDoNotRuleOutTwoLeaders) {
   add();
   for (const char* type : {"invoke", "info"}) script.Fault(type, "stop-pause", old);
   const History history = script.End("n2");
-  const std::vector<Failover> all = FindFailovers(history, Leaders(history), true);
+  const std::vector<Failover> all = FindFailovers(history, history.course().leaders, true);
   ASSERT_EQ(all.size(), 1U);
   EXPECT_EQ(all[0].to, "n2");
   EXPECT_FALSE(all[0].two_leaders.has_value());
@@ -151,7 +152,7 @@ TEST(Failovers, CountTheSendsThatALogHasLost) {
   for (const char* phase : {"heal", "final"}) script.Fault("info", "phase", {{"phase", phase}});
   const History history =
       ParseNotation(script.text + "p0: k.poll(0)=[[0,1]] | p0: k.poll(1)=[[1,4],[2,5]]");
-  const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+  const std::vector<Failover> all = FindFailovers(history, history.course().leaders, false);
   ASSERT_EQ(all.size(), 1U);
   EXPECT_EQ(all[0].lost, 2U);
 }
@@ -193,7 +194,7 @@ TEST(Failovers, ForwardedWritesAreLostByTheFailoverThatFollowsThem) {
       wanted.push_back(1);
     }
     const History history = script.End("n1");
-    const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+    const std::vector<Failover> all = FindFailovers(history, history.course().leaders, false);
     for (const Failover& failover : all) found.push_back(failover.lost.value_or(-1));
     ASSERT_EQ(found, wanted) << script.text;
     ASSERT_EQ(all.back().unexplained, drops_later) << script.text;
@@ -226,7 +227,7 @@ TEST(Failovers, AWriteThatWasGoneBeforeTheFaultIsNotLostByTheFailover) {
     script.text += "p0@n1: r=" + DumpJson(script.kept) + "\n";
     Replace("n1", "n2", &script);
     const History history = script.End("n2");
-    const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+    const std::vector<Failover> all = FindFailovers(history, history.course().leaders, false);
     EXPECT_EQ(all.at(0).lost, stale ? 1U : 0U);
     EXPECT_EQ(all.back().unexplained, !stale);
   }
@@ -238,7 +239,7 @@ TEST(Failovers, AWriteThatTheNewLeaderHadIsLostByALaterFailover) {
   script.text += "p0@n2: r=[21]\n";
   Replace("n2", "n3", &script);
   const History history = script.End("n3");
-  const std::vector<Failover> all = FindFailovers(history, Leaders(history), false);
+  const std::vector<Failover> all = FindFailovers(history, history.course().leaders, false);
   EXPECT_EQ(all.at(0).lost, 0U);
   EXPECT_EQ(all.at(1).lost, 1U);
 }
@@ -250,7 +251,7 @@ TEST(Failovers, LossesAreUnknownIfTheFinalReadsDisagree) {
   script.Fault("info", "phase", {{"phase", "final"}});
   const History history =
       ParseNotation(script.text + "p0@n1: r=[21]\np0@n2: r=" + DumpJson(script.kept));
-  EXPECT_EQ(FindFailovers(history, Leaders(history), false).at(0).lost, std::nullopt);
+  EXPECT_EQ(FindFailovers(history, history.course().leaders, false).at(0).lost, std::nullopt);
 }
 
 TEST(Failovers, ALeaderThatIsSeenDuringTheNextFaultHasNoFigures) {
@@ -269,7 +270,7 @@ TEST(Failovers, ALeaderThatIsSeenDuringTheNextFaultHasNoFigures) {
     script.Fault("info", "leader", {{"node", "n2"}});
     script.Add(20, "n2");
     const History history = script.End("n2");
-    const Failover last = FindFailovers(history, Leaders(history), true).back();
+    const Failover last = FindFailovers(history, history.course().leaders, true).back();
     EXPECT_EQ(last.to, "n2");
     EXPECT_EQ(last.isolated, !first_disturbs);
   }
@@ -285,7 +286,7 @@ TEST(Failovers, ReadsDoNotHideAnOutageOfWrites) {
     script.text += "p0@n1: r=[]\n";
   }
   const History history = script.End("n1");
-  const Failover only = FindFailovers(history, Leaders(history), true).at(0);
+  const Failover only = FindFailovers(history, history.course().leaders, true).at(0);
   EXPECT_EQ(only.writes.length, 53'001'000'000);
   EXPECT_TRUE(only.writes.unfinished);
   EXPECT_EQ(only.reads.length, 1'001'000'000);
@@ -310,7 +311,7 @@ TEST(Failovers, ACrashAfterTheElectionIsNotItsCause) {
     script.Fault("info", "leader", {{"node", "n2"}});
     script.Add(20, "n2");
     const History history = script.End("n2");
-    const Failover only = FindFailovers(history, Leaders(history), true).at(0);
+    const Failover only = FindFailovers(history, history.course().leaders, true).at(0);
     EXPECT_EQ(only.cause, elected_first ? "isolation, then crash" : "crash + lag");
     EXPECT_EQ(only.writes.begin, last * 1'000'000);
   }
@@ -330,7 +331,7 @@ TEST(Failovers, AnOutageAfterTheHealingIsToldFromTheElection) {
   script.Wait(1600);
   script.Add(20, "n2");
   const History history = script.End("n2");
-  const Failover only = FindFailovers(history, Leaders(history), true).at(0);
+  const Failover only = FindFailovers(history, history.course().leaders, true).at(0);
   EXPECT_EQ(only.before_healing, 604'000'000);
   EXPECT_EQ(only.writes.length, 1'602'000'000);
 }

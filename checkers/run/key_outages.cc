@@ -5,7 +5,7 @@
 #include <unordered_map>
 
 #include "checkers/run/service_times.h"
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -52,12 +52,12 @@ class KeyOutageSearch {
  public:
   KeyOutageSearch(const History& history, bool only_writes)
       : served_by_(history.node_names().size()) {
-    for (const FaultSpan& span : FaultSpans(history)) {
+    for (const FaultSpan& span : history.course().faults) {
       if (span.healed && !span.action) healings_.push_back(span.healed.time);
     }
     std::ranges::sort(healings_);
     const auto ops = history.operations();
-    const int64_t heal = EndOfMainPhase(history);
+    const int64_t heal = history.course().phases.end_of_main();
     const auto in_main_phase = [&](size_t i) {
       const Times& times = history.times()[i];
       return times.call != kNoTime && times.ret != kNoTime && times.call <= heal;
@@ -65,14 +65,14 @@ class KeyOutageSearch {
     for (size_t i = 0; i < ops.size(); ++i) {
       if (!in_main_phase(i)) continue;
       last_call_ = std::max(last_call_, history.times()[i].call);
-      if (IsAnswer(ops[i]) || !FoundStoreAway(history, i)) continue;
+      if (ServiceOf(history, i) != Service::kAway) continue;
       const FailedRequest failed = {history.times()[i], history.nodes()[i]};
       ForEachKeyOf(history, ops[i], [&](ValueId key) { keys_[key].failed.push_back(failed); });
     }
     const WriteFilter writes(history);
     for (size_t i = 0; i < ops.size() && !keys_.empty(); ++i) {
-      const bool ok = only_writes ? writes.Acknowledged(ops[i]) : IsAnswer(ops[i]);
-      if (!in_main_phase(i) || !(ok || FoundLockHeld(history, i))) continue;
+      const bool ok = only_writes ? writes.Served(i) : WasServed(history, i);
+      if (!in_main_phase(i) || !ok) continue;
       const int64_t ret = history.times()[i].ret;
       served_by_[history.nodes()[i]].push_back(ret);
       ForEachKeyOf(history, ops[i], [&](ValueId key) {

@@ -8,6 +8,7 @@
 #include "checkers/run/failovers.h"
 #include "checkers/run/run_checkers.h"
 #include "harness/history/notation.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -30,7 +31,7 @@ History RunWithKill(const std::function<std::string(int tick, bool active)>& ste
 std::string EndOfRequest(bool down) { return down ? " fail timeout" : " ok"; }
 
 int64_t SecondsOfLongestOutage(const History& history) {
-  const Outage outage = FindFailovers(history, Leaders(history), true).at(0).writes;
+  const Outage outage = FindFailovers(history, history.course().leaders, true).at(0).writes;
   return (outage.length + kSecondOfRun / 2) / kSecondOfRun;
 }
 
@@ -84,7 +85,7 @@ TEST(KeyOutages, EachGroupHasItsOwnFailovers) {
     const std::string events = tick == 0 ? leads("g1", "n1") + leads("g2", "n4") : "";
     return (tick == 20 ? leads("g2", "n5") : events) + "p0@n1: a.w1 ok";
   });
-  const Leaders leaders(history);
+  const Leaders& leaders = history.course().leaders;
   EXPECT_EQ(leaders.changes(), 1U);
   const Failover only = FindFailovers(history, leaders, true).at(0);
   EXPECT_EQ(only.group + only.from + only.to, "g2n4n5");

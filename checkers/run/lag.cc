@@ -4,7 +4,7 @@
 
 #include "checkers/run/lag_looks.h"
 #include "checkers/run/run_checkers.h"
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -72,7 +72,7 @@ std::string LagWords(const LagBounds& lag, int64_t least = 0) {
 CheckResult MeasureLag(const History& history, std::string_view type, int64_t limit) {
   std::vector<LagLook> looks = FindLagLooks(history, type);
   std::vector<LagOfFault> faults = {{"", INT64_MIN, 0, 0}};  // The first stands for none.
-  for (const FaultSpan& span : FaultSpans(history)) {
+  for (const FaultSpan& span : history.course().faults) {
     const int64_t end = std::max(faults.back().healed, span.healed ? span.healed.time : INT64_MAX);
     if (!span.refused) faults.push_back({span.fault, span.asked.time, end, end});
   }

@@ -9,59 +9,7 @@ namespace {
 
 constexpr int64_t kNoticeableSilence = 100'000'000;
 
-/// The first word of the operation's error; "" if it has none.
-std::string_view SymbolOfFailure(const History& history, size_t operation) {
-  const ValueTable& values = history.values();
-  ValueId error = history.errors()[operation];
-  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
-  if (error == kNoValue || values.kind(error) != ValueKind::kString) return "";
-  return values.AsText(error);
-}
-
 }  // namespace
-
-bool FoundStoreAway(const History& history, size_t operation) {
-  constexpr std::string_view kAway[] = {
-      "timeout", "connection-closed",      "connection-refused", "unreachable", "crash",
-      "error",   "temporarily-unavailable"};
-  const Outcome outcome = history.operations()[operation].outcome;
-  if (outcome != Outcome::kFail) return outcome == Outcome::kInfo;
-  return std::ranges::count(kAway, SymbolOfFailure(history, operation)) > 0;
-}
-
-bool FoundLockHeld(const History& history, size_t operation) {
-  const Operation& op = history.operations()[operation];
-  if (op.function != kAcquire || op.outcome != Outcome::kFail) return false;
-  const std::string_view symbol = SymbolOfFailure(history, operation);
-  return symbol == "conflict" || symbol == "key-already-exists" || symbol == "mismatch";
-}
-
-bool WasServed(const History& history, size_t operation) {
-  return IsAnswer(history.operations()[operation]) || FoundLockHeld(history, operation);
-}
-
-int64_t ClientsStarted(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) == "clients-started") return event.time;
-  }
-  return kNoTime;
-}
-
-int64_t ClientsStopped(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase") continue;
-    const Json value = history.values().ToJson(event.value);
-    if (!value.is_object() || !value.contains("clients-stopped-ms")) continue;
-    const Json& stopped = value.at("clients-stopped-ms");
-    if (stopped.is_number()) return static_cast<int64_t>(stopped.get<double>() * 1e6);
-  }
-  return kNoTime;
-}
-
-bool IsAnswer(const Operation& op) {
-  return op.outcome == Outcome::kOk ||
-         (op.outcome == Outcome::kFail && (op.mismatch || op.has_observed));
-}
 
 void ServiceTimes::Add(size_t operation) {
   const Times& times = history_->times()[operation];
@@ -141,7 +89,7 @@ double ServiceTimes::ServedShare(int64_t from, int64_t until) const {
     const uint16_t node = history_->nodes()[i];
     if (call < from || call > until || (node_ != 0 && node != node_)) continue;
     asked.insert(node);
-    if (!FoundStoreAway(*history_, i)) continue;
+    if (ServiceOf(*history_, i) != Service::kAway) continue;
     for (const int64_t time : {call, ret == kNoTime ? until : std::min(ret, until)}) {
       const auto next = std::ranges::upper_bound(silences, time, {}, &Silence::begin);
       if (next == silences.begin() || time > (next - 1)->begin + (next - 1)->length) continue;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/history/history.h"
+#include "harness/history/service.h"
 
 namespace cleave {
 
@@ -14,23 +15,6 @@ inline constexpr int64_t kNotInTheRun = INT64_MAX;
 struct Silence {
   int64_t begin = 0, length = 0;
 };
-
-/// Whether an operation was answered. A failed one that tells what the state was (mismatch,
-/// observed) is, because the store knew it.
-bool IsAnswer(const Operation& op);
-
-/// A store that refuses an operation for a reason in its data, such as a conflict, is not away.
-bool FoundStoreAway(const History& history, size_t operation);
-
-/// Whether the store refused to give a lock that somebody holds. It then serves as it should.
-bool FoundLockHeld(const History& history, size_t operation);
-/// IsAnswer, or FoundLockHeld.
-bool WasServed(const History& history, size_t operation);
-
-/// When the first client program could read a request; kNoTime if the history does not say it.
-int64_t ClientsStarted(const History& history);
-/// When the clients of the main phase stopped calling; kNoTime if the history does not say it.
-int64_t ClientsStopped(const History& history);
 
 /// The completions of one node, or of all. Call Sort when all are added, and before anything else.
 /// It keeps 8 bytes for each, and looks the rest up in the history, because runs can be long.

@@ -12,8 +12,8 @@
 #include "checkers/run/service_times.h"
 #include "checkers/run/write_times.h"
 #include "harness/base/words.h"
-#include "harness/history/faults/fault_spans.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/run_course.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -248,7 +248,7 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
   if (!unread.empty()) missing.push_back(unread);
   if (!own_functions && NothingRead(history, functions)) missing.push_back("nothing was ever read");
   if (std::string silent = SilentMvccWatches(history); !silent.empty()) missing.push_back(silent);
-  const std::vector<FaultSpan> spans = FaultSpans(history);
+  const std::vector<FaultSpan>& spans = history.course().faults;
   const std::string down = HardlyServed(history, spans.size());
   if (ok > 0 && !down.empty()) missing.push_back(down + QuoteCommonestError(history));
   // One fault of a package is enough, but each that was named must take effect.

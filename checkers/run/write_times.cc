@@ -6,6 +6,7 @@
 #include "checkers/run/key_accesses.h"
 #include "checkers/run/service_times.h"
 #include "harness/base/json_at.h"
+#include "harness/history/run_course.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -30,24 +31,14 @@ bool WriteFilter::Acknowledged(const Operation& op) const {
   return values.IsList(op.input) && std::ranges::any_of(values.Elements(op.input), writes);
 }
 
-int64_t EndOfMainPhase(const History& history) {
-  int64_t heal = INT64_MAX;
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase" || event.time == kNoTime) continue;
-    if (TextAt(history.values().ToJson(event.value), "phase") == "heal") heal = event.time;
-  }
-  return heal;
+bool WriteFilter::Served(size_t operation) const {
+  return Acknowledged(history_.operations()[operation]) ||
+         ServiceOf(history_, operation) == Service::kLockHeld;
 }
 
 OkTimes::OkTimes(const History& history, bool only_writes) {
-  const int64_t heal = EndOfMainPhase(history);
-  int64_t stopped = INT64_MAX;
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase" || event.time == kNoTime) continue;
-    const Json value = history.values().ToJson(event.value);
-    const Json& ms = At(value, "clients-stopped-ms");
-    if (ms.is_number()) stopped = static_cast<int64_t>(ms.get<double>() * 1e6);
-  }
+  const int64_t heal = history.course().phases.end_of_main();
+  const int64_t stopped = history.course().phases.clients_stopped;
   const WriteFilter writes(history);
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const Operation& op = history.operations()[i];
@@ -55,15 +46,14 @@ OkTimes::OkTimes(const History& history, bool only_writes) {
     if (call == kNoTime || call > heal) continue;
     begin_ = std::min(begin_, call);
     end_ = std::max({end_, call, ret});
-    if (ret != kNoTime && FoundLockHeld(history, i)) times_.push_back(ret);
-    if (ret == kNoTime || op.outcome != Outcome::kOk) continue;
-    if (!only_writes || writes.Acknowledged(op)) times_.push_back(ret);
+    const bool ok = writes.Served(i) || (!only_writes && op.outcome == Outcome::kOk);
+    if (ok && ret != kNoTime) times_.push_back(ret);
   }
-  begin_ = std::max(begin_, std::min(ClientsStarted(history), end_));
+  begin_ = std::max(begin_, std::min(history.course().phases.clients_started, end_));
   std::sort(times_.begin(), times_.end());
   // If the store still served when the clients stopped, the wait for a straggler is no outage.
   constexpr int64_t kJustBefore = 100'000'000;
-  if (!times_.empty() && times_.back() + kJustBefore >= stopped) {
+  if (stopped != kNoTime && !times_.empty() && times_.back() + kJustBefore >= stopped) {
     end_ = std::min(end_, std::max(stopped, times_.back()));
   }
 }

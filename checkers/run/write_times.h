@@ -14,6 +14,9 @@ class WriteFilter {
  public:
   explicit WriteFilter(const History& history);
   bool Acknowledged(const Operation& op) const;
+  /// Whether the operation shows a store that takes writes. While a lock is held, it cannot show
+  /// more than a refusal. But a replica without a quorum can refuse a cas.
+  bool Served(size_t operation) const;
 
  private:
   enum class Kind : uint8_t { kReads, kWrites, kDepends };
@@ -27,9 +30,6 @@ struct Outage {
   int64_t begin = 0;
   std::string key = {};  // if only some keys were down, the first of them
 };
-
-/// When the healing of the faults began; INT64_MAX if the history does not say it.
-int64_t EndOfMainPhase(const History& history);
 
 /// The completions of the ok operations of the main phase, and of the refusals of held locks.
 class OkTimes {

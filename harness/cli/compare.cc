@@ -7,7 +7,7 @@
 #include "harness/base/write_file.h"
 #include "harness/cli/check/check_paths.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/judge/judge.h"
+#include "harness/controller/results/run_results.h"
 #include "harness/controller/screen/fit_verdict.h"
 #include "harness/run/record/run_directory.h"
 #include "reports/comparison/comparison.h"
@@ -35,7 +35,7 @@ Json ResultsOf(const fs::path& directory) {
   std::cerr << "cleave: note: " << directory.string()
             << " has no figures yet, so it is judged now; `cleave check` would keep them\n";
   const RecordedRun run = ReadRun(directory);
-  return ResultsJson(Judge(run, JudgesOf(run)), run.history);
+  return ResultsJson(JudgeAndSummarize(run, JudgesOf(run)), run.history);
 }
 
 /// Reads each run once, even if it is named twice, for example by a link to the latest.

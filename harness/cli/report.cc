@@ -4,9 +4,9 @@
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/judge/judge.h"
-#include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/results/run_results.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/verdict/judge_failovers.h"
 
 namespace cleave {
 namespace {
@@ -21,7 +21,7 @@ int Report(const std::string& directory) {
   // A run that crashed was never judged. One of another tool may suggest no model to judge it by.
   const std::vector<std::string> problems =
       results.is_null() && !CheckersOf(run).empty()
-          ? WriteResults(run, Judge(run, JudgesOf(run)))
+          ? WriteResults(run, JudgeAndSummarize(run, JudgesOf(run)))
           : WriteReports(run, WithFailoverTable(run, results));
   for (const std::string& problem : problems) std::cerr << "cleave: " << problem << "\n";
   if (!problems.empty()) return 255;

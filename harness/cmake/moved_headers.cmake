@@ -175,3 +175,12 @@ foreach(path
   harness/run/interim_verdict reports/story)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/moved/${path}.h CONTENT "")
 endforeach()
+cleave_moved_headers(harness/controller/judge harness/verdict crash_name doubt excused_exits
+  failover_record judge_failovers judge_groups judge_repair judge_responses judge_run judge_steps
+  judge_storm keys_on_disks last_write needs other_keys position_check rule_check run_checks
+  story_sources story_steps term_check unacknowledged_writes untried write_fate write_story)
+cleave_moved_headers(harness/controller/guess harness/verdict/guess doubt_guess guess_model
+  read_independent)
+cleave_joined_headers(harness/controller/results/run_results.h harness/controller/judge/judge)
+cleave_moved_headers(harness/suite/results harness/run/record omissions)
+cleave_moved_headers(reports/timeline harness/run/record recorded_moves)

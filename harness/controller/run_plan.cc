@@ -20,7 +20,6 @@
 #include "harness/controller/build/build_layers.h"
 #include "harness/controller/build/kept_files.h"
 #include "harness/controller/doctor/mechanisms.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/plan/controller_faults.h"
 #include "harness/controller/plan/plan_actions.h"
@@ -28,6 +27,7 @@
 #include "harness/controller/plan/plan_files.h"
 #include "harness/controller/plan/plan_points.h"
 #include "harness/controller/plan/plan_storm.h"
+#include "harness/controller/results/run_results.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/harm_to_store.h"
 #include "harness/controller/running/remote_look.h"
@@ -44,8 +44,10 @@
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/workload_error.h"
+#include "harness/verdict/judge_run.h"
 #include "nemesis/registry.h"
 #include "reports/facts.h"
+#include "reports/run_summary.h"
 #include "reports/timeline/violation.h"
 #include "targets/common/audit/audit_scratch.h"
 #include "targets/common/tuning/tuning.h"
@@ -224,7 +226,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   run.target = plan.target;
   if (!run.test) return kEnvironment;
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
-  const Judgement judgement = Judge(run, JudgesOf(run));
+  const Judgement judgement = JudgeAndSummarize(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
   SettleSavedData(directory, judgement.verdict == Verdict::kInvalid);
   if (judgement.verdict == Verdict::kInvalid) {

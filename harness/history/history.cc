@@ -200,6 +200,7 @@ std::string HistoryBuilder::WhyImpossible(const RawEvent& event, uint32_t open) 
 History HistoryBuilder::Finish() {
   History done = std::move(history_);
   *this = HistoryBuilder();
+  done.ForgetCourse();
   // If no process had a number, people should read "process 0" and not "process -2".
   auto& operations = done.operations_;
   if (std::all_of(operations.begin(), operations.end(),

@@ -6,6 +6,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -67,12 +68,16 @@ struct Irregularities {
   std::vector<uint32_t> changed;  // ok updates whose completion does not repeat the invocation
 };
 
+struct RunCourse;
+
 class History {
  public:
   const ValueTable& values() const { return values_; }
   std::span<const Operation> operations() const { return operations_; }
   std::span<const Times> times() const { return times_; }
   std::span<const FaultEvent> faults() const { return faults_; }
+  /// What those events mean: see run_course.h. They are read at the first call. Thread-safe.
+  const RunCourse& course() const;
   /// The node an operation talked to, an index into node_names(); 0 is "" (none recorded).
   std::span<const uint16_t> nodes() const { return nodes_; }
   std::span<const std::string> node_names() const { return node_names_; }
@@ -112,6 +117,10 @@ class History {
  private:
   friend class HistoryBuilder;
   friend class HistoryEditor;
+  struct CourseOnce;
+  void ForgetCourse();  // after a change of `faults_`
+
+  std::shared_ptr<CourseOnce> course_;  // Copies share it. Null if there are no such events.
   ValueTable values_;
   Column<Operation> operations_;
   Column<Times> times_;

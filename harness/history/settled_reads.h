@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/history/history.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 
@@ -16,8 +17,8 @@ inline constexpr char kSettledMark[] = "settled";
 class SettledReads {
  public:
   explicit SettledReads(const History& history) {
-    for (const FaultEvent& event : history.faults()) {
-      if (history.FunctionName(event.function) == kSettledMark) marks_.push_back(event.position);
+    for (const RunMark& event : history.course().Marks({kSettledMark})) {
+      marks_.push_back(event.position);
     }
   }
 

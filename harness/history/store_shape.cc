@@ -5,7 +5,6 @@
 #include <map>
 
 #include "harness/base/json_at.h"
-#include "harness/history/history.h"
 
 namespace cleave {
 namespace {
@@ -72,19 +71,16 @@ std::vector<Json> GroupEvents(const StoreShape& before, const StoreShape& after)
   return events;
 }
 
-RecordedShape::RecordedShape(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != kGroupMark || event.value == kNoValue) continue;
-    const Json value = history.values().ToJson(event.value);
-    ReplicaGroup group = {TextAt(value, "name"), {}, TextAt(value, "leader")};
-    group.guessed = cleave::At(value, "guessed") == true;
-    for (const Json& node : ListAt(value, "members")) {
-      if (node.is_string()) group.members.insert(node.get<std::string>());
-    }
-    const bool learnt = TextAt(value, "source") == "learnt";
-    changes_.push_back(
-        {event.time, std::move(group), learnt ? StoreShape::kLearnt : StoreShape::kDeclared});
+const RecordedShape::Change& RecordedShape::Take(int64_t time, const Json& value) {
+  ReplicaGroup group = {TextAt(value, "name"), {}, TextAt(value, "leader")};
+  group.guessed = cleave::At(value, "guessed") == true;
+  for (const Json& node : ListAt(value, "members")) {
+    if (node.is_string()) group.members.insert(node.get<std::string>());
   }
+  const bool learnt = TextAt(value, "source") == "learnt";
+  changes_.push_back(
+      {time, std::move(group), learnt ? StoreShape::kLearnt : StoreShape::kDeclared});
+  return changes_.back();
 }
 
 StoreShape RecordedShape::At(int64_t time) const {

@@ -18,8 +18,6 @@
 
 namespace cleave {
 
-class History;
-
 /// Names of nodes.
 using NodeSet = std::set<std::string>;
 
@@ -80,7 +78,8 @@ class RecordedShape {
     StoreShape::Source source;
   };
 
-  explicit RecordedShape(const History& history);
+  /// Takes the value of the next event.
+  const Change& Take(int64_t time, const Json& value);
 
   const std::vector<Change>& changes() const { return changes_; }
   /// It has no group before the first event, and so none if the store's were never known.

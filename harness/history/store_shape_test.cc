@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/history/notation.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -35,7 +36,7 @@ TEST(StoreShapes, AHistoryHasOnlyTheChangesAndGivesEachShapeBack) {
   for (const auto& events : {GroupEvents({}, first), GroupEvents(first, second)}) {
     for (const Json& event : events) text += "nemesis: info group " + DumpJson(event) + "\n";
   }
-  const RecordedShape recorded(ParseNotation(text));
+  const RecordedShape recorded = ParseNotation(text).course().shapes;
   EXPECT_EQ(recorded.changes().size(), 4U);
   EXPECT_FALSE(recorded.At(-1).grouped());
   EXPECT_EQ(recorded.At(1'000'000).groups, first.groups);

@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "harness/base/suggest.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/run_course.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/faults/link_gate.h"
 #include "harness/run/record/run_directory.h"
@@ -17,6 +17,7 @@
 #include "harness/shrink/edits.h"
 #include "harness/shrink/places.h"
 #include "harness/suite/run_files.h"
+#include "harness/verdict/judge.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/registry.h"
@@ -37,19 +38,12 @@ struct MainPhase {
 
 MainPhase MainPhaseOf(const History& history, const std::string& during) {
   MainPhase phase;
-  int64_t end = Clock(history).end();
-  for (const FaultEvent& event : history.faults()) {
-    const std::string_view f = history.FunctionName(event.function);
-    if (f != "phase" && f != "begin-step") continue;
-    const Json value = history.values().ToJson(event.value);
-    if (TextAt(value, "phase") == "main") phase.begin = event.time;
-    if (TextAt(value, "phase") == "heal") end = event.time;
-    if (const Json& warm_up = At(value, "warm-up-ms"); warm_up.is_number_integer()) {
-      phase.begin += warm_up.get<int64_t>() * kMillisecond;
-    }
-    if (f == "phase") continue;
+  const RunPhases& phases = history.course().phases;
+  const int64_t end = phases.heal ? phases.heal.time : Clock(history).end();
+  phase.begin = (phases.main ? phases.main.time : 0) + phases.warm_up;
+  for (const RunMark& event : history.course().Marks({"begin-step"})) {
     phase.has_steps = true;
-    if (!phase.step && TextAt(value, "step") == during) phase.step = event.time;
+    if (!phase.step && TextAt(event.value, "step") == during) phase.step = event.time;
   }
   phase.length = end - phase.begin;
   return phase;
@@ -318,7 +312,7 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   const auto is_transaction = [](const Operation& op) { return op.function == kTxn; };
   original.has_keys = stored.history.keys().size() > 1 ||
                       std::ranges::any_of(stored.history.operations(), is_transaction);
-  original.shape = RecordedShape(stored.history).Last();
+  original.shape = stored.history.course().shapes.Last();
   original.has_roles = !stored.test->roles.empty();
   original.about_time = IsStandstill(name);
   ReadRoundsAndStalls(stored, phase, &original);

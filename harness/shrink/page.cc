@@ -1,7 +1,7 @@
 // The page of a shrunk failure: the recipe, and what happened in one run of it.
-#include "harness/controller/judge/judge.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/shrink/outcome.h"
+#include "harness/verdict/judge.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"

@@ -97,18 +97,22 @@ TEST(Tidy, IncludesGoOnlyInTheDesignsDirection) {
       {"targets", {"harness/history", "harness/run", "workloads/types"}},
       {"nemesis", {"harness/history", "harness/run"}},
       {"reports", {"harness/history", "harness/run"}},
+      {"harness/verdict",
+       {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
+        "nemesis", "workloads/types", "workloads/own"}},
       {"harness/controller",
        {"harness/history", "harness/run", "harness/cluster", "checkers", "workloads", "targets",
-        "nemesis", "reports", "harness/remote", "workloads/types", "workloads/own",
-        "harness/suite"}},
+        "nemesis", "reports", "harness/remote", "workloads/types", "workloads/own", "harness/suite",
+        "harness/verdict"}},
       {"harness/shrink",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "nemesis",
-        "reports", "checkers", "targets", "workloads", "workloads/types", "workloads/own"}},
+        "reports", "checkers", "targets", "workloads", "workloads/types", "workloads/own",
+        "harness/verdict"}},
       {"harness/init", {"harness/run", "harness/cluster", "harness/controller", "targets"}},
       {"harness/suite", {"harness/history", "harness/run", "reports"}},
       {"harness/explore",
        {"harness/history", "harness/run", "harness/controller", "harness/suite", "workloads",
-        "targets", "nemesis", "reports", "workloads/types", "workloads/own"}},
+        "targets", "nemesis", "reports", "workloads/types", "workloads/own", "harness/verdict"}},
       // The precompiled headers.
       {"harness/cmake", {"harness/history", "harness/run"}},
       {"harness/tools", {}},
@@ -143,6 +147,20 @@ TEST(Tidy, EveryFileSaysAtItsHeadWhatItIs) {
       EXPECT_TRUE(std::find(source.lines.begin(), source.lines.end(), "#pragma once") !=
                   source.lines.end())
           << source.path;
+    }
+  }
+}
+
+/// A second reader of an event knows other forms of it than the first, and their verdicts differ.
+TEST(Tidy, OnlyTheCourseOfARunReadsTheEventsOfFaults) {
+  const std::set<std::string> readers = {"harness/history/run_course.cc",
+                                         "harness/history/fuzz/read_bytes.h"};
+  for (const Source& source : Sources()) {
+    if (IsTest(source.path) || readers.contains(source.path)) continue;
+    for (const std::string& line : source.lines) {
+      for (const char* call : {".faults()", "->faults()"}) {
+        EXPECT_EQ(line.find(call), std::string::npos) << source.path << ": use History::course()";
+      }
     }
   }
 }
@@ -440,7 +458,7 @@ TEST(Tidy, TheManualListsEveryCheckOfARun) {
   for (const std::string& line : Lines(kRoot / "docs/reference/runs.md")) page += line;
   const std::regex row(R"re(^    \{(?:\.name = )?"([\w-]+)",)re");
   int checks = 0;
-  for (const std::string& line : Lines(kRoot / "harness/controller/judge/run_checks.cc")) {
+  for (const std::string& line : Lines(kRoot / "harness/verdict/run_checks.cc")) {
     std::smatch match;
     if (!std::regex_search(line, match, row)) continue;
     EXPECT_NE(page.find("`" + match.str(1) + "`"), std::string::npos) << line;

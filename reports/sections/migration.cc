@@ -1,5 +1,6 @@
 // The section "Migration": the procedure over time, its steps as a table, and how far the
 // destination was behind. Other runs do not have it.
+#include "harness/history/run_course.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -67,7 +68,7 @@ std::string RenderMigration(const ReportInput& input) {
   MigrationFacts facts = FactsOfMigration(input.history);
   if (facts.clients.empty() && facts.steps.empty()) return "";
   const Clock clock(input.history);
-  const std::vector<FaultSpan> faults = FaultSpans(input.history);
+  const std::vector<FaultSpan>& faults = input.history.course().faults;
   const Json& data = DataOf(input.results, "migration");
   CountProgress(ListAt(data, "series"), &facts.steps);
   return "<div class=\"scroll\">" + MigrationChart(facts, faults, data, clock.end()) + "</div>" +

@@ -1,6 +1,7 @@
 // See migration_facts.h.
 #include "reports/sections/migration_facts.h"
 
+#include "harness/history/run_course.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -15,7 +16,7 @@ StepSpan* OpenStep(const std::string& name, std::vector<StepSpan>* steps) {
   return nullptr;
 }
 
-void Begin(const FaultEvent& event, const Json& value, std::vector<StepSpan>* steps) {
+void Begin(const FaultMoment& event, const Json& value, std::vector<StepSpan>* steps) {
   const std::string name = TextAt(value, "step");
   // A step that begins again was killed before.
   if (StepSpan* const killed = OpenStep(name, steps)) {
@@ -32,10 +33,10 @@ void Begin(const FaultEvent& event, const Json& value, std::vector<StepSpan>* st
 
 MigrationFacts FactsOfMigration(const History& history) {
   MigrationFacts facts;
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& f = history.FunctionName(event.function);
-    if (f != "begin-step" && f != "end-step" && f != "progress" && f != "clients") continue;
-    const Json value = history.values().ToJson(event.value);
+  for (const RunMark& event :
+       history.course().Marks({"begin-step", "end-step", "progress", "clients"})) {
+    const std::string& f = event.name;
+    const Json& value = event.value;
     if (f == "clients") facts.clients.push_back({event.time, TextAt(value, "on")});
     if (f == "begin-step") Begin(event, value, &facts.steps);
     StepSpan* const step = OpenStep(TextAt(value, "step"), &facts.steps);

@@ -9,13 +9,14 @@
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "harness/history/faults/storm_steps.h"
+#include "harness/history/run_course.h"
 #include "harness/history/store_shape.h"
 #include "harness/run/faults/link_gate.h"
 #include "harness/run/nodes/server_exit.h"
+#include "harness/run/record/recorded_moves.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections/destroyed.h"
-#include "reports/timeline/recorded_moves.h"
 
 namespace cleave {
 namespace {
@@ -44,7 +45,7 @@ void AddFaultLines(const FaultSpan& fault, const Clock& clock, std::vector<Timed
 }
 
 void AddLinesOfGroups(const History& history, std::vector<TimedLine>* lines) {
-  const RecordedShape shape(history);
+  const RecordedShape& shape = history.course().shapes;
   std::map<std::string, ReplicaGroup> known;
   for (const RecordedShape::Change& change : shape.changes()) {
     const ReplicaGroup& group = change.group;
@@ -83,21 +84,18 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   for (const FaultSpan& fault : FaultsAsStruck(history)) {
     if (!NeverStruck(fault)) AddFaultLines(fault, clock, &lines);
   }
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& name = history.FunctionName(event.function);
-    if (name != "phase" && name != "server-exit" && name != "term") continue;
-    const Json value = history.values().ToJson(event.value);
-    const int64_t time = clock.At({event.position, event.time});
-    if (name == "phase") {
-      lines.push_back({time, LineKind::kPhase, "", "phase " + TextAt(value, "phase")});
-      continue;
-    }
-    const std::string node = TextAt(value, "node");
-    if (name == "term" && At(value, "leads") == true) {
-      lines.push_back(
-          {time, LineKind::kLeader, node, "leads in term " + DumpJson(At(value, "term"))});
-    }
-    if (name != "server-exit") continue;
+  for (const auto& [phase, begin] : history.course().phases.all) {
+    lines.push_back({clock.At(begin), LineKind::kPhase, "", "phase " + phase});
+  }
+  for (const RunMark& event : history.course().Marks({"term"})) {
+    if (At(event.value, "leads") != true) continue;
+    lines.push_back({clock.At(event), LineKind::kLeader, TextAt(event.value, "node"),
+                     "leads in term " + DumpJson(At(event.value, "term"))});
+  }
+  for (const RecordedExit& event : history.course().exits) {
+    const int64_t time = clock.At(event);
+    const std::string& node = event.node;
+    const Json& value = event.value;
     lines.push_back({time, LineKind::kError, node, ExitWords(value)});
     for (const Json& frame : ListAt(value, "backtrace")) {
       if (!frame.is_string()) continue;
@@ -105,7 +103,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     }
   }
   const std::vector<LeaderNamed> leaders = LeadersNamed(history);
-  const int64_t end_of_watch = EndOfLeaderWatch(history);
+  const int64_t end_of_watch = history.course().phases.end_of_main();
   for (size_t i = 0; i + 1 < leaders.size(); ++i) {
     const auto& [time, node] = leaders[i];
     if (node.empty() && time == end_of_watch) continue;
@@ -155,33 +153,6 @@ std::vector<TimedLine> RoundsBefore(const ReportInput& input, int64_t moment, si
     if (rounds.size() > most) rounds.pop_front();
   }
   return {rounds.begin(), rounds.end()};
-}
-
-int64_t EndOfLeaderWatch(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase") continue;
-    if (TextAt(history.values().ToJson(event.value), "phase") == "heal")
-      return Clock(history).At({event.position, event.time});
-  }
-  return INT64_MAX;
-}
-
-std::vector<LeaderNamed> LeadersNamed(const History& history) {
-  const Clock clock(history);
-  std::vector<LeaderNamed> leaders;
-  const int64_t end = EndOfLeaderWatch(history);
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "leader") continue;
-    const std::string node = TextAt(history.values().ToJson(event.value), "node");
-    const int64_t time = clock.At({event.position, event.time});
-    if (leaders.empty() && node.empty()) continue;
-    if (!leaders.empty() && leaders.back().time < end && end < time) leaders.push_back({end, ""});
-    leaders.push_back({time, node});
-  }
-  if (leaders.empty()) return leaders;
-  const int64_t last = leaders.back().time;
-  leaders.push_back({std::max(last, last <= end ? std::min(end, clock.end()) : clock.end()), ""});
-  return leaders;
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/history/run_course.h"
 #include "harness/run/record/log_times.h"
 #include "harness/run/record/older_runs.h"
 #include "reports/facts.h"
@@ -210,7 +211,7 @@ TimedLines ReadTimedLines(const ReportInput& input, uint64_t bytes) {
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   TimedLines timed{EventsOfRun(input, first), first ? first->focus : clock.end()};
   if (!input.run_directory.empty()) {
-    std::vector<FaultSpan> skews = FaultSpans(input.history);
+    std::vector<FaultSpan> skews = input.history.course().faults;
     std::erase_if(skews, [](const FaultSpan& f) {
       return f.fault != "clock" || f.refused || f.asked.time == kNoTime || f.begun.time == kNoTime;
     });

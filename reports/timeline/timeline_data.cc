@@ -4,6 +4,7 @@
 #include <map>
 
 #include "harness/history/faults/storm_steps.h"
+#include "harness/history/run_course.h"
 #include "reports/columns.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -62,13 +63,10 @@ std::string TimelineColumns(const ReportInput& input, TimedLines timed, size_t b
   (*page)["logs-cut"] = timed.cut;
   (*page)["cluster"] = input.test ? input.test->nodes : std::vector<std::string>();
   Json exits = Json::array();
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "server-exit") continue;
-    const Json exit = history.values().ToJson(event.value);
-    if (exit.contains("failure")) continue;  // it only logged one
-    exits.push_back({{"node", TextAt(exit, "node")},
-                     {"file", TextAt(exit, "file")},
-                     {"time", clock.At({event.position, event.time})}});
+  for (const RecordedExit& exit : history.course().exits) {
+    if (exit.runs_on) continue;
+    exits.push_back(
+        {{"node", exit.node}, {"file", TextAt(exit.value, "file")}, {"time", clock.At(exit)}});
   }
   (*page)["exits"] = std::move(exits);
   Json& leaders = (*page)["leaders"] = Json::array();

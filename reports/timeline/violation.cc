@@ -6,6 +6,7 @@
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
+#include "harness/history/run_course.h"
 #include "harness/run/record/severity.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -169,7 +170,7 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
     events.push_back(std::move(answer));
   }
   if (!IsCrash(TextAt(anomaly, "name"))) return events;
-  for (const FaultEvent& exit : history.faults()) {
+  for (const RecordedExit& exit : history.course().exits) {
     if (exit.position != CountAt(detail, "event")) continue;
     const int64_t time = clock.At({exit.position, exit.time});
     events.push_back({time, time, TextAt(detail, "node"), "the server crashed"});
@@ -182,15 +183,6 @@ std::string DescribeBriefly(const History& history, uint32_t operation, const Js
   std::string text = TransactionLabel(detail, call);
   if (text.empty()) text = TextAt(At(detail, "brief"), std::to_string(call));
   return text.empty() ? DescribeCited(history, operation, detail) : VisibleText(text);
-}
-
-std::vector<uint32_t> BlamedOperations(const History& history, const Json& detail) {
-  std::vector<uint32_t> blamed;
-  for (const Json& call : ListAt(detail, "accused")) {
-    if (!call.is_number_unsigned()) continue;
-    if (const auto i = OperationAt(history, call.get<uint64_t>())) blamed.push_back(*i);
-  }
-  return blamed;
 }
 
 std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint32_t> operations) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/history/faults/fault_spans.h"
+#include "harness/run/record/cited_operations.h"
 #include "harness/run/record/results.h"
 #include "harness/run/section.h"
 
@@ -23,9 +24,6 @@ std::vector<AccusedEvent> AnswersOfNodes(const History& history, const Json& ans
 
 /// An operation of an anomaly with this `detail`. Of a transaction, it has only what matters.
 std::string DescribeBriefly(const History& history, uint32_t operation, const Json& detail);
-
-/// The operations that the anomaly's sentence blames; none if it only says that some conflict.
-std::vector<uint32_t> BlamedOperations(const History& history, const Json& detail);
 
 /// The faults of the test that struck between the first call and the last return of the operations.
 std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint32_t> operations);

@@ -18,12 +18,12 @@
 #include "harness/cli/check/unused_input.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/guards.h"
-#include "harness/controller/guess/guess_model.h"
 #include "harness/controller/plan/known_models.h"
-#include "harness/controller/judge/judge.h"
-#include "harness/controller/judge/judge_failovers.h"
+#include "harness/controller/results/run_results.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/workload_error.h"
+#include "harness/verdict/guess/guess_model.h"
+#include "harness/verdict/judge_failovers.h"
 #include "targets/registry.h"
 #include "workloads/own/workload_file.h"
 
@@ -135,7 +135,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
                   : file        ? JudgesOf(file, {}, arguments.consistency, options)
                                 : JudgesOf({model}, arguments.consistency, options);
   if (arguments.reading != Reading()) judges.violation.clear();
-  Judgement judgement = model.empty() ? Judge(run, judges) : Judge(run.history, judges);
+  Judgement judgement = model.empty() ? JudgeAndSummarize(run, judges) : Judge(run.history, judges);
   if (const std::string mistake = MistakeOfWorkload(judgement); !mistake.empty()) {
     throw WorkloadError(mistake);
   }

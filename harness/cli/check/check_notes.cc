@@ -6,7 +6,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
-#include "harness/controller/guess/guess_model.h"
+#include "harness/verdict/guess/guess_model.h"
 #include "workloads/registry.h"
 
 namespace cleave {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/controller/judge/judge.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 

@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "harness/base/suggest.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/history/records/etcd_report.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/controller/judge/judge.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 

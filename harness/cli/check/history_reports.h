@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "harness/controller/judge/judge.h"
+#include "harness/verdict/judge.h"
 #include "reports/report.h"
 
 namespace cleave {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/witness.h"
-#include "harness/controller/judge/judge.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 

@@ -4,8 +4,8 @@
 #include "checkers/certain_anomalies.h"
 #include "checkers/initial_value.h"
 #include "harness/base/suggest.h"
-#include "harness/controller/judge/run_checks.h"
 #include "harness/history/records/record_roles.h"
+#include "harness/verdict/run_checks.h"
 
 namespace cleave {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <CLI/CLI.hpp>
 
-#include "harness/controller/judge/judge.h"
 #include "harness/history/reader.h"
 #include "harness/history/reading/readings.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 

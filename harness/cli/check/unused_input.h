@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/controller/judge/judge.h"
 #include "harness/history/reading/guesses.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 

@@ -8,8 +8,8 @@
 #include "harness/base/suggest.h"
 #include "harness/cli/check/reading_options.h"
 #include "harness/cli/commands.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/history/reading/history_editor.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cli/test_arguments.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/controller/run_plan.h"
+#include "harness/verdict/judge.h"
 #include "workloads/sql/script_file.h"
 
 namespace cleave {

@@ -21,8 +21,6 @@ inline constexpr char kOwnFilesKey[] = "own", kOwnFilesGapKey[] = "own-incomplet
 /// The files of the project that the nodes, the clients or the script have opened, and whether that
 /// list may lack some.
 inline constexpr char kReadFilesKey[] = "read", kReadFilesGapKey[] = "read-incomplete";
-/// Another one says which files have changed under the servers.
-inline constexpr char kChangedFilesKey[] = "changed";
 
 struct KeptFilesLimits {
   uintmax_t of_run = uintmax_t{256} << 20, in_all = uintmax_t{1} << 30;  // bytes

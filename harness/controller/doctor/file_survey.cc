@@ -7,6 +7,7 @@
 #include "harness/controller/doctor/rehearsal_steps.h"
 #include "harness/controller/plan/plan_files.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/verdict/judge_run.h"
 #include "targets/common/user/private_fields.h"
 
 namespace cleave {

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "harness/controller/doctor/rehearsal_steps.h"
-#include "harness/controller/judge/keys_on_disks.h"
 #include "harness/run/sleep.h"
+#include "harness/verdict/keys_on_disks.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {

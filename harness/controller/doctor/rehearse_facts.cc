@@ -2,7 +2,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/controller/doctor/rehearsal_steps.h"
-#include "harness/controller/judge/rule_check.h"
+#include "harness/verdict/rule_check.h"
 #include "targets/common/facts/fact_reader.h"
 
 namespace cleave {

@@ -36,6 +36,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
 #include "harness/run/request/run_place.h"
+#include "harness/verdict/judge_run.h"
 #include "targets/registry.h"
 
 namespace cleave {

@@ -4,9 +4,9 @@
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/record/omissions.h"
 #include "harness/run/record/record_part.h"
 #include "harness/run/request/run_place.h"
-#include "harness/suite/results/omissions.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 

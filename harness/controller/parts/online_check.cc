@@ -2,9 +2,9 @@
 #include "checkers/online/online.h"
 #include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/clients/large_values.h"
+#include "harness/verdict/judge.h"
 
 namespace cleave {
 namespace {

@@ -1,12 +1,12 @@
 // Runs the target's "repair" on each replica, between the last healing and the final reads. It
 // compares the replicas before and afterwards, by their dumps or else by reads.
-#include "harness/controller/judge/judge_repair.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/audit/replicas.h"
 #include "harness/run/final/last_phase.h"
 #include "harness/run/live/replica_nodes.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
+#include "harness/verdict/judge_repair.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/running.h"
 #include "targets/releases/releases.h"

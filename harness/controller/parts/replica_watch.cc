@@ -4,15 +4,15 @@
 #include <fstream>
 
 #include "harness/base/json_at.h"
-#include "harness/controller/judge/position_check.h"
-#include "harness/controller/judge/rule_check.h"
-#include "harness/controller/judge/term_check.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/live/replica_nodes.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/server_logs.h"
 #include "harness/run/spawn.h"
+#include "harness/verdict/position_check.h"
+#include "harness/verdict/rule_check.h"
+#include "harness/verdict/term_check.h"
 #include "targets/common/facts/fact_leaders.h"
 #include "targets/common/facts/fact_pace.h"
 

@@ -6,7 +6,6 @@
 
 #include "harness/base/words.h"
 #include "harness/cluster/local_node.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/controller/scene/saved_data.h"
@@ -15,6 +14,7 @@
 #include "harness/run/nodes/work_aside.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
+#include "harness/verdict/judge.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

@@ -4,13 +4,13 @@
 #include <algorithm>
 
 #include "harness/base/suggest.h"
-#include "harness/controller/judge/judge_failovers.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/controller/running/remote_plan.h"
 #include "harness/history/verdict_words.h"
 #include "harness/remote/container_node.h"
 #include "harness/run/request/run_place.h"
+#include "harness/verdict/judge_failovers.h"
 #include "nemesis/failovers/failover_schedule.h"
 #include "targets/common/tuning/timers.h"
 #include "workloads/types/data_types.h"

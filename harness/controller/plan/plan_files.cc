@@ -13,11 +13,4 @@ std::optional<PrivateFiles> PrivateFilesOf(const Plan& plan) {
   return store != nullptr ? store->file().private_files : std::nullopt;
 }
 
-std::string NoteOnSubstitute(const std::filesystem::path& run) {
-  const std::optional<ViewRecord> view = ViewRecord::Read(run / "nodes/n1");
-  if (!view || view->substitute.empty()) return "";
-  return "the kernel refuses " + view->substitute +
-         ". So each node has a copy of your folder, and your other files are read-only";
-}
-
 }  // namespace cleave

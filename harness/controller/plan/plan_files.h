@@ -9,7 +9,4 @@ namespace cleave {
 /// Nothing unless the target's file has "private_files".
 std::optional<PrivateFiles> PrivateFilesOf(const Plan& plan);
 
-/// What the user must know if the nodes of this run have copies in place of overlays; or "".
-std::string NoteOnSubstitute(const std::filesystem::path& run);
-
 }  // namespace cleave

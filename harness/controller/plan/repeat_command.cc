@@ -56,15 +56,6 @@ std::vector<std::string> TargetWords(const std::string& target,
   return words;
 }
 
-std::vector<std::string> FaultsByName(const TestOptions& options) {
-  if (options.failovers > 0) return {};  // Any of its faults will do.
-  std::vector<std::string> faults = options.nemesis;
-  for (const std::string& fault : ExpandPackages(options.packages, options.nodes)) {
-    std::erase(faults, fault);
-  }
-  return faults;
-}
-
 std::vector<std::string> ToCommand(const TestOptions& options) {
   TestOptions said = options;
   said.connect = PublicStoreUrls(options.connect);

@@ -15,9 +15,6 @@ constexpr const char* kSwitchedOn = "true";  // CLI11's word for a switch that w
 std::vector<std::string> TargetWords(const std::string& target,
                                      const std::map<std::string, std::string>& flags);
 
-/// Those of options.nemesis that are not there only because a package has them.
-std::vector<std::string> FaultsByName(const TestOptions& options);
-
 /// The command line that repeats a run: parsing it gives the same options. Its first word is
 /// CLEAVE_COMMAND, which the launcher sets to the name by which the user called it, or "cleave".
 std::vector<std::string> ToCommand(const TestOptions& options);

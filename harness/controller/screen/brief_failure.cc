@@ -8,6 +8,7 @@
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/checks.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
@@ -62,7 +63,7 @@ bool IsProvenByOperations(const CheckResult& failed) {
 std::string FaultsInALine(const Anomaly& anomaly, const History& history) {
   constexpr size_t kMostNamed = 2;
   const std::vector<FaultSpan> faults = FaultsDuring(history, anomaly.operations);
-  if (faults.empty()) return FaultSpans(history).empty() ? "" : "no fault was active meanwhile";
+  if (faults.empty()) return history.course().faults.empty() ? "" : "no fault was active meanwhile";
   Texts names;
   for (size_t i = 0; i < faults.size() && i < kMostNamed; ++i) {
     names.push_back(Shorten(WithoutBackticks(Describe(faults[i])), 70));

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/controller/results/run_results.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

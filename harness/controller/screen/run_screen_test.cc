@@ -2,9 +2,10 @@
 #include <gmock/gmock.h>
 
 #include "harness/base/temporary_directory_test.h"
-#include "harness/controller/judge/untried.h"
+#include "harness/controller/results/run_results.h"
 #include "harness/controller/screen/fit_verdict.h"
 #include "harness/history/notation.h"
+#include "harness/verdict/untried.h"
 #include "reports/banner.h"
 #include "targets/registry.h"
 
@@ -36,7 +37,7 @@ class RunScreen : public testing::Test {
     const RecordedRun run{directory_.path(), ParseNotation(notation), test, Json()};
     Judges judges = JudgesOf(run);
     judges.checkers.resize(1);
-    const Judgement judgement = Judge(run, judges);
+    const Judgement judgement = JudgeAndSummarize(run, judges);
     results_ = ResultsJson(judgement, run.history);
     banner_ = BannerOfReport({"", run.history, test, nullptr, results_});
     return FitVerdict(LinesForScreen(judgement, run.history), "X", 200, 50);

@@ -7,7 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
-#include "harness/controller/judge/run_checks.h"
+#include "harness/controller/results/run_results.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
@@ -15,6 +15,7 @@
 #include "harness/run/record/responses.h"
 #include "harness/run/record/results.h"
 #include "harness/run/record/severity.h"
+#include "harness/verdict/run_checks.h"
 #include "reports/sections/failovers.h"
 #include "reports/sections/story.h"
 #include "reports/short_keys.h"

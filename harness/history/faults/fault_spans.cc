@@ -5,6 +5,7 @@
 #include <map>
 
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -56,22 +57,19 @@ std::optional<FaultOperation> JepsenFault(std::string_view name, bool kills) {
 
 }  // namespace
 
-std::vector<FaultSpan> FaultSpans(const History& history) {
-  const auto faults = history.faults();
-  const bool kills = std::any_of(faults.begin(), faults.end(), [&](const FaultEvent& event) {
-    return history.FunctionName(event.function) == "kill";
-  });
+std::vector<FaultSpan> SpansOfMarks(std::span<const RunMark> marks) {
+  const bool kills = std::ranges::count(marks, "kill", &RunMark::name) > 0;
   std::vector<FaultSpan> spans;
   // By fault and by its word, the latest last.
   std::map<std::pair<std::string, std::string>, std::vector<size_t>> active;
-  for (const FaultEvent& event : history.faults()) {
-    const std::string_view name = history.FunctionName(event.function);
+  for (const RunMark& event : marks) {
+    const std::string_view name = event.name;
     auto operation = FaultOperation::Parse(name);
     if (!operation) operation = JepsenFault(name, kills);
     if (!operation) continue;
     const bool start = operation->starts, invoked = event.type == EventType::kInvoke;
     const FaultMoment now{event.position, event.time};
-    Json value = history.values().ToJson(event.value);
+    Json value = event.value;
     std::vector<size_t>& unhealed = active[{operation->fault, operation->which}];
     // Jepsen records invocations as info too, so a second info belongs to the same start. If it is
     // an error, a fault that is in force was started again.
@@ -95,13 +93,8 @@ std::vector<FaultSpan> FaultSpans(const History& history) {
   return spans;
 }
 
-Position FinalPhase(const History& history) {
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase" || event.value == kNoValue) continue;
-    const Json value = history.values().ToJson(event.value);
-    if (value.contains("phase") && value.at("phase") == "final") return event.position;
-  }
-  return kNever;
-}
+std::vector<FaultSpan> FaultSpans(const History& history) { return history.course().faults; }
+
+Position FinalPhase(const History& history) { return history.course().phases.final.position; }
 
 }  // namespace cleave

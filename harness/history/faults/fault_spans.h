@@ -16,6 +16,13 @@ struct FaultMoment {
   explicit operator bool() const { return position != kNever; }
 };
 
+/// An event of the nemesis, or a note of the run.
+struct RunMark : FaultMoment {
+  EventType type = EventType::kInfo;
+  std::string name;
+  Json value;
+};
+
 /// One fault. It was certainly in force from `begun` to `stopped`, and perhaps from `asked` to
 /// last().
 struct FaultSpan {
@@ -36,6 +43,8 @@ struct FaultSpan {
 /// Returns the faults in the order of their starts. A stop ends the latest fault of its kind that
 /// is in force. If the stop's evidence says "healed": false, the fault stays in force.
 /// O(fault events).
+std::vector<FaultSpan> SpansOfMarks(std::span<const RunMark> marks);
+/// A copy of RunCourse::faults.
 std::vector<FaultSpan> FaultSpans(const History& history);
 
 /// Where the final reads of one of Cleave's runs begin; kNever if the history has none.

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/json_at.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 
@@ -15,9 +16,9 @@ Json LogStall::ToJson() const {
 
 std::vector<LogStall> LogStalls(const History& history) {
   std::vector<LogStall> stalls;
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != kLogStallEvent || event.time < 0) continue;
-    const Json value = history.values().ToJson(event.value);
+  for (const RunMark& event : history.course().Marks({kLogStallEvent})) {
+    if (event.time < 0) continue;
+    const Json& value = event.value;
     const uint64_t ms = std::min<uint64_t>(CountAt(value, "ms"), event.time / kStallUnit);
     const int64_t length = static_cast<int64_t>(ms) * kStallUnit;
     stalls.push_back({TextAt(value, "node"), TextAt(value, "line"), TextAt(value, "text"), length,

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "harness/base/json_at.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -32,11 +33,10 @@ Json StormStep::ToJson() const {
 std::vector<StormStep> StormSteps(const History& history) {
   std::vector<StormStep> steps;
   int64_t round = 0;
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& name = history.FunctionName(event.function);
-    if ((name != kStormStepEvent && name != kStormCrashEvent) || event.time < 0) continue;
-    const Json value = history.values().ToJson(event.value);
-    if (name == kStormCrashEvent) {
+  for (const RunMark& event : history.course().Marks({kStormStepEvent, kStormCrashEvent})) {
+    if (event.time < 0) continue;
+    const Json& value = event.value;
+    if (event.name == kStormCrashEvent) {
       steps.push_back(CrashInStorm(value));
     } else {
       const auto* const kind = std::ranges::find(kNamesOfStormSteps, TextAt(value, "step"));

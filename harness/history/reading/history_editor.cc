@@ -173,6 +173,7 @@ void HistoryEditor::Renumber(std::vector<Moment> moments) {
   }
   PermuteRows(IndicesBy(h_.faults_.size(), [&](uint32_t i) { return h_.faults_[i].position; }),
               &h_.faults_);
+  h_.ForgetCourse();
   const auto order =
       IndicesBy(h_.operations_.size(), [&](uint32_t i) { return h_.operations_[i].call; });
   PermuteRows(order, &h_.operations_);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/history/service.h"
 #include "harness/run/logins/secrets.h"
 #include "workloads/types/data_types.h"
 
@@ -60,11 +61,7 @@ bool IsRead(const std::string& f, const Json& value) {
   });
 }
 
-bool StoreAnswered(const Event& event) {
-  if (event.type != EventType::kFail) return event.type == EventType::kOk;
-  const Json& error = event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
-  return event.has_observed || error == "mismatch" || error == "empty" || error == "too-late";
-}
+bool StoreAnswered(const Event& event) { return ServiceOf(event) >= Service::kLockHeld; }
 
 Completion Unanswered(std::string error, std::string text) {
   Completion completion = Refused(std::move(error), std::move(text));

@@ -1,6 +1,7 @@
 // See service_survey.h.
 #include "harness/run/final/service_survey.h"
 
+#include "harness/history/service.h"
 #include "harness/run/clients/answers.h"
 
 namespace cleave {
@@ -15,12 +16,7 @@ const Json& SymbolOfFailure(const Event& event) {
 
 }  // namespace
 
-bool AnsweredWrite(const Event& event) {
-  if (event.type != EventType::kFail || StoreAnswered(event)) return StoreAnswered(event);
-  const Json& error = SymbolOfFailure(event);
-  return error == "key-does-not-exist" || error == "key-already-exists" || error == "lock-lost" ||
-         error == "insufficient";
-}
+bool AnsweredWrite(const Event& event) { return IsService(ServiceOf(event)); }
 
 void ServiceSurvey::Take(const Event& event, const Node& asked) {
   if (declared_) return;

@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "harness/base/json_at.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -22,8 +23,8 @@ Clock::Clock(const History& history) : history_(history) {
   for (size_t i = 0; i < history.operations().size(); ++i) {
     end_ = std::max({end_, Call(i), Return(i)});
   }
-  for (const FaultEvent& event : history.faults()) {
-    end_ = std::max(end_, At({event.position, event.time}));
+  for (const auto& [kind, moments] : history.course().moments) {
+    for (const FaultMoment& moment : moments) end_ = std::max(end_, At(moment));
   }
 }
 
@@ -79,6 +80,24 @@ std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& cloc
     std::sort(recoveries[fault].begin(), recoveries[fault].end());
   }
   return recoveries;
+}
+
+std::vector<LeaderNamed> LeadersNamed(const History& history) {
+  const Clock clock(history);
+  const RunCourse& course = history.course();
+  std::vector<LeaderNamed> leaders;
+  const int64_t end = course.phases.heal ? clock.At(course.phases.heal) : INT64_MAX;
+  for (const Leaders::Report& report : course.leaders.reports()) {
+    if (report.guessed || !report.group.empty()) continue;
+    const int64_t time = clock.At(report);
+    if (leaders.empty() && report.node.empty()) continue;
+    if (!leaders.empty() && leaders.back().time < end && end < time) leaders.push_back({end, ""});
+    leaders.push_back({time, report.node});
+  }
+  if (leaders.empty()) return leaders;
+  const int64_t last = leaders.back().time;
+  leaders.push_back({std::max(last, last <= end ? std::min(end, clock.end()) : clock.end()), ""});
+  return leaders;
 }
 
 }  // namespace cleave

@@ -40,4 +40,15 @@ using NodeRecoveries = std::vector<std::pair<std::string, int64_t>>;
 std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,
                                        const std::vector<FaultSpan>& faults);
 
+/// From this time on, the store named this node as its leader; "": none. Cleave polls the store,
+/// so the time may be late.
+struct LeaderNamed {
+  int64_t time = 0;
+  std::string node;
+};
+
+/// Empty if the store never named a leader. An entry without a node ends each time in which Cleave
+/// asked, so a leader that was seen late does not lengthen the term of the one before it.
+std::vector<LeaderNamed> LeadersNamed(const History& history);
+
 }  // namespace cleave

@@ -3,6 +3,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/history/final_replicas.h"
+#include "harness/history/run_course.h"
 #include "harness/run/record/run_effort.h"
 
 namespace cleave {
@@ -10,14 +11,12 @@ namespace cleave {
 inline FinalReplicas FinalReplicasOf(const History& history, int nodes) {
   FinalReplicas replicas;
   replicas.nodes = nodes;
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& name = history.FunctionName(event.function);
-    if (name == kHandoverMark) replicas.handovers.push_back(event.position);
-    const bool leads = name == "leader" || name == kGuessedLeaderMark;
-    if (event.value == kNoValue || (!leads && name != kAnsweredByMark)) continue;
-    const std::string node = TextAt(history.values().ToJson(event.value), "node");
-    if (!leads) replicas.answered_by[event.position] = node;
-    if (leads && !node.empty()) replicas.leader = node;
+  replicas.leader = history.course().leaders.LastNamedOrGuessed();
+  for (const RunMark& event : history.course().Marks({kHandoverMark})) {
+    replicas.handovers.push_back(event.position);
+  }
+  for (const RunMark& event : history.course().Marks({kAnsweredByMark})) {
+    replicas.answered_by[event.position] = TextAt(event.value, "node");
   }
   return replicas;
 }

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "harness/base/json_at.h"
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 #include "harness/history/store_shape.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/replica_marks.h"
@@ -89,24 +89,11 @@ std::string RunEffort::Words() const {
 }
 
 std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
-  RunEffort effort = {.nodes = static_cast<uint64_t>(nodes)};
-  bool counted = false;
-  std::map<std::string, std::string> leaders;  // by replica group
-  for (const FaultEvent& event : history.faults()) {
-    const std::string& name = history.FunctionName(event.function);
-    if (event.value == kNoValue) continue;
-    const bool of_group = name == kGroupMark;
-    if (name != "phase" && name != "leader" && name != kGuessedLeaderMark && !of_group) continue;
-    const Json value = history.values().ToJson(event.value);
-    counted = counted || value.contains("restarts");
-    effort.restarts += CountAt(value, "restarts");
-    const std::string node = TextAt(value, of_group ? "leader" : "node");
-    std::string& leader = leaders[of_group ? TextAt(value, "name") : ""];
-    if (node.empty() || node == leader) continue;
-    effort.leader_changes += !leader.empty();
-    leader = node;
-  }
-  if (!counted) return std::nullopt;
+  const RunCourse& course = history.course();
+  if (!course.phases.restarts) return std::nullopt;
+  RunEffort effort = {.leader_changes = course.leaders.ChangesWithGuesses(),
+                      .restarts = *course.phases.restarts,
+                      .nodes = static_cast<uint64_t>(nodes)};
   CountWritesReadBack(history, FinalReplicasOf(history, nodes), &effort);
   return effort;
 }

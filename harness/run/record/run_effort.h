@@ -7,11 +7,10 @@
 
 #include "harness/base/json.h"
 #include "harness/history/history.h"
+#include "harness/history/leaders.h"
 
 namespace cleave {
 
-/// The history has this event, with {"node": NAME}, when Cleave's guess of the leader changes.
-inline constexpr char kGuessedLeaderMark[] = "guessed-leader";
 /// The audit takes the leader "node" away by a "fault", and brings it back.
 inline constexpr char kHandoverMark[] = "handover", kHandoverEndedMark[] = "handover-ended";
 /// The final reads since the last such event show only the data of the leader "node", whichever

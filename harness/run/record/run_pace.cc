@@ -2,9 +2,9 @@
 #include "harness/run/record/run_pace.h"
 
 #include <algorithm>
-#include <map>
 
 #include "harness/base/json_at.h"
+#include "harness/history/run_course.h"
 #include "harness/run/record/history_clock.h"
 
 namespace cleave {
@@ -33,25 +33,16 @@ int64_t MarkedTime(const Json& mark, const char* key, int64_t otherwise) {
 }  // namespace
 
 Json PaceOfRun(const History& history) {
-  std::map<std::string, int64_t> began;
-  Json marks = Json::object();
-  for (const FaultEvent& event : history.faults()) {
-    if (history.FunctionName(event.function) != "phase" || event.value == kNoValue) continue;
-    const Json mark = history.values().ToJson(event.value);
-    if (!mark.is_object() || event.time < 0) continue;
-    began[TextAt(mark, "phase")] = event.time;
-    marks.update(mark);
-  }
-  if (!began.contains("main") || !began.contains("heal") || !began.contains("done")) return nullptr;
-  const int64_t main = began["main"], heal = began["heal"], done = began["done"];
-  const int64_t stop = done - MarkedTime(marks, "stop-ms", 0);
-  const int64_t final = began.try_emplace("final", stop).first->second;
-  const int64_t recovery = began.try_emplace("recovery", final).first->second;
-  const int64_t from = std::min(
-      heal, main + MarkedTime(marks, "ballast-ms", 0) + MarkedTime(marks, "warm-up-ms", 0));
-  const int64_t to = std::max(from, MarkedTime(marks, "clients-stopped-ms", heal));
+  const RunPhases& phases = history.course().phases;
+  const int64_t main = phases.main.time, heal = phases.heal.time, done = phases.done.time;
+  if (main < 0 || heal < 0 || done < 0) return nullptr;
+  const int64_t stop = std::min(done, phases.last_stop);
+  const int64_t final = phases.final.time < 0 ? stop : phases.final.time;
+  const int64_t recovery = phases.recovery.time < 0 ? final : phases.recovery.time;
+  const int64_t from = std::min(heal, main + phases.ballast + phases.warm_up);
+  const int64_t to = std::max(from, phases.clients_stopped < 0 ? heal : phases.clients_stopped);
 
-  const std::vector<FaultSpan> spans = FaultSpans(history);
+  const std::vector<FaultSpan>& spans = history.course().faults;
   const std::vector<NodeRecoveries> recoveries = Recoveries(history, Clock(history), spans);
   PaceSpans in_force, felt;
   uint64_t faults = 0, actions = 0;

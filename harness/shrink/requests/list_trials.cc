@@ -7,9 +7,9 @@
 #include <iostream>
 
 #include "harness/base/write_file.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
+#include "harness/verdict/judge.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 

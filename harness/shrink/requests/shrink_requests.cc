@@ -5,7 +5,6 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/write_file.h"
-#include "harness/controller/judge/judge.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/history/anomalies.h"
 #include "harness/shrink/edits.h"
@@ -14,6 +13,7 @@
 #include "harness/shrink/subsets.h"
 #include "harness/suite/results/findings.h"
 #include "harness/suite/run_files.h"
+#include "harness/verdict/judge.h"
 #include "reports/html.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/program.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
-#include "harness/suite/results/omissions.h"
+#include "harness/run/record/omissions.h"
 #include "harness/suite/results/test_past.h"
 
 namespace cleave {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/results/omissions.h"
+#include "harness/run/record/omissions.h"
 
 namespace cleave {
 

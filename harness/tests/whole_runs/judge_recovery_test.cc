@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/controller/judge/run_checks.h"
 #include "harness/tests/program_test.h"
+#include "harness/verdict/run_checks.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include "checkers/run/commonest_error.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/history/faults/fault_spans.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/generators/generator_parts.h"
@@ -171,7 +171,7 @@ std::string WhyRequestsProveNothing(const History& history) {
   if (RoundsWereCutShort(history)) {
     return "the time ended before the store had accepted its earlier requests again";
   }
-  const std::vector<FaultSpan> faults = FaultSpans(history);
+  const std::vector<FaultSpan>& faults = history.course().faults;
   if (faults.empty()) return "";
   const FaultSpan& first = faults.front();
   size_t calm = 0;

@@ -1,0 +1,286 @@
+// Judges histories and run directories.
+#include "harness/verdict/judge.h"
+
+#include <algorithm>
+#include <fstream>
+#include <iostream>
+#include <system_error>
+
+#include "checkers/health/health.h"
+#include "checkers/nothing_checked.h"
+#include "checkers/promise.h"
+#include "checkers/run/run_checkers.h"
+#include "harness/base/json_at.h"
+#include "harness/base/suggest.h"
+#include "harness/history/checks.h"
+#include "harness/history/columns/spill.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/history_file.h"
+#include "harness/run/record/results.h"
+#include "harness/run/record/run_directory.h"
+#include "harness/run/record/run_pace.h"
+#include "harness/run/workload_error.h"
+#include "harness/verdict/excused_exits.h"
+#include "harness/verdict/guess/doubt_guess.h"
+#include "harness/verdict/guess/guess_model.h"
+#include "harness/verdict/guess/read_independent.h"
+#include "harness/verdict/keys_on_disks.h"
+#include "harness/verdict/needs.h"
+#include "harness/verdict/run_checks.h"
+#include "harness/verdict/untried.h"
+#include "harness/verdict/write_story.h"
+#include "nemesis/package.h"
+#include "nemesis/registry.h"
+#include "workloads/own/own_check.h"
+#include "workloads/own/own_plan.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+Json CountsOf(const History& history) {
+  uint64_t counts[3] = {};
+  for (const Operation& op : history.operations()) ++counts[static_cast<size_t>(op.outcome)];
+  return {{"ok", counts[0]}, {"fail", counts[1]}, {"info", counts[2]}};
+}
+
+/// A later anomaly may be smaller, but only a consequence of the one that stopped the run.
+void PutTheStoppingAnomalyFirst(const History& history, Position stop, CheckResult* result) {
+  const auto in_time = [&](uint32_t i) {
+    const Operation& op = history.operations()[i];
+    return (op.outcome == Outcome::kInfo ? op.call : op.ret) <= stop;
+  };
+  const auto first = std::ranges::find_if(result->anomalies, [&](const Anomaly& anomaly) {
+    return !anomaly.operations.empty() && std::ranges::all_of(anomaly.operations, in_time);
+  });
+  if (first != result->anomalies.end()) std::rotate(result->anomalies.begin(), first, first + 1);
+}
+
+/// One list, in which each entry names its check.
+Json UncheckedOfAll(const Json& checkers) {
+  Json all = Json::array();
+  for (const Json& checker : checkers) {
+    for (const Json& one : ListAt(checker, "unchecked")) {
+      all.push_back({{"check", checker["checker"]}});
+      all.back().update(one);
+    }
+  }
+  return all;
+}
+
+/// The history in a run directory of Jepsen's, which may be packed; "" if there is none.
+std::string JepsenHistory(const std::filesystem::path& directory) {
+  std::error_code error;
+  for (const char* name : {"history.edn", "history.edn.gz", "history.edn.zst"}) {
+    if (std::filesystem::exists(directory / name, error)) return directory / name;
+  }
+  return "";
+}
+
+/// `first`: it judges the data.
+CheckResult ResultOfJudge(const std::string& name, bool first, const History& history,
+                          const Judges& judges) {
+  const bool own = judges.own && judges.own->HasOwnCheck();
+  const CheckInfo info = CheckNamed(name);
+  if (judges.own && !first && info.Has(CheckInfo::kVacuity))
+    return JudgeVacuous(history, judges.options, own);
+  const CheckerInfo* checker = FindChecker(name);
+  if (checker == nullptr && !(own && first)) {
+    throw UsageError(UnknownWord("checker", name, CheckerNames()));
+  }
+  CheckResult result = own && first ? RunOwnCheck(*judges.own, history, judges.options)
+                                    : RunChecker(*checker, history, judges.options);
+  // A user's function may be one that must always be refused. `vacuous` knows the difference.
+  if (own && !first && info.Has(CheckInfo::kFigures)) result.verdict = Verdict::kValid;
+  const bool only_counts = info.Has(CheckInfo::kCountsOnly);
+  result.judged_data = first && !only_counts && !(own && judges.own->HasRequests());
+  if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
+  return result;
+}
+
+}  // namespace
+
+HistoryFormat RequireFormat(const std::string& name) {
+  if (const auto format = FindHistoryFormat(name)) return *format;
+  std::vector<std::string> names;
+  for (const HistoryFormatInfo& info : HistoryFormats()) names.push_back(info.name);
+  throw UsageError(UnknownWord("format", name, names));
+}
+
+Judges JudgesOf(std::vector<std::string> checkers, const std::vector<std::string>& levels,
+                CheckOptions options) {
+  if (levels.empty() || checkers.empty()) return {std::move(checkers), std::move(options), ""};
+  PromisedCheck promised = FollowPromise(checkers.front(), levels);
+  if (promised.checker.empty()) {
+    throw UsageError(checkers.front() + " cannot judge " + Join(levels) + "; it judges " +
+                     (levels.size() > 1 ? "one of " : "") +
+                     ListNames(PromisesOf(checkers.front())));
+  }
+  checkers.front() = std::move(promised.checker);
+  options.consistency_models = std::move(promised.levels);
+  options.promised = true;
+  const std::string promise = Join(options.consistency_models);
+  return {std::move(checkers), std::move(options), promise};
+}
+
+Judges JudgesOf(const std::shared_ptr<const WorkloadFile>& file, std::vector<std::string> others,
+                const std::vector<std::string>& levels, CheckOptions options) {
+  if (file->HasOwnCheck() && !levels.empty()) {
+    throw UsageError(file->name() + " has its own check, so --consistency would have no effect");
+  }
+  if (!file->initial.empty() && options.initial == "null") options.initial = file->initial;
+  if (file->permits > 0 && options.permits == 1) options.permits = file->permits;
+  others.insert(others.begin(), CheckersOfOwnWorkload(*file).front());
+  Judges judges = JudgesOf(std::move(others), levels, std::move(options));
+  judges.own = file;
+  return judges;
+}
+
+std::string MistakeOfWorkload(const Judgement& judgement) {
+  const bool failed =
+      !judgement.results.empty() && judgement.results[0].data.contains(kWorkloadMistake);
+  return failed ? judgement.results[0].reason : "";
+}
+
+Judgement Judge(const History& history, const Judges& judges) {
+  Judgement judgement;
+  judgement.promise = judges.promise;
+  if (!judges.promise.empty()) {
+    judgement.proven = ProvenBy(judges.checkers.front(), judges.options.consistency_models);
+  }
+  for (const std::string& name : judges.checkers) {
+    const bool first = judgement.results.empty();
+    judgement.results.push_back(ResultOfJudge(name, first, history, judges));
+    if (!MistakeOfWorkload(judgement).empty()) break;
+  }
+  judgement.verdict = WorstOf(judgement.results);
+  return judgement;
+}
+
+Json ResultsJson(const Judgement& judgement, const History& history) {
+  Json checkers = Json::array();
+  for (const CheckResult& result : judgement.results) checkers.push_back(ToJson(result, history));
+  Json warnings = Json::array();
+  for (const std::string& warning : history.warnings()) warnings.push_back(warning);
+  Json json = {{"verdict", VerdictName(judgement.verdict)},
+               {"counts", CountsOf(history)},
+               {"warnings", std::move(warnings)},
+               {"checkers", std::move(checkers)}};
+  if (!judgement.promise.empty()) json["promise"] = judgement.promise;
+  if (!judgement.proven.empty()) json["checked"] = judgement.proven;
+  Json unchecked = UncheckedOfAll(json["checkers"]);
+  json["unchecked"] = std::move(unchecked);
+  if (!judgement.health.is_null()) json["health"] = judgement.health;
+  if (judgement.effort) json["effort"] = ToJson(*judgement.effort);
+  if (!judgement.left_out.is_null()) json["left_out"] = judgement.left_out;
+  if (judgement.summary) json["summary"] = ToJson(*judgement.summary);
+  if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
+  if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
+  return json;
+}
+
+bool IsRun(const std::filesystem::path& directory) {
+  std::error_code error;  // reading the directory reports it
+  return std::filesystem::exists(HistoryFile(directory), error) || error;
+}
+
+bool IsJepsenRun(const std::filesystem::path& directory) {
+  return !IsRun(directory) && !JepsenHistory(directory).empty();
+}
+
+RecordedRun ReadRun(const std::filesystem::path& directory) {
+  if (!IsRun(directory)) {
+    throw UsageError(directory.string() + " is not a run directory: it has no history.jsonl");
+  }
+  std::optional<TestRecord> test = TestRecordFromJson(ReadJson(directory / "test.json"));
+  const WorkloadInfo* workload = test ? FindWorkload(test->options.workload) : nullptr;
+  std::optional<SpillScope> spill;
+  if (workload != nullptr && workload->spills) spill.emplace(directory);
+  return {directory, ReadHistory(HistoryFile(directory)), std::move(test),
+          ReadJson(directory / "schedule.json"), StoredWorkloadFile(directory)};
+}
+
+History ReadAnyHistory(const std::string& path, ReadOptions options) {
+  if (path != "-" && !MayBeFolder(options.format) && IsRun(path)) return ReadRun(path).history;
+  const std::string file = path != "-" && IsJepsenRun(path) ? JepsenHistory(path) : path;
+  std::optional<History> split = ReadIfIndependent(file, options);
+  if (!split) {
+    History history = ReadHistory(file, options);
+    if (options.independent || !LooksIndependent(history)) return history;
+  }
+  if (!std::filesystem::is_regular_file(file)) {  // a pipe cannot be read twice
+    throw UsageError(path + ": every value is [key value], as jepsen.independent writes it: add " +
+                     "--independent");
+  }
+  std::cerr << "cleave: note: " << path
+            << ": every value is [key value], so each key is judged alone, as with --independent\n";
+  options.independent = true;
+  return split ? std::move(*split) : ReadHistory(file, options);
+}
+
+std::vector<std::string> CheckersOf(const RecordedRun& run) {
+  if (run.workload) return CheckersOfOwnWorkload(*run.workload);
+  const WorkloadInfo* workload = run.test ? FindWorkload(run.test->options.workload) : nullptr;
+  if (workload != nullptr) return workload->make(WorkloadOptions{}).checkers;
+  const std::string model = GuessModel(run.history);
+  if (model.empty()) return {};
+  return {model};
+}
+
+Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::string> levels) {
+  std::vector<std::string> checkers = CheckersOf(run);
+  std::string violation;
+  if (run.test) {
+    options.requested_faults =
+        FaultsToProve(FaultsByName(run.test->options), run.test->options.nemesis.size());
+    options.package_faults = ExpandPackages(run.test->options.packages, run.test->options.nodes);
+    const std::string& promised = run.test->options.consistency;
+    if (levels.empty() && !promised.empty()) levels = {promised};
+    // A violation of the promise says nothing about another question.
+    if (Join(levels) == promised && options.anomalies.empty()) violation = run.test->violation;
+    // A run that stopped at a violation has tested something, and had no time for all its faults.
+    if (!violation.empty() && !run.test->options.keep_going) std::erase(checkers, "vacuous");
+    // A shrunk list of requests is short on purpose.
+    const TestOptions& given = run.test->options;
+    if (!given.requests.empty() && given.nemesis.empty()) std::erase(checkers, "vacuous");
+  }
+  Judges judges =
+      run.workload ? JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options)
+                   : JudgesOf(checkers, levels, options);
+  judges.violation = violation;
+  return judges;
+}
+
+Judgement Judge(const RecordedRun& run, const Judges& judges) {
+  // A store that never came up gets no verdict: checkers would only find that nothing happened.
+  const bool began = !run.test || run.test->error_cause != kSetupFailed;
+  if (run.test && run.test->error_cause == kWorkloadFailed) {
+    // Nor does a store whose operations came from code with a mistake.
+    const CheckResult mistake = {"workload", Verdict::kUnknown, run.test->error, {}, 0, {}};
+    return {Verdict::kUnknown, {mistake}, ""};
+  }
+  Judgement judgement = began ? Judge(run.history, judges) : Judgement{};
+  if (!MistakeOfWorkload(judgement).empty()) return judgement;
+  const bool guessed =
+      !run.workload && (!run.test || FindWorkload(run.test->options.workload) == nullptr);
+  if (guessed && judgement.results.size() == 1) {
+    DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
+  }
+  if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
+    PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
+  }
+  const KeysOnDisks disks(run);
+  AddChecksOfRun(run, judges, &judgement, &disks);
+  if (run.test) {
+    judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
+    AddNeeds(run, &judgement.results);
+    AddStoriesOfWrites(run.history, disks, &judgement.results);
+    std::ifstream samples(run.directory / kResourcesFile);
+    judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
+    WarnOfExcusedExits(run.history, &judgement.health);
+    judgement.left_out = ToJson(OmissionsOfRun(run, *run.test, judgement.verdict));
+  }
+  return judgement;
+}
+
+}  // namespace cleave

@@ -1,0 +1,221 @@
+// Judges the exits of servers that a run has recorded: see harness/run/nodes/crash_watch.h.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/run_course.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/nodes/crash_words.h"
+#include "harness/run/nodes/server_exit.h"
+#include "harness/run/record/anomaly_context.h"
+#include "harness/verdict/crash_name.h"
+#include "harness/verdict/run_checks.h"
+
+namespace cleave {
+namespace {
+
+/// The same crash on further nodes, and different crashes.
+constexpr size_t kMostCrashesShown = 10, kMostDistinctCrashes = 50;
+constexpr char kAfterOurEintr[] = " by an EINTR from a system call that Cleave held";
+
+std::string HowItEnded(const Json& exit) {
+  if (exit.contains("worker")) {
+    return "lost a process (" + TextAt(exit, "worker") + ") to " + TextAt(exit, "failure");
+  }
+  if (exit.contains("failure"))
+    return "logged \"" + WithFirstPanic({TextAt(exit, "failure")}, exit).message + "\"";
+  if (exit.contains("code")) return "exited with " + DumpJson(exit["code"]);
+  const Json& signal = At(exit, "signal");
+  return signal.is_number_integer() ? "died of " + NameOfSignal(signal.get<int>()) : "ended";
+}
+
+/// A fault that is over may still be the cause, if the server had to start again after it.
+std::string WithoutActiveFaults(const History& history, const std::string& node, Position exit) {
+  std::string point;
+  const std::string blow = LastBlowTo(history, node, exit, &point);
+  if (blow.empty() || !point.empty()) return "No fault was active. ";
+  return "It had started again " + blow + ". ";
+}
+
+Anomaly CrashAnomaly(const History& history, const FaultMoment& event, const Json& exit) {
+  const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
+  const std::string file = "nodes/" + node + "/" + TextAt(exit, "file");
+  std::vector<std::string> active;
+  for (const Json& fault : ListAt(exit, "active")) {
+    if (fault.is_string()) active.push_back(fault.get<std::string>());
+  }
+  Anomaly anomaly;
+  anomaly.name = "crashed";
+  std::string& text = anomaly.explanation;
+  text = "The server of " + node + " " + HowItEnded(exit) + ", " + Duration(event.time) +
+         " into the run.\n";
+  text += active.empty() ? WithoutActiveFaults(history, node, event.position)
+                         : "The active faults do not explain that: " + Join(active) + ". ";
+  if (!active.empty() && exit.contains("memory-error")) {
+    text += "They could excuse an orderly exit at most, and this is a memory error. ";
+  }
+  text += LastPlaceOn(history, node, event.position);
+  text += log.empty() ? "It wrote nothing to " + file + "."
+                      : (exit.contains("failure") ? "From " : "The end of ") + file + ":\n" + log;
+  if (exit.contains("backtrace")) text += "\nBacktrace:";
+  int depth = 0;
+  for (const Json& frame : ListAt(exit, "backtrace")) {
+    if (frame.is_string())
+      text += "\n  #" + std::to_string(depth++) + " " + frame.get<std::string>();
+  }
+  if (exit.contains("core")) text += "\nCore file: nodes/" + node + "/" + TextAt(exit, "core");
+  anomaly.detail = exit;
+  anomaly.detail.erase("log");
+  anomaly.detail["event"] = event.position;
+  return anomaly;
+}
+
+Json NeedsOfCrash(const CrashName& name, const Json& exit) {
+  AnomalyContext context = {.frames = name.frames};
+  if (name.message.empty() && name.frames.empty()) {
+    const Json& signal = At(exit, "signal");
+    context.ending = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
+                                                : "exit " + DumpJson(At(exit, "code"));
+  }
+  Json needs;
+  AddContext(context, &needs);
+  return needs;
+}
+
+/// Lists each distinct crash, so that a ticket for one hides no other.
+class ShownCrashes {
+ public:
+  void Add(const History& history, const FaultMoment& event, const Json& exit,
+           std::vector<Anomaly>* anomalies) {
+    const std::string node = TextAt(exit, "node");
+    Json named = exit;
+    // The exit that follows a failure in the log is the same crash.
+    if (const auto failure = failures_.extract(node); failure && !exit.contains("failure")) {
+      named = failure.mapped();
+    }
+    if (exit.contains("failure")) failures_[node] = exit;
+    const CrashName whole = NameOfCrash(named),
+                    own = WithFirstPanic(WithoutEntryPoint(whole), named);
+    Json needs = NeedsOfCrash(own, exit);
+    const std::string key = LogTemplate(own.message) + DumpJson(needs);
+    const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;
+    const bool new_here = on_nodes_.insert(node + HowItEnded(exit) + key).second;
+    if (!distinct && !(new_here && anomalies->size() < kMostCrashesShown)) return;
+    Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
+    anomaly.log_line = own.message;
+    AddContext({.last_line = own.last_line}, &needs);
+    const auto keep_former = [&](const char* field, const CrashName& former) {
+      if (former.message == own.message && former.frames == own.frames) return;
+      needs[field] = NeedsOfCrash(former, exit);
+      needs[field]["log-line"] = former.message;
+    };
+    keep_former("former", FormerNameOfCrash(named));
+    keep_former("with-entry-point", whole);
+    anomaly.detail["needs"] = std::move(needs);
+  }
+
+ private:
+  std::map<std::string, Json> failures_;  // by node
+  std::set<std::string> distinct_, on_nodes_;
+};
+
+std::string WithTimes(const std::map<std::string, uint64_t>& counts) {
+  std::vector<std::string> texts;
+  texts.reserve(counts.size());
+  for (const auto& [text, n] : counts)
+    texts.push_back(text + (n > 1 ? " " + Grouped(n) + " times" : ""));
+  return Join(texts);
+}
+
+/// The exits of a node's server since it last answered.
+struct FailedStarts {
+  std::string last;  // how it ended
+  uint64_t count = 0;
+  Position first_crash = kNever;
+};
+
+FailedStarts FailedStartsOf(const History& history, const std::string& node) {
+  Position answered = 0;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome == Outcome::kOk && history.node_names()[history.nodes()[i]] == node)
+      answered = op.call;
+  }
+  FailedStarts starts;
+  for (const RecordedExit& event : history.course().exits) {
+    if (event.position < answered || event.node != node || event.runs_on) continue;
+    ++starts.count;
+    starts.last = HowItEnded(event.value);
+    if (event.cause == RecordedExit::kCrash)
+      starts.first_crash = std::min(starts.first_crash, event.position);
+  }
+  return starts;
+}
+
+}  // namespace
+
+void ExplainMissingNodes(const History& history, CheckResult* recovery) {
+  constexpr uint64_t kFewestFailedStarts = 3;
+  for (Anomaly& anomaly : recovery->anomalies) {
+    const std::string node = TextAt(anomaly.detail, "node");
+    if (node.empty()) continue;
+    const FailedStarts starts = FailedStartsOf(history, node);
+    const bool cannot_start = starts.count >= kFewestFailedStarts;
+    std::string point;
+    const std::string blow = LastBlowTo(history, node, starts.first_crash, &point);
+    if (!cannot_start && point.empty()) continue;
+    std::string text = node + (cannot_start ? " cannot start" : " does not serve again");
+    text += blow.empty() ? ".\n" : " " + blow + ".\n";
+    if (cannot_start) {
+      text += "Since its last answer, its server ended " + Grouped(starts.count) +
+              " times unexpectedly, and at last it " + starts.last + ". ";
+      anomaly.detail["failed-starts"] = starts.count;
+    }
+    if (!point.empty()) anomaly.detail["point"] = point;
+    anomaly.explanation.insert(0, text);
+  }
+  // The other nodes may only lack a quorum.
+  std::ranges::stable_sort(recovery->anomalies, std::greater(), [](const Anomaly& anomaly) {
+    return std::pair(anomaly.detail.contains("failed-starts"), anomaly.detail.contains("point"));
+  });
+}
+
+std::optional<CheckResult> JudgeCrashes(const History& history) {
+  CheckResult result;
+  result.checker = "crashes";
+  std::map<std::string, uint64_t> crashed, killed, starved, explained;
+  ShownCrashes shown;
+  for (const RecordedExit& event : history.course().exits) {
+    const Json& exit = event.value;
+    const std::string& node = event.node;
+    if (event.cause == RecordedExit::kFault) ++explained[node + " under " + TextAt(exit, "fault")];
+    if (event.cause == RecordedExit::kDesign) ++explained[node + " by design"];
+    if (event.cause == RecordedExit::kInterrupted) ++explained[node + kAfterOurEintr];
+    if (event.cause == RecordedExit::kEnvironment) ++starved[node];
+    if (event.cause == RecordedExit::kOutside) ++killed[node];
+    if (event.cause != RecordedExit::kCrash) continue;
+    ++result.anomaly_count;
+    ++crashed[node + " " + HowItEnded(exit)];
+    shown.Add(history, event, exit, &result.anomalies);
+  }
+  if (!crashed.empty()) {
+    result.verdict = Verdict::kInvalid;
+    result.reason = "crashed: " + WithTimes(crashed);
+  } else if (!starved.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "the disk of the results was full, which ended " + WithTimes(starved);
+  } else if (!killed.empty()) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "a SIGKILL that Cleave did not send ended " + WithTimes(killed) +
+                    "; see whether this machine ran out of memory";
+  } else if (!explained.empty()) {
+    result.reason = "every exit is explained: " + WithTimes(explained);
+  } else {
+    return std::nullopt;
+  }
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,184 @@
+// See judge_run.h.
+#include "harness/verdict/judge_run.h"
+
+#include <algorithm>
+#include <fstream>
+
+#include "checkers/promise.h"
+#include "checkers/run/run_checkers.h"
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/anomalies.h"
+#include "harness/history/convergence.h"
+#include "harness/history/run_course.h"
+#include "harness/run/record/replica_marks.h"
+#include "targets/common/user/borrowed/borrowed_clients.h"
+#include "workloads/agreement.h"
+#include "workloads/own/api/requests.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+CheckResult PlainResult(Verdict verdict, const std::string& reason) {
+  CheckResult result;
+  result.verdict = verdict;
+  result.reason = reason;
+  return result;
+}
+
+/// An unknown result, if the checker of the data has an anomaly with this trait.
+std::optional<CheckResult> DoubtData(const RunFacts& facts, AnomalyInfo::Trait trait,
+                                     const std::string& cause) {
+  const auto covers = [trait](const Anomaly& one) { return AnomalyNamed(one.name).Has(trait); };
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (results.empty() || std::ranges::none_of(results.front().anomalies, covers)) return {};
+  facts.doubts->push_back({cause, [covers](auto&, const Anomaly& one) { return covers(one); }});
+  return PlainResult(Verdict::kUnknown, cause);
+}
+
+}  // namespace
+
+std::optional<CheckResult> CompareWithOnline(const RunFacts& facts) {
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (facts.judges.violation.empty() || WorstOf(results) == Verdict::kInvalid) return {};
+  // A violation contradicts a valid verdict: unknown. An undecided history is invalid, because a
+  // part of it is.
+  const bool valid = results.empty() || results.front().verdict == Verdict::kValid;
+  return PlainResult(valid ? Verdict::kUnknown : Verdict::kInvalid,
+                     "during the run: " + facts.judges.violation);
+}
+
+std::optional<CheckResult> JudgeEnvironment(const RunFacts& facts) {
+  if (facts.test.error.empty()) return {};
+  return PlainResult(Verdict::kUnknown, facts.test.error);
+}
+
+std::optional<CheckResult> JudgeInterruption(const RunFacts& facts) {
+  if (!facts.test.interrupted) return {};
+  return PlainResult(Verdict::kUnknown, "the run did not go to its end");
+}
+
+std::optional<CheckResult> JudgeTornValues(const RunFacts& facts) {
+  return FindTornValues(facts.run.history);
+}
+
+std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
+  if (facts.run.workload) return {};  // A user's workload may remove keys on purpose.
+  const FinalReplicas replicas = FinalReplicasOf(facts.run.history, facts.test.options.nodes);
+  std::optional<CheckResult> lost = FindLostKeys(facts.run.history, replicas);
+  // Other anomalies, such as lost updates, would show up again under this name.
+  if (lost || WorstOf(facts.earlier.results) == Verdict::kInvalid) return lost;
+  return FindLostLastWrites(facts.run.history, replicas);
+}
+
+std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts) {
+  const std::filesystem::path file = facts.run.directory / kBesideHistory;
+  if (!exists(file)) return {};
+  // A run may end before its first request, and then the file has no event.
+  const bool empty = std::ifstream(file).peek() != '{';
+  return JudgeRequests(empty ? History() : ReadHistory(file));
+}
+
+std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
+  CheckResult result;
+  std::vector<std::string> names;
+  bool needed = false;
+  for (const Json& name :
+       ListAt(At(facts.test.target_description, kRefusedByServer), "functions")) {
+    if (!name.is_string()) continue;
+    // A user's workload may call it all the same.
+    if (std::ranges::count(facts.test.functions, name.get<std::string>()) > 0) {
+      needed = true;
+      continue;
+    }
+    names.push_back(name);
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, name, "the server refuses it"});
+  }
+  if (needed && !facts.test.error.empty() && facts.run.history.operations().empty()) {
+    const std::string& workload = facts.test.options.workload;
+    names.push_back("the workload " + workload);
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, workload, "the server refuses it"});
+  }
+  if (names.empty()) return {};
+  result.applies = false;
+  result.reason = "the server refuses " + Join(names);
+  return result;
+}
+
+std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts) {
+  const std::string doubt = TextAt(facts.test.target_description, kUnorderedKeys);
+  if (doubt.empty()) return {};
+  return DoubtData(facts, AnomalyInfo::kByCachedKeys,
+                   "values are out of order, but " + doubt +
+                       R"(. If its keys never go back, name "monotonic" in "offers")");
+}
+
+std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
+  if (!OnlyConverges(facts.judges.promise)) return {};
+  const History& history = facts.run.history;
+  const FaultMoment& phase = history.course().phases.final;
+  const int64_t waited =
+      phase && !history.times().empty() ? history.times().back().call - phase.time : 0;
+  const int64_t limit = facts.test.options.recovery_time;
+  if (limit > 0 && waited >= limit) return {};
+  return DoubtData(facts, AnomalyInfo::kMayConverge,
+                   "the nodes had not converged, but they were not read for all of "
+                   "--recovery-time, or that is 0");
+}
+
+std::optional<CheckResult> JudgeLag(const RunFacts& facts) {
+  const TestOptions& options = facts.test.options;
+  const WorkloadInfo* const info = facts.run.workload ? nullptr : FindWorkload(options.workload);
+  if (info == nullptr) return {};
+  const Workload workload = info->make(WorkloadOptions{});
+  const bool lags = options.nodes > 1 && !facts.judges.promise.empty() &&
+                    !ForbidsStaleReads(facts.judges.options.consistency_models);
+  if (!CanConverge(workload) || (!lags && options.max_lag == 0)) return {};
+  return MeasureLag(facts.run.history, workload.interface, options.max_lag);
+}
+
+std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {
+  const WorkloadInfo* const workload = FindWorkload(facts.test.options.workload);
+  if (workload == nullptr || facts.run.workload) return {};
+  const History& history = facts.run.history;
+  CheckResult result;
+  result.applies = false;
+  for (const std::string& name : workload->insists_on) {
+    const auto calls = [&](const Operation& op) {
+      return history.FunctionName(op.function) == name;
+    };
+    if (std::ranges::any_of(history.operations(), calls)) continue;
+    const bool planned = std::ranges::count(facts.test.functions, name) > 0;
+    const std::string cause =
+        planned ? "the run was too short"
+                : "it cannot be checked for " + facts.test.options.consistency;
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, name, cause});
+    result.reason = Join({workload->name, " sent no ", name, ", because ", cause}, "");
+  }
+  if (result.unchecked.empty()) return {};
+  return result;
+}
+
+std::string HeadlineOfRefusals(const CheckResult& result) {
+  std::vector<std::string> names;
+  names.reserve(result.unchecked.size());
+  for (const Unchecked& function : result.unchecked) names.push_back(function.subject);
+  return "not checked: " + Join(names);
+}
+
+std::optional<CheckResult> RequireJudgedData(const RunFacts& facts) {
+  const std::vector<CheckResult>& results = facts.earlier.results;
+  if (WorstOf(results) != Verdict::kValid) return {};
+  if (std::ranges::any_of(results, &CheckResult::judged_data)) return {};
+  std::string why = "the audit has compared nothing that the run has written";
+  if (facts.test.audit.is_null()) {
+    why = facts.test.options.no_audit ? "--no-audit turns the audit off"
+                                      : "the target has no dump for the audit";
+  }
+  return PlainResult(
+      Verdict::kVacuous,
+      "nothing has judged the store's data: no model checks the answers, and " + why);
+}
+
+}  // namespace cleave

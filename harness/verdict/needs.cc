@@ -1,0 +1,130 @@
+// See needs.h.
+#include "harness/verdict/needs.h"
+
+#include <algorithm>
+#include <fstream>
+#include <set>
+
+#include "harness/base/json_at.h"
+#include "harness/history/anomalies.h"
+#include "harness/history/run_course.h"
+#include "harness/run/record/anomaly_context.h"
+#include "workloads/own/api/requests.h"
+#include "workloads/own/workload_file.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kMostNearFaults = 3;
+
+using NeedNames = std::set<std::string>;
+using RequestsByScope = std::map<std::string, NeedNames>;
+
+std::string NameWithShape(const FaultSpan& span) {
+  const std::string shape = TextAt(span.parameters, "shape");
+  return shape.empty() ? span.fault : span.fault + ":" + shape;
+}
+
+/// From the first event of the evidence to its last one. The audit sees only the end of the run,
+/// and the operations that it cites are mere hints.
+std::pair<Position, Position> TimeOfAnomaly(const History& history, const Anomaly& anomaly) {
+  if (anomaly.detail.contains("event") && anomaly.operations.empty()) {
+    const auto event = static_cast<Position>(CountAt(anomaly.detail, "event"));
+    return {event, event};
+  }
+  if (anomaly.operations.empty() || anomaly.detail.contains("paths")) return {0, kNever};
+  Position first = kNever, last = 0;
+  for (const uint32_t index : anomaly.operations) {
+    const Operation& op = history.operations()[index];
+    first = std::min(first, op.call);
+    last = std::max(last, op.ret == kNever ? op.call : op.ret);
+  }
+  return {first, last};
+}
+
+AnomalyContext::Names ListOfNames(const NeedNames& names) {
+  return std::vector<std::string>(names.begin(), names.end());
+}
+
+AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>& spans,
+                            const Anomaly& anomaly) {
+  const auto [first, last] = TimeOfAnomaly(history, anomaly);
+  NeedNames before, near;
+  std::string latest;
+  size_t during = 0;
+  bool struck = false;  // by a fault that is no admin operation
+  for (const FaultSpan& span : spans) {
+    if (span.asked.position >= last || span.refused || span.effective == false) continue;
+    before.insert(NameWithShape(span));
+    // Admin operations are frequent, so one of them is often the last thing before any anomaly.
+    if (span.action && struck) continue;
+    if (!span.action && !struck) {
+      near.clear();
+      during = 0;
+    }
+    struck = !span.action;
+    latest = NameWithShape(span);
+    if (span.last() > first && during++ < kMostNearFaults) near.insert(latest);
+  }
+  AnomalyContext context = {.faults = ListOfNames(before)};
+  if (last == kNever && !AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStaysDown)) {
+    if (before.size() <= kMostNearFaults) context.near = context.faults;
+    return context;
+  }
+  if (!latest.empty() && (near.empty() || last == kNever)) near = {latest};
+  context.near = ListOfNames(near);
+  return context;
+}
+
+RequestsByScope RequestsOfRun(const RecordedRun& run) {
+  const std::filesystem::path beside = run.directory / kBesideHistory;
+  ApiRequests requests;
+  if (run.workload && run.workload->HasRequests()) {
+    requests = RequestsOfHistory(run.history);
+  } else if (std::ifstream(beside).peek() == '{') {
+    requests = RequestsOfHistory(ReadHistory(beside));
+  }
+  RequestsByScope scopes;
+  for (const ApiRequest& request : requests) {
+    NeedNames& names = scopes[request.scope];
+    // A file of requests need not name their kinds.
+    if (request.kind != kBeginKind && request.kind != "request") names.insert(request.kind);
+    names.insert(request.optional.begin(), request.optional.end());
+  }
+  return scopes;
+}
+
+NeedNames RequestsNeeded(const RequestsByScope& scopes, const Anomaly& anomaly) {
+  const std::string paths = DumpJson(ListAt(anomaly.detail, "paths"));
+  NeedNames all;
+  std::optional<NeedNames> common;
+  for (const auto& [scope, names] : scopes) {
+    all.insert(names.begin(), names.end());
+    if (paths.find(scope) == std::string::npos) continue;
+    if (!common) common = names;
+    std::erase_if(*common, [&got = names](const std::string& name) { return !got.contains(name); });
+  }
+  return common.value_or(all);
+}
+
+}  // namespace
+
+void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results) {
+  const auto has_none = [](const CheckResult& result) { return result.anomalies.empty(); };
+  if (std::ranges::all_of(*results, has_none)) return;
+  const std::vector<FaultSpan>& spans = run.history.course().faults;
+  const RequestsByScope scopes = RequestsOfRun(run);
+  for (CheckResult& result : *results) {
+    for (Anomaly& anomaly : result.anomalies) {
+      if (!anomaly.detail.is_null() && !anomaly.detail.is_object()) continue;
+      AnomalyContext context = FaultsNeeded(run.history, spans, anomaly);
+      // The requests beside a workload keep off the data that its model judges.
+      const bool of_model = !anomaly.operations.empty() && !anomaly.detail.contains("paths");
+      if (!scopes.empty() && !of_model)
+        context.requests = ListOfNames(RequestsNeeded(scopes, anomaly));
+      AddContext(context, &anomaly.detail["needs"]);
+    }
+  }
+}
+
+}  // namespace cleave

@@ -1,0 +1,119 @@
+// See story_steps.h.
+#include "harness/verdict/story_steps.h"
+
+#include <algorithm>
+#include <span>
+
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/summary_record.h"
+
+namespace cleave {
+namespace {
+
+/// The links close in several steps, so each round counts as one partition.
+std::map<std::string, size_t> CountStormFaults(std::span<const StormStep> steps) {
+  std::map<std::string, size_t> counts;
+  int64_t cut_round = -1;
+  for (const StormStep& step : steps) {
+    if (step.kind == StormStep::kKill) ++counts["kill"];
+    if (step.kind == StormStep::kPowerLoss) ++counts["power-loss"];
+    if (step.kind == StormStep::kPause) ++counts["pause"];
+    if (step.kind != StormStep::kLinks || step.nodes.empty()) continue;
+    counts["partition"] += std::exchange(cut_round, step.round) != step.round;
+  }
+  return counts;
+}
+
+std::string RoundsOfSteps(std::span<const StormStep> steps) {
+  if (steps.empty() || steps.back().round == 0) return "";
+  const std::string first = std::to_string(steps.front().round);
+  const std::string last = std::to_string(steps.back().round);
+  return first == last ? "round " + last : "rounds " + first + " to " + last;
+}
+
+StoryStep GapInStorm(std::span<const StormStep> steps) {
+  std::vector<std::string> faults;
+  for (const auto& [name, count] : CountStormFaults(steps)) {
+    faults.push_back(CountOfFault(count, name));
+  }
+  if (faults.empty()) faults = {CountOf(steps.size(), "more step")};
+  const std::string rounds = RoundsOfSteps(steps);
+  const std::string text = "… " + JoinWithAnd(faults) + (rounds.empty() ? "" : " in " + rounds);
+  return {steps[0].time, {}, "gap", text, true};
+}
+
+/// The faults between the two times, after the cut and the pause that were in force at the first.
+std::vector<StormStep> FaultsOfStorm(const std::vector<StormStep>& storm, int64_t from,
+                                     int64_t to) {
+  constexpr int64_t kInstant = 2'000'000;
+  std::vector<StormStep> steps;
+  for (const StormStep& step : storm) {
+    if (step.time > to) break;
+    if (step.time >= from) {
+      // The links close for a mere instant if the round has nothing to do then.
+      if (step.kind == StormStep::kLinks && !steps.empty() && steps.back().kind == step.kind &&
+          steps.back().round == step.round &&
+          steps.back().time > std::max(from, step.time - kInstant)) {
+        steps.pop_back();
+      }
+      if (!step.text.empty() && !step.NamesLeader()) steps.push_back(step);
+      continue;
+    }
+    std::erase_if(steps, [&step](const StormStep& old) {
+      const auto ends_it = old.kind == StormStep::kPause ? StormStep::kResume : StormStep::kLinks;
+      return step.kind == ends_it || step.kind == StormStep::kEnd;
+    });
+    const bool lasts = step.kind == StormStep::kLinks || step.kind == StormStep::kPause;
+    if (lasts && !step.nodes.empty()) steps.push_back(step);
+  }
+  return steps;
+}
+
+}  // namespace
+
+std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all) {
+  constexpr size_t kStepsAtEachEnd = 3;
+  std::ranges::stable_sort(all, {}, &StoryStep::time);
+  const auto stays = [&](size_t i) {
+    return all[i].decides || i < kStepsAtEachEnd || i + kStepsAtEachEnd >= all.size();
+  };
+  std::vector<StoryStep> steps;
+  for (size_t i = 0; i < all.size();) {
+    size_t next = i + 1;
+    while (!stays(i) && !stays(next)) ++next;
+    const std::string gap = "… " + Grouped(next - i) + " more steps of faults and leaders";
+    steps.push_back(next == i + 1 ? all[i] : StoryStep{all[i].time, {}, "gap", gap});
+    i = next;
+  }
+  return steps;
+}
+
+StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss) {
+  constexpr size_t kAfterWrite = 7, kBeforeMiss = 2;
+  const std::vector<StormStep> all = FaultsOfStorm(storm, write, miss);
+  StormInStory told = {{}, CountStormFaults(all), RoundsOfSteps(all)};
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (i == kAfterWrite && all.size() > kAfterWrite + kBeforeMiss + 1) {
+      told.steps.push_back(GapInStorm(std::span(all).subspan(i, all.size() - kBeforeMiss - i)));
+      i = all.size() - kBeforeMiss;
+    }
+    told.steps.push_back({all[i].time, all[i].nodes, "fault", all[i].Words(), true});
+  }
+  return told;
+}
+
+bool IsBeforeFirstRound(const std::vector<StormStep>& storm, int64_t time) {
+  if (storm.empty() || storm.front().Crashes()) return false;
+  return std::ranges::none_of(storm, [time](const StormStep& step) {
+    return step.time <= time && (step.round > 0 || step.Crashes());
+  });
+}
+
+std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time) {
+  if (IsBeforeFirstRound(storm, time)) return " before round 1,";
+  const auto next = std::ranges::upper_bound(storm, time, {}, &StormStep::time);
+  if (next == storm.begin() || (next - 1)->round == 0) return "";
+  return " in round " + std::to_string((next - 1)->round);
+}
+
+}  // namespace cleave

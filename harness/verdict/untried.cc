@@ -1,0 +1,102 @@
+// See untried.h.
+#include "harness/verdict/untried.h"
+
+#include <algorithm>
+
+#include "harness/base/json_at.h"
+#include "harness/base/read_file.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/history/faults/storm_steps.h"
+#include "harness/history/run_course.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/history_clock.h"
+#include "harness/run/record/results.h"
+#include "harness/run/record/struck_faults.h"
+#include "harness/run/request/run_place.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+std::vector<MissingFault> MissingFaultsOfRun(const RecordedRun& run) {
+  const Json test = TryParseJson(ContentOfFile(run.directory / "test.json"));
+  return MissingFaultsFromJson(At(test, "missing_faults"));
+}
+
+}  // namespace
+
+std::vector<std::string> UntriedFaults(const TestOptions& options, const History& history) {
+  std::vector<std::string> faults = {"partition",  "kill",        "pause", "shutdown",
+                                     "power-loss", "disk-errors", "clock"};
+  if (options.nodes == 1) std::erase(faults, "partition");
+  for (const FaultSpan& fault : history.course().faults) {
+    if (NeverStruck(fault) || fault.effective == false) continue;
+    if (fault.fault == "command") return {};  // It may do anything.
+    std::erase(faults, fault.fault);
+    if (fault.fault == kStorm) std::erase(faults, "partition");
+    // These bring other faults about, and the history does not list all of them.
+    const bool aims = fault.fault == kStorm &&
+                      TextAt(fault.injected, "shape", kSnapshotsStorm) == kSnapshotsStorm;
+    if (!aims && EvidenceOfPlace(fault).is_null()) continue;
+    for (const char* means : {"kill", "pause", "power-loss", "disk-errors"})
+      std::erase(faults, means);
+  }
+  for (const StormStep& step : StormSteps(history)) {
+    if (step.kind == StormStep::kKill) std::erase(faults, "kill");
+    if (step.kind == StormStep::kPause) std::erase(faults, "pause");
+    if (step.kind == StormStep::kPowerLoss) std::erase(faults, "power-loss");
+  }
+  return faults;
+}
+
+Omissions OmissionsOfRun(const RecordedRun& run, const TestRecord& test, Verdict verdict) {
+  const TestOptions& options = test.options;
+  Omissions omissions = {MissingFaultsOfRun(run), {}, UntriedFaults(options, run.history)};
+  for (const FaultSpan& fault : run.history.course().faults) {
+    if (!NeverStruck(fault) && !fault.refused && fault.effective != false)
+      omissions.struck.insert(fault.fault);
+  }
+  for (const std::string& word : options.nemesis) {
+    const std::string fault = RequestedFault(word).fault;
+    if (!omissions.struck.contains(fault)) omissions.idle.insert(fault);
+  }
+  const RunPhases& phases = run.history.course().phases;
+  if (!phases.main || !phases.heal) return omissions;
+  omissions.seconds = static_cast<double>(phases.heal.time - phases.main.time) / 1e9;
+  const bool by_time = options.ops == 0 && options.rounds == 0 && options.failovers == 0;
+  if (by_time) omissions.planned = static_cast<double>(options.time_limit) / 1e9;
+  // Without a time to compare with, only the check during the run shows why the clients stopped.
+  const bool early = omissions.planned > 0 ? omissions.seconds < omissions.planned
+                                           : EventOfViolation(test) < phases.heal.position;
+  omissions.cut_short = verdict == Verdict::kInvalid && !options.keep_going && early;
+  return omissions;
+}
+
+std::optional<CheckResult> JudgeMissingFaults(const RunFacts& facts) {
+  const std::vector<MissingFault> faults = MissingFaultsOfRun(facts.run);
+  if (faults.empty()) return std::nullopt;
+  CheckResult result;
+  const bool required = std::ranges::any_of(faults, &MissingFault::required);
+  for (const MissingFault& one : faults) {
+    result.unchecked.push_back(
+        {one.required ? CheckEnding::kUnfinished : CheckEnding::kDoesNotApply,
+         SubjectOfFault(one.fault), one.cause});
+  }
+  result.reason = Join(WordsOfMissing(faults), " ");
+  if (required) result.reason += " With CLEAVE_NO_SKIP=1, that is no pass.";
+  result.reason.pop_back();
+  result.verdict = required ? Verdict::kUnknown : Verdict::kValid;
+  result.applies = required;
+  return result;
+}
+
+void DropGapsOfMissingFaults(const RunFacts&, const CheckResult& own, Judgement* earlier) {
+  for (CheckResult& result : earlier->results) {
+    std::erase_if(result.unchecked, [&own](const Unchecked& gap) {
+      return std::ranges::count(own.unchecked, gap.subject, &Unchecked::subject) > 0;
+    });
+  }
+}
+
+}  // namespace cleave

@@ -1,0 +1,486 @@
+// See write_story.h.
+#include "harness/verdict/write_story.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/history/anomalies.h"
+#include "harness/history/convergence.h"
+#include "harness/history/store_shape.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/generator.h"
+#include "harness/run/record/anomaly_context.h"
+#include "harness/run/record/history_clock.h"
+#include "harness/run/record/recorded_moves.h"
+#include "harness/run/record/run_effort.h"
+#include "harness/run/record/struck_faults.h"
+#include "harness/run/record/summary_record.h"
+#include "harness/verdict/other_keys.h"
+#include "harness/verdict/story_sources.h"
+#include "harness/verdict/story_steps.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+class WriteStory {
+ public:
+  WriteStory(const StorySources& run, const WriteFate& fate)
+      : run_(run),
+        history_(run.history),
+        fate_(fate),
+        write_(history_.times()[fate.write]),
+        group_(GroupInStory(run, fate)),
+        leaders_(LeadersOfGroup(run, group_.name)),
+        storm_(StormBetween(run.storm, write_.call, history_.times()[fate.miss].ret)) {}
+
+  /// `lost`: a check has found that the write stays away.
+  Json Tell(bool lost) {
+    AddFaultsAndLeaders();
+    AddMoves();
+    if (fate_.record) {
+      AddRecord(*fate_.record);
+    } else {
+      AddOperations();
+    }
+    if (fate_.repeat) AddRepeat(*fate_.repeat);
+    AddDisks();
+    std::ranges::stable_sort(steps_, {}, &Step::time);
+    Json story = {{"headline", Headline(lost)}};
+    if (const std::string when = Circumstances(); !when.empty()) story["when"] = when;
+    if (const std::string brief = lost ? "" : MissInBrief(); !brief.empty()) story["brief"] = brief;
+    if (run_.disks.StepsOf(fate_.write) != nullptr) story["followed"] = true;
+    for (const Step& step : steps_) {
+      story["steps"].push_back(
+          {{"time", step.time}, {"nodes", step.nodes}, {"kind", step.kind}, {"text", step.text}});
+      if (step.decides) story["steps"].back()["decides"] = true;
+    }
+    return story;
+  }
+
+ private:
+  using Step = StoryStep;
+
+  std::string NodeOf(uint32_t op) const { return history_.node_names()[history_.nodes()[op]]; }
+  std::string ValueOf(uint32_t read) const {
+    return history_.values().ToShortText(history_.operations()[read].output);
+  }
+  bool Acknowledged() const { return history_.operations()[fate_.write].outcome == Outcome::kOk; }
+
+  /// Compared with the writes before it.
+  bool WasOpenForLong() const {
+    constexpr int64_t kLeastLongWait = 100 * kMillisecond, kTimesTheUsual = 10;
+    constexpr size_t kWritesCompared = 100;
+    std::vector<int64_t> waits = {0};
+    for (uint32_t i = fate_.write; i-- > 0 && waits.size() < kWritesCompared;) {
+      const Operation& op = history_.operations()[i];
+      if (op.function == kWrite && op.outcome == Outcome::kOk)
+        waits.push_back(history_.times()[i].ret - history_.times()[i].call);
+    }
+    std::ranges::sort(waits);
+    return Acknowledged() && write_.ret - write_.call >
+                                 std::max(kLeastLongWait, kTimesTheUsual * waits[waits.size() / 2]);
+  }
+
+  /// How long the store had been left alone at the last miss, and the same in words.
+  std::pair<int64_t, std::string> CalmBeforeLastMiss() const {
+    const int64_t read = history_.times()[fate_.last_miss].call;
+    int64_t since = Acknowledged() ? write_.ret : write_.call;
+    std::string what = Acknowledged() ? "the acknowledgement" : "the write was sent";
+    for (const FaultSpan& fault : run_.faults) {
+      if (!fault.healed || fault.healed.time <= since || fault.healed.time > read) continue;
+      since = fault.healed.time;
+      what = IsOfAudit(fault) ? "a fault of the audit had ended" : "the last fault had ended";
+    }
+    return {read - since, Duration(std::max<int64_t>(read - since, 0)) + " after " + what};
+  }
+
+  /// A read that comes soon after a fault cannot tell a loss from a lag.
+  std::string FateInWords(bool lost) const {
+    const auto [calm, when] = CalmBeforeLastMiss();
+    const bool settled = lost || calm >= kLongestLag;
+    const std::string node = NodeOf(fate_.last_miss);
+    const std::string doubt =
+        settled ? "" : " " + node + " may only lag, because its last read came " + when + ".";
+    switch (fate_.kind) {
+      case WriteFate::kNeverSeen: return "The write was never seen." + doubt;
+      case WriteFate::kNotRead:
+        if (!storm_.rounds.empty()) return "No read found the write." + doubt;
+        return "No read looked for the write before the fault, and none found it afterwards." +
+               doubt;
+      case WriteFate::kVanished: return "The write was seen, and then vanished." + doubt;
+      case WriteFate::kLackedByNode:
+        if (!settled)
+          return "The read was behind: " + NodeOf(fate_.last_sight) + " ended with " +
+                 ValueOf(fate_.last_sight) + "." + doubt;
+        return "The last read on " + node + " still missed the write, " + when +
+               ". The last read on " + NodeOf(fate_.last_sight) + " returned " +
+               ValueOf(fate_.last_sight) + ".";
+      case WriteFate::kCameBack: return "The read was behind: the value came back.";
+      case WriteFate::kUntold: break;
+    }
+    return "No later read tells whether the write was lost.";
+  }
+
+  std::string Headline(bool lost) const {
+    if (fate_.record) {
+      return std::string(fate_.seen_before ? "The record was polled, and then vanished."
+                                           : "No poll saw the record before it was gone.") +
+             (fate_.record->successor.empty() ? "" : " Another record got its offset.");
+    }
+    if (fate_.repeat) {
+      const Times open = history_.times()[fate_.repeat->write];
+      if (fate_.repeat->or_behind) {
+        return "The read was behind, or else the write of " + ValueOf(fate_.miss) +
+               " took effect again while it was open for " + Duration(open.ret - open.call) + ".";
+      }
+      return "The write of " + ValueOf(fate_.miss) +
+             " seems to have happened twice, as after a retry. It was open for " +
+             Duration(open.ret - open.call) + ".";
+    }
+    if (!WasOpenForLong()) return FateInWords(lost);
+    return FateInWords(lost) + " The write was open for " + Duration(write_.ret - write_.call) +
+           ".";
+  }
+
+  /// The node that the store has last named before this time; "" if it has named none.
+  std::string NamedLeaderAt(int64_t time) const {
+    std::string node;
+    for (const LeaderInStory& leader : leaders_) {
+      if (leader.time <= time && !leader.guessed && !leader.node.empty()) node = leader.node;
+    }
+    return node;
+  }
+
+  /// After the main phase, Cleave may see a new leader only after the final reads.
+  int64_t EndOfLeaders() const {
+    const bool final_read = history_.operations()[fate_.miss].call > FinalPhase(history_);
+    return final_read ? INT64_MAX : history_.times()[fate_.miss].ret;
+  }
+
+  /// From this time on, the write may have been gone.
+  int64_t LastSignOfWrite() const {
+    return fate_.seen_before ? std::max(write_.call, history_.times()[*fate_.seen_before].call)
+                             : write_.call;
+  }
+
+  static bool Overlaps(const FaultSpan& fault, int64_t from, int64_t to) {
+    return !NeverStruck(fault) && fault.asked.time <= to &&
+           !(fault.healed && fault.healed.time < from);
+  }
+
+  bool IsToldByRounds(const FaultSpan& fault) const {
+    if (fault.fault != kStorm) return false;
+    return !storm_.rounds.empty() ||
+           (IsBeforeFirstRound(run_.storm, history_.times()[fate_.miss].ret) &&
+            Overlaps(fault, run_.storm.front().time, run_.storm.front().time));
+  }
+
+  /// What happened until a read missed the write: "after a partition, when n5 had replaced the
+  /// leader n1". It claims no cause.
+  std::string Circumstances() const {
+    constexpr size_t kMostKindsNamed = 3;
+    const int64_t miss = history_.times()[fate_.miss].ret;
+    const StormInStory storm = StormBetween(run_.storm, LastSignOfWrite(), miss);
+    std::map<std::string, size_t> counts = storm.faults;
+    for (const FaultSpan& fault : run_.faults) {
+      if (IsOfAudit(fault) || !Overlaps(fault, LastSignOfWrite(), miss)) continue;
+      if (!IsToldByRounds(fault)) ++counts[fault.fault];
+    }
+    std::vector<std::string> faults, parts;
+    faults.reserve(counts.size());
+    size_t all = 0;
+    for (const auto& [fault, count] : counts) {
+      faults.push_back(CountOfFault(count, fault));
+      all += count;
+    }
+    if (faults.size() > kMostKindsNamed) faults = {CountOf(all, "fault")};
+    const std::string rounds = storm.rounds.empty() ? "" : " in " + storm.rounds + " of a storm";
+    if (!faults.empty()) parts.push_back("after " + JoinWithAnd(faults) + rounds);
+    const std::string before = NamedLeaderAt(write_.call), after = NamedLeaderAt(miss);
+    const std::string last = NamedLeaderAt(EndOfLeaders());
+    if (!before.empty() && before != after) {
+      parts.push_back("when " + after + " had replaced the leader " + before);
+    } else if (!before.empty() && before != last && !parts.empty()) {
+      parts.push_back("and " + last + " replaced the leader " + before);
+    }
+    return Join(parts);
+  }
+
+  /// Whether a partition had the two nodes in different groups during all of the missing read.
+  bool WereApart(const std::string& one, const std::string& other) const {
+    const Times read = history_.times()[fate_.miss];
+    return std::ranges::any_of(run_.faults, [&](const FaultSpan& fault) {
+      if (fault.fault != "partition" || !fault.begun || fault.begun.time > read.call) return false;
+      if (IsOfAudit(fault) || (fault.stopped && fault.stopped.time < read.ret)) return false;
+      const Json& groups = ListAt(fault.injected, "groups");
+      return !groups.empty() && std::ranges::none_of(groups, [&](const Json& group) {
+        return std::count(group.begin(), group.end(), Json(one)) > 0 &&
+               std::count(group.begin(), group.end(), Json(other)) > 0;
+      });
+    });
+  }
+
+  /// "n2, the old leader, returned null 28 ms after n5 had acknowledged 10005, across a partition."
+  std::string MissInBrief() const {
+    const int64_t read = history_.times()[fate_.miss].call;
+    const std::string reader = NodeOf(fate_.miss), writer = NodeOf(fate_.write);
+    const bool repeated = fate_.repeat && !fate_.repeat->or_behind;
+    if (repeated || !Acknowledged() || write_.ret > read || reader.empty() || writer.empty())
+      return "";
+    const bool replaced = reader != writer && NamedLeaderAt(read) == writer;
+    std::string former;
+    for (const LeaderInStory& leader : leaders_) {
+      if (leader.time > read || leader.guessed || leader.node.empty()) continue;
+      if (leader.node != writer) former = leader.node;
+    }
+    const std::string who =
+        replaced && former == reader ? reader + ", the old leader," : "A read on " + reader;
+    return who + " returned " + ValueOf(fate_.miss) + ", " + Duration(read - write_.ret) +
+           " after " + writer + " had acknowledged a write of " + WrittenValue() +
+           (reader != writer && WereApart(reader, writer) ? ", across a partition." : ".");
+  }
+
+  std::string WrittenValue() const {
+    return history_.values().ToShortText(
+        ValueStoredBy(history_, history_.operations()[fate_.write]));
+  }
+
+  void AddRead(uint32_t read, const char* kind, const std::string& verb) {
+    steps_.push_back({history_.times()[read].ret,
+                      {NodeOf(read)},
+                      kind,
+                      "A read on " + NodeOf(read) + verb + ValueOf(read) + ".",
+                      read == fate_.miss || (read == fate_.seen_before && !Acknowledged())});
+  }
+
+  /// What follows the name of the node that got the write.
+  std::string RoleAtCall() const {
+    const auto next = std::ranges::upper_bound(leaders_, write_.call, {}, &LeaderInStory::time);
+    if (next == leaders_.begin() || (next - 1)->node != NodeOf(fate_.write)) return "";
+    return (next - 1)->guessed ? ", which seemed to lead (a guess)" : ", the last known leader";
+  }
+
+  void AddOperations() {
+    const std::string node = NodeOf(fate_.write);
+    steps_.push_back(
+        {write_.call,
+         {node},
+         "client",
+         "A client sent the write of " + WrittenValue() + " to " + node + RoleAtCall() + ".",
+         !Acknowledged()});
+    if (!group_.name.empty()) steps_.back().text += " The key was in " + group_.name + ".";
+    if (Acknowledged()) {
+      std::string text = node + " acknowledged the write of " + WrittenValue() +
+                         InRoundAt(run_.storm, write_.ret) + " after " +
+                         Duration(write_.ret - write_.call) + ".";
+      if (run_.disks.StepsOf(fate_.write) != nullptr) {
+        text += " " + run_.disks.SyncedAtAnswer(fate_.write) + " had synced it.";
+      } else if (const auto others = run_.disks.Durability()) {
+        text += " In this run, " + others->reason + ".";
+      }
+      steps_.push_back({write_.ret, {node}, "client", text, true});
+    }
+    if (fate_.seen_before) AddRead(*fate_.seen_before, "client", " saw ");
+    AddRead(fate_.miss, "loss", " missed it, and returned ");
+    if (fate_.seen_after) AddRead(*fate_.seen_after, "client", " saw ");
+    if (fate_.last_miss != fate_.miss) AddRead(fate_.last_miss, "loss", " still returned ");
+  }
+
+  /// The clients of logs often choose their node, and the history then names none.
+  void AddRecord(const WriteFate::Record& record) {
+    const auto add = [&](uint32_t op, const char* kind, const std::string& text, bool decides) {
+      const Times times = history_.times()[op];
+      steps_.push_back({std::max(times.call, times.ret), {}, kind, text, decides});
+      if (!NodeOf(op).empty()) steps_.back().nodes = {NodeOf(op)};
+    };
+    const std::string leader = NamedLeaderAt(write_.call);
+    add(fate_.write, "client",
+        "The send of " + record.value + " to log " + record.log +
+            (Acknowledged() ? " was acknowledged" : " got no answer") +
+            (record.offset ? " with offset " + std::to_string(*record.offset) : "") + "." +
+            (leader.empty() ? "" : " The last known leader was " + leader + "."),
+        true);
+    if (fate_.seen_before) add(*fate_.seen_before, "client", "A poll saw it.", false);
+    add(fate_.miss, "loss",
+        record.successor.empty()
+            ? "A poll missed it."
+            : "A client was told that this offset holds " + record.successor + ".",
+        true);
+    if (fate_.last_miss != fate_.miss)
+      add(fate_.last_miss, "loss", "A later poll missed it.", false);
+  }
+
+  void AddRepeat(const WriteFate::Repeat& repeat) {
+    const auto [call, ret] = history_.times()[repeat.write];
+    const std::string node = NodeOf(repeat.write), write = "the write of " + ValueOf(fate_.miss);
+    const bool ok = history_.operations()[repeat.write].outcome == Outcome::kOk;
+    steps_.push_back({call, {node}, "client", "A client sent " + write + " to " + node + "."});
+    AddRead(repeat.first_sight, "client", " saw ");
+    steps_.push_back({ret,
+                      {node},
+                      "client",
+                      (ok ? node + " acknowledged " : "The client gave up on ") + write + "."});
+  }
+
+  /// A store may log its reads too, so the key's first read ends the search for its write.
+  void AddDisks() {
+    const std::vector<StepOnDisk>* all = run_.disks.StepsOf(fate_.write);
+    if (all == nullptr) return;
+    const auto ops = history_.operations();
+    uint32_t read = fate_.write + 1;
+    while (read < fate_.miss && ops[read].key != ops[fate_.write].key) ++read;
+    for (auto one = all->begin(); one != all->end(); ++one) {
+      if (one->time > history_.times()[std::min(read, fate_.miss)].call) continue;
+      const auto same_file = [&](const StepOnDisk& other) {
+        return other.node == one->node && other.file == one->file;
+      };
+      // The disk records only the first few files that get a key.
+      if (one->step == KeyStep::kSynced && std::none_of(all->begin(), one, same_file))
+        steps_.push_back(
+            {one->time, {one->node}, "disk", one->node + " synced it in `" + one->file + "`."});
+      if (one->step != KeyStep::kWritten) continue;
+      const auto next = std::find_if(one + 1, all->end(), same_file);
+      const auto then = [&](KeyStep step) { return next != all->end() && next->step == step; };
+      std::string text = one->node + " wrote it to `" + one->file + "`";
+      if (then(KeyStep::kSynced))
+        text += ", and synced it " + Duration(next->time - one->time) + " later";
+      steps_.push_back({one->time,
+                        {one->node},
+                        "disk",
+                        text + (then(KeyStep::kSynced) ? "." : ", without a sync.")});
+      if (!then(KeyStep::kLost)) continue;
+      const bool elsewhere = std::any_of(all->begin(), next, [&](const StepOnDisk& other) {
+        return other.node == one->node && other.file != one->file;
+      });
+      const std::string place = elsewhere ? "`" + one->file + "` on " + one->node : one->node;
+      steps_.push_back({next->time,
+                        {one->node},
+                        "loss",
+                        "A power loss took it from " + place + ".",
+                        one->node == NodeOf(fate_.write)});
+    }
+  }
+
+  /// Of the faults of each kind, the first one that may have taken the write decides. So do those
+  /// in force at the missing read, and the first change of leader.
+  void AddFaultsAndLeaders() {
+    const auto [read, end] = history_.times()[fate_.miss];
+    const uint32_t last_read = std::max(fate_.last_miss, fate_.seen_after.value_or(0));
+    std::set<std::string> kinds;
+    for (const FaultSpan& fault : run_.faults) {
+      if (!Overlaps(fault, write_.call, end) || IsToldByRounds(fault)) continue;
+      const bool first = !IsOfAudit(fault) && Overlaps(fault, LastSignOfWrite(), end) &&
+                         kinds.insert(fault.fault).second;
+      steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
+                        first || Overlaps(fault, read, end)});
+      if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
+      const std::string restart =
+          EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
+      const char* const ended = IsOfAudit(fault) ? " by the audit ended" : " ended";
+      steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + ended + restart});
+    }
+    const std::string old_leader = NamedLeaderAt(write_.call);
+    const int64_t horizon = EndOfLeaders();
+    bool changed = false;
+    for (const LeaderInStory& leader : leaders_) {
+      if (leader.node.empty() || leader.time <= write_.call || leader.time > horizon) continue;
+      const std::string lead = group_.name.empty() ? " to lead" : " to lead " + group_.name;
+      std::string words = leader.guessed ? " seemed" + lead + " (a guess)." : " was seen" + lead;
+      if (!leader.guessed) words += ".";
+      if (leader.time > run_.end_of_watch && leader.node != NamedLeaderAt(leader.time - 1)) {
+        words +=
+            " It may have led for up to " + Duration(leader.time - run_.end_of_watch) + " by then.";
+      }
+      const bool decides = leader.node != old_leader && !std::exchange(changed, true);
+      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
+    }
+    steps_ = FoldedSteps(std::move(steps_));
+    steps_.insert(steps_.end(), storm_.steps.begin(), storm_.steps.end());
+  }
+
+  /// Whether Cleave has named the key, or a disk outside its group has got it during the move.
+  bool TookKeyAlong(const RecordedMove& move) const {
+    const auto key = history_.operations()[fate_.write].key;
+    if (!move.key.empty() && key != kNoKey) {
+      const Json name = history_.values().ToJson(history_.keys()[key]);
+      if (move.key == (name.is_string() ? name.get<std::string>() : DumpJson(name))) return true;
+    }
+    if (fate_.record && move.key == fate_.record->log) return true;
+    if (group_.name.empty() || run_.disks.StepsOf(fate_.write) == nullptr) return false;
+    return std::ranges::any_of(*run_.disks.StepsOf(fate_.write), [&](const StepOnDisk& step) {
+      return step.step == KeyStep::kWritten && !group_.members.contains(step.node) &&
+             move.begin <= step.time && step.time <= move.end;
+    });
+  }
+
+  /// Tells the first move that had the key, and the last one that began before the missing read.
+  void AddMoves() {
+    const int64_t miss = history_.times()[fate_.miss].ret;
+    const RecordedMove *own = nullptr, *last = nullptr;
+    for (const RecordedMove& move : run_.moves) {
+      if (move.begin > miss) continue;
+      // A move that failed may go on, long after its call.
+      if (move.succeeded && move.end < write_.call) last = nullptr;
+      if (!move.succeeded || move.end >= write_.call) last = &move;
+      if (own == nullptr && move.end >= write_.call && TookKeyAlong(move)) own = &move;
+    }
+    if (own != nullptr) {
+      steps_.push_back({own->begin, {own->node}, "fault", own->Words("The key's shard"), true});
+    }
+    if (last == nullptr || last == own) return;
+    const std::string what = TookKeyAlong(*last) ? "The key's shard" : "A shard";
+    steps_.push_back({last->begin, {last->node}, "fault", last->Words(what), own == nullptr});
+  }
+
+  const StorySources& run_;
+  const History& history_;
+  const WriteFate fate_;
+  const Times write_;
+  const ReplicaGroup group_;
+  const std::vector<LeaderInStory> leaders_;
+  const StormInStory storm_;
+  std::vector<Step> steps_;
+};
+
+}  // namespace
+
+void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
+                        std::vector<CheckResult>* results) {
+  static const std::map<WriteFate::Kind, AnomalyContext::Fate> kFatesAtEnd = {
+      {WriteFate::kNeverSeen, AnomalyContext::Fate::kNeverSeen},
+      {WriteFate::kNotRead, AnomalyContext::Fate::kNotRead},
+      {WriteFate::kVanished, AnomalyContext::Fate::kVanished},
+      {WriteFate::kLackedByNode, AnomalyContext::Fate::kOnOneNode}};
+  const auto is_stale = [](const Anomaly& one) {
+    return AnomalyNamed(one.name).Has(AnomalyInfo::kStale);
+  };
+  std::optional<StorySources> sources;
+  for (CheckResult& result : *results) {
+    for (Anomaly& anomaly : result.anomalies) {
+      if (!sources) sources.emplace(StorySources{history, disks});
+      const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly, sources->faults);
+      if (!fate) continue;
+      Json& story = anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(!is_stale(anomaly));
+      if (fate->record && story.contains("when")) {
+        story["brief"] = WhatHappened(anomaly.explanation) + " Record " + fate->record->value +
+                         " went missing " + TextAt(story, "when") + ".";
+      }
+      if (is_stale(anomaly) && kFatesAtEnd.contains(fate->kind))
+        AddContext({.fate = kFatesAtEnd.at(fate->kind)}, &anomaly.detail["needs"]);
+    }
+    // A write that stays away says the most, and a proof with two suspects the least.
+    const auto end = std::ranges::find_if_not(result.anomalies, is_stale);
+    std::ranges::stable_sort(result.anomalies.begin(), end, std::greater(), [](const Anomaly& one) {
+      return std::tuple(ContextOf(At(one.detail, "needs")).fate.has_value(),
+                        At(one.detail, "story").contains("followed"),
+                        ListAt(one.detail, "accused").size() == 1);
+    });
+  }
+}
+
+}  // namespace cleave
