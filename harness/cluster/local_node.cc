@@ -161,6 +161,7 @@ asio::awaitable<void> LocalNode::Start(const Program& program) {
   if (Running()) throw std::logic_error(name_ + " already runs a program");
   ReportEnd();  // the event loop may not have seen it yet
   if (before_start) before_start();
+  if (disk_ && program.server) disk_->ServerStarts();
   if (watcher_ != nullptr) watcher_->Starts(*this, program);
   const std::shared_ptr<NodeRun> run = run_ = Launch(program);
   stopped_ = killed_ = reported_ = false;

@@ -48,8 +48,9 @@ class PowerLossFault : public KillFirst {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     epoch_ = context.epoch;
     more_ = Json::object();
-    any_disk_used_ = false;
+    any_disk_used_ = met_data_ = false;
     co_await KillFirst::Inject(context, parameters);
+    if (!met_data_) more_["met-data"] = false;
     if (!any_disk_used_) {
       more_["effective"] = false;
       more_["why"] =
@@ -77,6 +78,7 @@ class PowerLossFault : public KillFirst {
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
     const LostData lost = co_await LosePowerOn(node, loss);
     if (!lost.destroyed.contains("unused")) any_disk_used_ = true;
+    if (!lost.destroyed.contains("no-data")) met_data_ = true;
     if (lost.bytes + lost.names > 0 && lost.destroyed.is_object()) {
       Json& destroyed = more_["destroyed"][node.name()] = lost.destroyed;
       destroyed["at-ms"] =
@@ -88,6 +90,7 @@ class PowerLossFault : public KillFirst {
 
   std::chrono::steady_clock::time_point epoch_;
   bool any_disk_used_ = false;      // otherwise the last strike was only a kill
+  bool met_data_ = false;           // and not only what each start writes
   Evidence more_ = Json::object();  // what the last strike has destroyed, and its copy
 };
 

@@ -28,6 +28,18 @@ int MountFuse(const std::filesystem::path& folder) {
   return fuse.Release();
 }
 
+/// Gives this thread its own table of descriptors, with only the standard ones and `kept`.
+void UseOwnDescriptors(int kept) {
+  Checked(unshare(CLONE_FILES), "unshare");
+  std::vector<int> copies;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/thread-self/fd")) {
+    copies.push_back(std::stoi(entry.path().filename()));
+  }
+  for (const int copy : copies) {
+    if (copy > STDERR_FILENO && copy != kept) close(copy);
+  }
+}
+
 fuse_session* NewSession(FileSystem* files) {
   char name[] = "cleave";
   char* arguments[] = {name, nullptr};
@@ -48,92 +60,150 @@ void AllowManyFiles() {
   setrlimit(RLIMIT_NOFILE, &files);
 }
 
+struct Disk::Served {
+  Served(const std::filesystem::path& folder, std::filesystem::path removed)
+      : unmodelled(folder.parent_path()),
+        tree(folder, std::move(removed)),
+        unsynced(tree, folder.parent_path() / kFollowedKeysFile) {}
+
+  UnmodelledLog unmodelled;  // beside the folder
+  Inodes tree;
+  Reservations reservations;
+  Unsynced unsynced;
+  std::unique_ptr<FileSystem> files;
+  std::unique_ptr<fuse_session, void (*)(fuse_session*)> session{nullptr, fuse_session_destroy};
+};
+
 Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
     : folder_(std::move(folder)),
-      unmodelled_(folder_.parent_path()),
-      tree_(folder_, std::move(removed)),
-      unsynced_(tree_, folder_.parent_path() / kFollowedKeysFile),
-      stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
+      below_(Checked(open(folder_.c_str(), O_PATH | O_CLOEXEC), folder_)),
+      wake_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
   AllowManyFiles();
-  Mount();
-}
-
-Disk::~Disk() { Unmount(); }
-
-void Disk::Mount() {
-  files_ = std::make_unique<FileSystem>(tree_, unsynced_, reservations_, failures_, unmodelled_);
-  session_.reset(NewSession(files_.get()));
-  files_->set_session(session_.get());
-  const std::string fuse = "/dev/fd/" + std::to_string(MountFuse(folder_));
-  if (fuse_session_mount(session_.get(), fuse.c_str()) != 0) {
-    umount2(folder_.c_str(), MNT_DETACH);
-    throw std::runtime_error("libfuse does not serve " + fuse);
-  }
   // Signals are for the thread that waits for them.
   sigset_t all, before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
   thread_ = std::thread([this] { Serve(); });
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  try {
+    OnThread([&] {
+      UseOwnDescriptors(wake_.get());
+      served_ = std::make_unique<Served>(folder_, std::move(removed));
+      // New files get exactly the mode that the kernel says. The mask is then the thread's own.
+      unshare(CLONE_FS);
+      umask(0);
+    });
+    Mount();
+  } catch (...) {
+    End();
+    throw;
+  }
+}
+
+Disk::~Disk() { End(); }
+
+void Disk::End() {
+  Unmount();
+  if (served_) OnThread([this] { served_.reset(); });
+  thread_.join();
+}
+
+void Disk::OnThread(const std::function<void()>& work) {
+  const std::lock_guard lock(caller_);
+  std::packaged_task<void()> task(work);
+  std::future<void> done = task.get_future();
+  work_ = &task;
+  eventfd_write(wake_.get(), 1);
+  done.get();
+}
+
+void Disk::Mount() {
+  OnThread([this] {
+    auto& [unmodelled, tree, reservations, unsynced, files, session] = *served_;
+    files = std::make_unique<FileSystem>(tree, unsynced, reservations, failures_, unmodelled);
+    session.reset(NewSession(files.get()));
+    files->set_session(session.get());
+    const std::string fuse = "/dev/fd/" + std::to_string(MountFuse(folder_));
+    mounted_ = true;
+    if (fuse_session_mount(session.get(), fuse.c_str()) != 0) {
+      throw std::runtime_error("libfuse does not serve " + fuse);
+    }
+  });
 }
 
 /// Nodes have copies of the mount. They end with the session.
 void Disk::Unmount() {
-  if (!thread_.joinable()) return;
+  if (!std::exchange(mounted_, false)) return;
   umount2(folder_.c_str(), MNT_DETACH);
-  const uint64_t one = 1;
-  (void)!write(stop_.get(), &one, sizeof one);
-  thread_.join();
-  uint64_t stopped = 0;
-  (void)!read(stop_.get(), &stopped, sizeof stopped);
-  session_.reset();
-  files_.reset();
+  OnThread([this] {
+    served_->session.reset();
+    served_->files.reset();
+  });
 }
 
 void Disk::Serve() {
-  // New files get exactly the mode that the kernel says. The mask is then the thread's own.
-  unshare(CLONE_FS);
-  umask(0);
-  pollfd waiting[] = {{fuse_session_fd(session_.get()), POLLIN, 0}, {stop_.get(), POLLIN, 0}};
+  pollfd waiting[] = {{-1, POLLIN, 0}, {wake_.get(), POLLIN, 0}};
   fuse_buf buffer = {};
-  for (auto looked = Unsynced::Clock::now(); poll(waiting, 2, kTick) >= 0 && !waiting[1].revents;) {
-    const int size =
-        waiting[0].revents ? fuse_session_receive_buf(session_.get(), &buffer) : -EAGAIN;
-    if (size == 0 || (size < 0 && size != -EAGAIN && size != -EINTR)) break;
-    const std::lock_guard lock(mutex_);
+  for (auto looked = Unsynced::Clock::now();;) {
+    if (poll(waiting, 2, kTick) < 0) continue;
+    if (eventfd_t calls = 0; waiting[1].revents && eventfd_read(wake_.get(), &calls) == 0) {
+      // The caller's task may be gone as soon as it is done.
+      std::packaged_task<void()> task = std::move(*work_.load());
+      task();
+      free(std::exchange(buffer, {}).mem);  // Its size belongs to the session.
+      if (!served_) return;
+      waiting[0].fd = served_->session ? fuse_session_fd(served_->session.get()) : -1;
+      continue;
+    }
+    if (waiting[0].fd < 0) continue;
+    fuse_session* const session = served_->session.get();
+    const int size = waiting[0].revents ? fuse_session_receive_buf(session, &buffer) : -EAGAIN;
     if (size > 0) {
       AdaptRequest(waiting[0].fd, buffer.mem);
-      fuse_session_process_buf(session_.get(), &buffer);
+      fuse_session_process_buf(session, &buffer);
+    } else if (size != -EAGAIN && size != -EINTR) {
+      waiting[0].fd = -1;  // It was unmounted.
     }
     const auto now = Unsynced::Clock::now();
     if (now < looked + std::chrono::milliseconds(kTick)) continue;
     looked = now;
     try {
-      unsynced_.SyncOld(now);
+      served_->unsynced.SyncOld(now);
     } catch (const std::system_error&) {
       continue;  // A file was deleted below the mount. Requests for it report that.
     }
   }
-  free(buffer.mem);
 }
 
 void Disk::Sync() {
-  const std::lock_guard lock(mutex_);
-  unsynced_.SyncAll();
+  OnThread([this] {
+    served_->unsynced.SyncAll();
+    served_->tree.data.Prepared();
+  });
+}
+
+void Disk::ServerStarts() {
+  OnThread([this] { served_->tree.data.ServerStarts(); });
 }
 
 LostData Disk::LosePower(const PowerLoss& loss) {
   Unmount();
-  LostData lost = unsynced_.LosePower(loss);
-  if (!tree_.used && lost.bytes == 0) lost.destroyed["unused"] = true;
+  LostData lost;
+  OnThread([&] {
+    lost = served_->unsynced.LosePower(loss);
+    if (!served_->tree.used && lost.bytes == 0) lost.destroyed["unused"] = true;
+    if (!served_->tree.data.any()) lost.destroyed["no-data"] = true;
+  });
   Mount();
   return lost;
 }
 
 void Disk::Renew(DiskLayers layers, const std::function<void()>& change) {
   Unmount();
-  unsynced_.LosePower({});
-  tree_.layers = std::move(layers);
+  OnThread([&] {
+    served_->unsynced.LosePower({});
+    served_->tree.layers = std::move(layers);
+  });
   change();
   Mount();
 }

@@ -1,7 +1,9 @@
 // A disk for a node: a file system over its data directory, which can lose power and fail.
 #pragma once
 
+#include <atomic>
 #include <filesystem>
+#include <future>
 #include <mutex>
 #include <thread>
 
@@ -14,6 +16,10 @@ void AllowManyFiles();
 
 /// Mounted in the mount namespace that the caller lives in, while this object lives. Later only
 /// `folder` is there, with the same files. If the caller dies, the kernel ends the file system.
+///
+/// A thread that waits for the answer to a request cannot be killed. It is freed only when the last
+/// descriptor of the connection closes, so it must not hold that descriptor itself. The disk's
+/// thread therefore has its own table of descriptors, and does all that needs one of them.
 class Disk {
  public:
   /// `removed` names a folder beside `folder`, which is made and removed again. Throws
@@ -23,9 +29,13 @@ class Disk {
 
   DiskFailures& failures() { return failures_; }
   /// Leads to the files below the mount, where no trouble strikes.
-  std::filesystem::path Below() const { return tree_.root()->path(); }
+  std::filesystem::path Below() const {
+    return "/proc/self/fd/" + std::to_string(below_.get()) + "/.";
+  }
   /// Makes everything durable that was written until now.
   void Sync();
+  /// See StoredData.
+  void ServerStarts();
   /// No program may use the disk meanwhile. Afterwards it works again.
   LostData LosePower(const PowerLoss& loss);
   /// Calls `change` while the disk is not mounted. What it leaves in the folder is durable, and
@@ -33,20 +43,23 @@ class Disk {
   void Renew(DiskLayers layers, const std::function<void()>& change);
 
  private:
+  struct Served;
+
   void Mount();
   void Unmount();
+  /// Returns when the disk's thread has done it, and throws what it has thrown.
+  void OnThread(const std::function<void()>& work);
   void Serve();
+  void End();
 
   std::filesystem::path folder_;
   DiskFailures failures_;
-  UnmodelledLog unmodelled_;  // beside the folder
-  std::mutex mutex_;          // of the next three while the thread runs
-  Inodes tree_;
-  Reservations reservations_;
-  Unsynced unsynced_;
-  std::unique_ptr<FileSystem> files_;
-  std::unique_ptr<fuse_session, void (*)(fuse_session*)> session_{nullptr, fuse_session_destroy};
-  ScopedFd stop_;  // an eventfd
+  ScopedFd below_;
+  ScopedFd wake_;  // an eventfd, which both tables have
+  bool mounted_ = false;
+  std::mutex caller_;  // one at a time gives the thread work
+  std::atomic<std::packaged_task<void()>*> work_ = nullptr;
+  std::unique_ptr<Served> served_;  // only for the thread, which ends with it
   std::thread thread_;
 };
 

@@ -110,11 +110,18 @@ TEST_F(FailingDisk, ManyFilesNeedFewDescriptors) {
     return std::distance(std::filesystem::directory_iterator(folder), {});
   };
   const int files = getenv("CLEAVE_NIGHTLY") != nullptr ? 100'000 : 1000;
-  const auto before = count("/proc/self/fd");
+  const auto descriptors = [&count] {
+    int64_t all = 0;
+    for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task")) {
+      all += count(thread.path() / "fd");
+    }
+    return all;
+  };
+  const auto before = descriptors();
   for (int i = 0; i < files; ++i) Write(std::to_string(i), 0, "x");
   for (int i = 0; i < files; i += 2) std::filesystem::resize_file(At(std::to_string(i)), 2);
   EXPECT_EQ(count(folder_), files);
-  EXPECT_LT(count("/proc/self/fd"), before + 200);
+  EXPECT_LT(descriptors(), before + 200);
 }
 
 }  // namespace

@@ -19,10 +19,12 @@ void FileSystem::Opened(Inode& inode, fuse_file_info* file) {
 }
 
 /// Cleave's own threads write the files of a target's templates, which prove nothing.
-void FileSystem::NoteUse(fuse_req_t request) {
-  if (tree_.used) return;
-  const std::string thread = "/proc/self/task/" + std::to_string(fuse_req_ctx(request)->pid);
-  tree_.used = access(thread.c_str(), F_OK) != 0;
+void FileSystem::NoteUse(fuse_req_t request, const Inode& file) {
+  if (tree_.data.certain()) return;
+  const pid_t thread = fuse_req_ctx(request)->pid;
+  if (access(("/proc/self/task/" + std::to_string(thread)).c_str(), F_OK) == 0) return;
+  tree_.used = true;
+  if (!file.Removed()) tree_.data.Changed(file.StoredName(), thread);
 }
 
 void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
@@ -42,7 +44,7 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
     inode->Discard(made);
   } else {
     unsynced_.names().Made(folder, made);
-    if (!inode->OfOverlay()) NoteUse(request);  // A store may keep its data in names alone.
+    if (!inode->OfOverlay()) NoteUse(request, *inode);  // A store may keep its data in names alone.
   }
   const fuse_entry_param entry = Entry(inode);
   Opened(*inode, file);
@@ -92,7 +94,7 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
   } else if (const int error = failures_.Next(grows, *written, {"write", offset})) {
     ThrowErrno("", error);
   }
-  if (!written->staged) NoteUse(request);
+  if (!written->staged) NoteUse(request, *written);
   unsynced_.Of(written).WillWrite(range);
   const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
   if (!written->staged) unsynced_.keys().Wrote(written, offset, {data, static_cast<size_t>(done)});

@@ -185,7 +185,7 @@ void FileSystem::MakeNode(fuse_req_t request, fuse_ino_t parent, const char* nam
     const InodePtr file = tree_.Find(At(parent), name);  // An overlay creates all files like this.
     reservations_.Remove(*file);
     unsynced_.Of(file).Remapped();
-    if (!file->OfOverlay()) NoteUse(request);
+    if (!file->OfOverlay()) NoteUse(request, *file);
     return 0;
   });
 }
@@ -196,7 +196,7 @@ void FileSystem::MakeFolder(fuse_req_t request, fuse_ino_t parent, const char* n
 
 void FileSystem::SymbolicLink(fuse_req_t request, const char* target, fuse_ino_t parent,
                               const char* name) {
-  NoteUse(request);
+  NoteUse(request, *At(parent));
   Make(request, parent, name, [&](const char* path) { return symlink(target, path); });
 }
 

@@ -89,7 +89,7 @@ Inodes::Inodes(const std::filesystem::path& root, std::filesystem::path removed)
       root_(std::make_shared<Inode>(*this, 0)),
       removed_(std::make_shared<Inode>(*this, 0)) {
   std::filesystem::create_directories(removed_path_);
-  root_->name_ = "/proc/self/fd/" + std::to_string(below_.get()) + "/.";
+  root_->name_ = "/proc/thread-self/fd/" + std::to_string(below_.get()) + "/.";
   removed_->name_ = std::filesystem::absolute(removed_path_);
 }
 

@@ -16,6 +16,7 @@
 #include <unordered_map>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/disk/stored_data.h"
 
 namespace cleave {
 
@@ -107,6 +108,7 @@ class Inodes {
 
   std::optional<DiskLayers> layers;
   bool used = false;  // a program other than Cleave has stored something
+  StoredData data;
 
  private:
   friend class Inode;
