@@ -130,7 +130,8 @@ TEST_F(LocalClusterTest, TheOomKillerTakesServersFirst) {
 TEST_F(LocalClusterTest, AServerCanTuneOnlyTheNetwork) {
   Shell(0,
         "echo writable: $(for path in /proc/sys/vm/swappiness /proc/sys/net/ipv4/ip_forward "
-        "/sys/kernel /sys/fs/cgroup; do [ -w $path ] && basename $path; done).");
+        "/sys/kernel /sys/fs/cgroup; do [ -w $path ] && "
+        "[ $(findmnt -no SOURCE -T $path | grep -c ^settings) = 0 ] && basename $path; done).");
   WaitForLog(0, "writable: ip_forward.");
 }
 

@@ -30,6 +30,7 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/server_tree.h"
 #include "harness/run/faults/call_traps.h"
+#include "harness/run/nodes/kernel_settings.h"
 #include "harness/run/nodes/private_files.h"
 
 namespace cleave {
@@ -194,7 +195,7 @@ bool HasLivingOrphans() {
   const char* const starts = getenv(kEarlierStarts);
   SkipProcessIds(NodesBefore(hostname), starts != nullptr ? atoi(starts) : 0);
   try {
-    ProtectKernelSettings();
+    if (getenv(kTunesKernelVariable) == nullptr) ProtectKernelSettings();
   } catch (const std::system_error& error) {
     Fail(report, error.code().value(), "protecting the kernel's settings");
   }

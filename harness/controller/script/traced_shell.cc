@@ -23,6 +23,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/unprivileged.h"
 #include "harness/cluster/processes/machine_guards.h"
+#include "harness/run/nodes/kernel_settings.h"
 
 namespace cleave {
 namespace {
@@ -98,7 +99,7 @@ void StopAtWatchedCalls() {
   Checked(unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "unshare");
   Checked(mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr), "separating the mounts");
   Checked(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr), "/proc");
-  ProtectKernelSettings();
+  if (!place.variables.contains(kTunesKernelVariable)) ProtectKernelSettings();
   OfferToOomKiller();
   fs::current_path(place.folder);
   for (const auto& [name, value] : place.variables) setenv(name.c_str(), value.c_str(), 1);

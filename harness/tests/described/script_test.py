@@ -219,9 +219,28 @@ class Whole(Scripted):
         outside = {kind: os.readlink(f"/proc/self/ns/{kind}") for kind in ("ipc", "uts")}
         checks = [f'[ "$(readlink /proc/self/ns/{kind})" != "{name}" ]'
                   for kind, name in outside.items()]
-        checks += ["[ ! -w /proc/sys/vm/overcommit_memory ]", "[ ! -w /sys/kernel ]",
-                   "[ $(cat /proc/self/oom_score_adj) = 1000 ]"]
+        checks += ["[ ! -w /sys/kernel ]", "[ $(cat /proc/self/oom_score_adj) = 1000 ]"]
         self.run_store(0, scripted(" && ".join([*checks, self.SERVE])), *FEW)
+
+    def test_root_tunes_only_stand_ins_of_the_kernels_settings_unless_the_file_allows_it(self):
+        setting = "/proc/sys/vm/swappiness"
+        real = f"[ $(stat -fc %T {setting}) = proc ]"
+        if not os.access(setting, os.W_OK):
+            self.run_store(0, scripted(f"! ({real} && [ -w {setting} ]) && {self.SERVE}"), *FEW)
+            return
+        with open(setting) as file:
+            before = int(file.read())
+        # It writes only what it has seen to be a stand-in, so a failure leaves the machine alone.
+        tunes = (f"! {real} && [ $(cat {setting}) = {before} ] && "
+                 f"/sbin/sysctl -w vm.swappiness={before + 1} && grep {before + 1} {setting}")
+        for checks, keys in (tunes, {}), (f"{real} && [ -w {setting} ]", {"tunes_kernel": True}):
+            self.write("kv.py", f"import os\nassert os.system({checks!r}) == 0\n"
+                       + (HERE / "testdata/journal_store.py").read_text())
+            undo = "" if keys else f"echo {before} >{setting} && "
+            script = f"{checks} && {undo}python3 -S kv.py 9001 data/a"
+            self.run_store(0, scripted(script) | keys, *FEW)
+        with open(setting) as file:
+            self.assertEqual(int(file.read()), before)
 
     def test_a_variable_that_names_a_folder_is_no_secret(self):
         self.variables["PROFILE"] = "release"

@@ -394,7 +394,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "consensus_terms", "stop_timeout", "join", "leave", "membership_timeout",
       "localhost", "start_in_order", "copy", "inseparable_ports", "logs_to_output",
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
-      "client_chooses_node", "as_user", "env_file", "test_double_of", "script",
+      "client_chooses_node", "as_user", "tunes_kernel", "env_file", "test_double_of", "script",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
       "nemesis_interval", "when", "default_nodes", "repair"};
   // clang-format on

@@ -9,6 +9,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/unprivileged.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/kernel_settings.h"
 #include "targets/common/user/dot_env.h"
 
 namespace cleave {
@@ -53,6 +54,7 @@ std::filesystem::path HomeOfUser() {
 
 void ReadPrivateFields(const DescriptionReader& in, UserDescription* out) {
   if (in.Flag("as_user") && !in.Flag("not_root")) out->environment[kAsUserVariable] = "1";
+  if (in.Flag("tunes_kernel")) out->environment[kTunesKernelVariable] = "1";
   if (in.Find("env_file") != nullptr) ReadEnvFile(in, out);
   if (!in.Flag("private_files")) {
     for (const std::string field : {"data_paths", "shared_paths", "clients_see_node_files"}) {
