@@ -6,6 +6,7 @@
 
 #include "checkers/by_key.h"
 #include "checkers/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -28,6 +29,13 @@ bool Findings::Counted(const char* name) {
   }
   CountMore(name, 1);
   return !Full();
+}
+
+void Findings::NoteUnlisted(const char* name, std::span<const uint32_t> operations) {
+  const uint32_t first = operations.empty() ? kNone : std::ranges::min(operations);
+  if (first == kNone) return;
+  uint32_t& latest = latest_unlisted_[name];
+  latest = std::max(latest, first);
 }
 
 void Findings::CountMore(const char* name, uint64_t more) {
@@ -89,6 +97,12 @@ std::string Findings::Where(uint32_t operation) const {
 CheckResult Findings::Conclude(const char* checker, Shown shown) {
   result_.checker = checker;
   result_.data = std::move(shown.data);
+  for (const auto& [name, write] : latest_unlisted_) {
+    const auto listed = std::ranges::find(result_.anomalies, name, &Anomaly::name);
+    if (listed == result_.anomalies.end() || !AnomalyNamed(name).Has(AnomalyInfo::kLoss)) continue;
+    Json& latest = listed->detail[kLatestLostWrite];
+    latest = std::max(latest, Json(op(write).call));
+  }
   if (!counts_.empty()) {
     Json& anomalies = result_.data["anomalies"] = Json::object();
     for (const auto& [name, count] : counts_) anomalies[std::string(name)] = count;

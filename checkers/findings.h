@@ -4,6 +4,7 @@
 #pragma once
 
 #include <initializer_list>
+#include <map>
 #include <span>
 #include <string>
 #include <utility>
@@ -46,7 +47,8 @@ class Findings {
   /// counted.
   template <class Explain>
   void Report(const char* name, KeyId key, std::span<const uint32_t> operations, Explain explain) {
-    if (Counted(name)) Keep(name, key, operations, explain());
+    if (Counted(name)) return Keep(name, key, operations, explain());
+    NoteUnlisted(name, operations);
   }
   template <class Explain>
   void Report(const char* name, KeyId key, std::initializer_list<uint32_t> operations,
@@ -89,6 +91,7 @@ class Findings {
 
  private:
   bool Counted(const char* name);
+  void NoteUnlisted(const char* name, std::span<const uint32_t> operations);
   void Keep(const char* name, KeyId key, std::span<const uint32_t> operations, Explained words);
   std::string Where(uint32_t operation) const;
 
@@ -97,6 +100,7 @@ class Findings {
   Deadline deadline_;
   CheckResult result_;
   std::vector<std::pair<std::string_view, uint64_t>> counts_;  // by name, in order of appearance
+  std::map<std::string_view, uint32_t> latest_unlisted_;       // by name, a first cited operation
   uint64_t held_ = 0;
   std::string left_out_;  // why the first such part was not judged
 };

@@ -45,6 +45,8 @@ class Nemesis : public NemesisDriver {
   void MainPhaseBegan(int64_t time) override;
   void MainPhaseEnded() override;
   int64_t ExtraTime() const override;
+  /// See Schedule::from_start.
+  void RecordFromStart() { schedule_.from_start = true; }
 
   struct FaultInForce {
     const FaultInfo* row;

@@ -99,7 +99,7 @@ std::string FiguresOfRun(const ReportInput& input) {
                      Figure(Grouped(counts[1] - mismatches), "fail") +
                      Figure(Grouped(counts[2]), "info (unknown outcome)");
   const Clock clock(input.history);
-  if (input.test && clock.has_times()) html += Figure(Duration(clock.end()), "duration");
+  if (input.test && clock.has_times()) html += Figure(Duration(clock.end()), "from start to stop");
   const std::vector<FaultSpan>& faults = input.history.course().faults;
   if (input.test || !faults.empty()) {
     html += Figure(Grouped(faults.size()), faults.size() == 1 ? "fault" : "faults");

@@ -182,7 +182,7 @@ void SummarizeViolation(const ReportInput& input, const StoredResults& results,
   const std::string happened = Shorten(WhatHappened(TextAt(first.anomaly, "explanation")), 400);
   summary->anomaly = first.number + 1;
   summary->consequence = ConsequenceOf(input, results, check);
-  summary->headline = TextAt(At(detail, "story"), "brief", happened);
+  summary->headline = TextAt(At(detail, "story"), "brief", TextAt(detail, "headline", happened));
   // The reason of an older release is all that tells whether it has counted keys or writes.
   if (info.Has(CheckInfo::kReadsBack) && detail.contains("written-keys")) {
     const bool diverged = AnomalyNamed(TextAt(first.anomaly, "name")).Has(AnomalyInfo::kDivergence);

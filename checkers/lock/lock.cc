@@ -21,7 +21,7 @@ struct Holding {
 };
 
 struct LockFigures {
-  uint64_t acquired = 0, held = 0, refused = 0, expired = 0;
+  uint64_t acquired = 0, held = 0, refused = 0, expired = 0, tokens = 0;
 };
 
 class LockSweep {
@@ -115,6 +115,7 @@ class LockSweep {
   /// Must be called in the order in which the acquisitions returned.
   void CompareToken(const Holding& holding, const Holding* largest_over) {
     if (!HasToken(holding)) return;
+    ++figures_.tokens;
     const Position call = op(holding.acquire).call;
     const auto after = std::partition_point(largest_.begin(), largest_.end(),
                                             [&](const auto& entry) { return entry.first < call; });
@@ -220,8 +221,8 @@ class LockSweep {
 }  // namespace
 
 CheckResult CheckLock(const History& history, const CheckOptions& options) {
-  return Judged("lock", history, options, [&](Findings* findings) {
-    LockFigures figures;
+  LockFigures figures;
+  CheckResult result = Judged("lock", history, options, [&](Findings* findings) {
     LockSweep sweep(findings, FunctionNamed(history, "commit"), &figures);
     const ByKey keys(history);
     for (size_t i = 0; i < keys.size(); ++i) sweep.Key(keys.Operations(i));
@@ -232,15 +233,19 @@ CheckResult CheckLock(const History& history, const CheckOptions& options) {
                   {"refused", figures.refused},
                   {"expired", figures.expired}};
     if (figures.held == 0) shown.unknown = "nobody held a lock, so there was no holder to judge";
-    shown.valid = std::to_string(figures.held) +
-                  " times a lock was held, never by two at once, and no token was older than one "
-                  "before";
+    shown.valid = std::to_string(figures.held) + " times a lock was held, never by two at once";
+    if (figures.tokens > 0) shown.valid += ", and no token was older than one before";
     if (figures.refused > 0) {
       shown.valid += "; " + std::to_string(figures.refused) +
                      " more had lost the lock, and their work was refused";
     }
     return shown;
   });
+  if (result.verdict == Verdict::kValid && figures.tokens == 0) {
+    result.unchecked.push_back(
+        {CheckEnding::kDoesNotApply, "fencing tokens", "no acquire returned one"});
+  }
+  return result;
 }
 
 }  // namespace cleave

@@ -63,8 +63,9 @@ class Words {
   /// What happened, for the first line of an explanation: "A read on n3 returned 5, 3.1 s after a
   /// write of 7 had been acknowledged on n1.".
   std::string AnsweredAfter(const RegisterOp& late, const RegisterOp& early) const {
-    return Answered(late) + ", " + HowLongAfter(history_, early.operation, late.operation) + " " +
-           HadAnswered(early) + ".\n";
+    std::string wait;
+    const std::string when = ReturnedHowLongAfter(history_, early.operation, late.operation, &wait);
+    return Answered(late) + ", " + when + " " + HadAnswered(early) + "." + wait + "\n";
   }
   /// "A read of key "x" on n3 returned 5".
   std::string Answered(const RegisterOp& op) const {

@@ -8,6 +8,7 @@
 
 #include "checkers/run/key_accesses.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/settled_reads.h"
 #include "harness/history/verdict_words.h"
@@ -156,6 +157,8 @@ std::optional<CheckResult> ClaimOfLoss(const History& history, const FinalReplic
     anomaly.operations.insert(anomaly.operations.begin() + 1, other->read);
     anomaly.detail["former-name"] = "lost";  // An id that a user has accepted keeps working.
   }
+  if (missing.size() > 1)
+    anomaly.detail[kLatestLostWrite] = history.operations()[missing.back().write].call;
   // If "written-keys" is 0, the count is of writes.
   const KeysReadBack keys = form == LossForm::kAbsent ? CountKeysReadBack(history) : KeysReadBack();
   anomaly.detail["written-keys"] = keys.written;

@@ -1,4 +1,6 @@
 // Finds the large values of --value-size that did not come back whole.
+#include <set>
+
 #include "checkers/run/run_checkers.h"
 #include "harness/history/torn_value.h"
 #include "harness/history/verdict_words.h"
@@ -30,10 +32,14 @@ std::optional<CheckResult> FindTornValues(const History& history) {
   const ValueId mark = values.FindString(kTornValue);
   if (mark == kNoValue) return std::nullopt;
   CheckResult result;
+  std::set<uint16_t> nodes;
   for (uint32_t i = 0; i < history.operations().size(); ++i) {
     const Operation& op = history.operations()[i];
     const ValueId parts = TornPartsIn(values, op.output, mark);
-    if (parts == kNoValue || ++result.anomaly_count > kMostTornShown) continue;
+    if (parts == kNoValue) continue;
+    // A doubt about other nodes must not excuse this one.
+    const bool first_here = nodes.insert(history.nodes()[i]).second;
+    if (++result.anomaly_count > kMostTornShown && !first_here) continue;
     const std::string key =
         op.key == kNoKey ? "" : " of key " + values.ToShortText(history.keys()[op.key]);
     Anomaly& anomaly = result.anomalies.emplace_back();

@@ -11,6 +11,7 @@
 #include "checkers/run/run_checkers.h"
 #include "checkers/run/service_times.h"
 #include "checkers/run/write_times.h"
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/run_course.h"
@@ -82,7 +83,9 @@ std::string Problem(const History& history, const std::string& fault,
                     const std::vector<FaultSpan>& spans, const std::vector<Position>& calls,
                     Position last_ok) {
   std::string why;
-  const Position first_write = FirstAcknowledgedWrite(history);
+  const Position first_write =
+      history.course().phases.faults_from_start ? 0 : FirstAcknowledgedWrite(history);
+  bool missed_data = false;
   bool begun = false, effective = false, met = false, met_data = false, injected = false,
        action = false;
   for (const FaultSpan& span : spans) {
@@ -97,6 +100,10 @@ std::string Problem(const History& history, const std::string& fault,
     if (!span.action && !MetOperation(history, span, calls)) continue;
     met = true;
     if (std::min(span.stopped.position, span.last()) < first_write) continue;
+    if (At(At(span.injected, "evidence"), "met-data") == false) {
+      missed_data = true;
+      continue;
+    }
     met_data = true;
     // A store may be right to stop during a fault, but later answers must show what became of it.
     if (last_ok > span.begun.position) return "";
@@ -105,6 +112,10 @@ std::string Problem(const History& history, const std::string& fault,
   if (!injected) return "could not be injected" + WhyNotInjected(fault, spans);
   if (!effective) return (action ? "never succeeded" : "never showed an effect") + why;
   if (!met) return "met no operation";
+  if (missed_data && !met_data) {
+    return "met none of the store's data (the disks held only what each start writes; a power loss "
+           "does not reach \"shared_paths\", or files outside {data} without \"private_files\")";
+  }
   return met_data ? "was followed by no ok operation" : "was over before the first write was ok";
 }
 
@@ -143,6 +154,32 @@ bool CasWasCompared(const History& history, size_t i) {
   if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
   if (values.kind(error) != ValueKind::kString) return false;
   return values.AsText(error) == "mismatch" || values.AsText(error) == "key-does-not-exist";
+}
+
+/// A client may compare by itself before it asks the store to swap, so mismatches do not show that
+/// a cas can work. Returns "" unless several have failed with an error that no other function has
+/// met. The others may only have come during a fault, or to a follower.
+std::string NoCasWorked(const History& history) {
+  constexpr int64_t kFewestFailures = 3;
+  const auto ops = history.operations();
+  const ValueTable& values = history.values();
+  const auto error_of = [&](const Operation& op) {
+    const ValueId error = history.errors()[&op - ops.data()];
+    return values.IsList(error) && !values.Elements(error).empty() ? values.Elements(error)[0]
+                                                                   : error;
+  };
+  std::set<ValueId> common;
+  for (const Operation& op : ops) {
+    if (op.function != kCas) common.insert(error_of(op));
+  }
+  const auto failed = [&](const Operation& op) {
+    return op.function == kCas && !CasWasCompared(history, &op - ops.data()) &&
+           !common.contains(error_of(op));
+  };
+  const int64_t count = std::ranges::count_if(ops, failed);
+  if (count < kFewestFailures) return "";
+  return "no cas was ok, although " + std::to_string(count) + " met no mismatch" +
+         QuoteCommonestError(history, failed);
 }
 
 /// "" unless calls of the function tried to write, and only those that merely read were ok.
@@ -210,6 +247,7 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
   std::vector<Position> calls;
   const bool asks_for_faults = !options.requested_faults.empty() || !options.package_faults.empty();
   uint64_t ok = 0;
+  std::vector<bool> succeeded(history.functions().size());
   Position last_ok = 0;
   for (const Operation& op : history.operations()) {
     auto& [called, fine] = functions[op.function];
@@ -219,6 +257,7 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
             (own_functions && IsAnswer(op));
     ok += op.outcome == Outcome::kOk;
     if (op.outcome == Outcome::kOk) last_ok = op.call;
+    if (op.outcome == Outcome::kOk) succeeded[op.function] = true;
     if (asks_for_faults) calls.push_back(op.call);
   }
   std::vector<std::string> missing;
@@ -230,9 +269,19 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
                       QuoteCommonestError(history));
   }
   for (const auto& [function, count] : functions) {
-    if (count.second > 0) continue;
+    if (succeeded[function]) continue;
+    if (std::string why = function == kCas && count.second > 0 ? NoCasWorked(history) : "";
+        !why.empty()) {
+      missing.push_back(why);
+      continue;
+    }
     // Deletes are rare, so the few of a short run may all meet the same fault.
-    if (function == kDelete && count.first < kFewestOk) continue;
+    if (count.second > 0 || (function == kDelete && count.first < kFewestOk)) {
+      result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                  "a successful " + Shortened(history.FunctionName(function)),
+                                  "none of " + std::to_string(count.first) + " was ok"});
+      continue;
+    }
     const auto same = [f = function](const Operation& op) { return op.function == f; };
     missing.push_back("no " + Shortened(history.FunctionName(function)) + " was " +
                       (function == kCas ? "answered" : "ok") + ", of " +

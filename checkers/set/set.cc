@@ -15,6 +15,7 @@
 #include "checkers/promise.h"
 #include "checkers/set/set_figures.h"
 #include "checkers/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -154,11 +155,12 @@ class SetOfKey {
   /// for anomalies that are only counted.
   template <class Explain>
   void Report(const char* name, uint64_t count, ValueId v, std::vector<uint32_t> operations,
-              Explain explain) {
+              Explain explain, uint32_t latest_lost = kNone) {
     wrong_ = true;
     findings_.Report(name, object_.key, operations, [&] {
       Json detail = {{"element", findings_.values().ToShortJson(v)}};
       if (count > 1) detail["count"] = count;
+      if (count > 1 && latest_lost != kNone) detail[kLatestLostWrite] = op(latest_lost).call;
       return Explained{explain(), std::move(detail)};
     });
     findings_.CountMore(name, count - 1);
@@ -311,7 +313,7 @@ class SetOfKey {
   void Lost(uint32_t read, const MissingTogether& m) {
     const Element& e = elements_[m.element];
     if (caught_up_) return HistoryEnd::ReportStall({e.add, read}, &findings_);
-    Report("lost", m.count, m.element, {e.add, m.known, read}, [&] {
+    const auto explain = [&] {
       const bool one = m.count == 1;
       return Capital(Elements(m)) + OfKey() + (one ? " is" : " are") + " lost: the store had " +
              HowShown(m) + (one ? " it" : " them") + When(m) +
@@ -320,7 +322,8 @@ class SetOfKey {
              (one ? "it" : "them") + ".\nElement " + Text(m.element) + ": " + HowKnown(e, m.known) +
              ", and " + ProcessOf(findings_.history(), op(read)) + "read, called afterwards" +
              AtEvent(op(read).call) + ", does not have it." + Others(m);
-    });
+    };
+    Report("lost", m.count, m.element, {e.add, m.known, read}, explain, m.last_known);
   }
 
   /// The elements that somebody added and that a read lacks.

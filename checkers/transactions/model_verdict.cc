@@ -36,7 +36,8 @@ bool ModelVerdict::Count(const std::string& name, const std::string& known_as) {
   }
   const uint64_t of_class = ++counts_[name];
   ++result_.anomaly_count;
-  return of_class == 1 || (of_class <= kExplained && result_.anomalies.size() < max_anomalies_);
+  const uint64_t share = std::max<uint64_t>(kExplained, max_anomalies_ / kExplained);
+  return of_class == 1 || (of_class <= share && result_.anomalies.size() < max_anomalies_);
 }
 
 void ModelVerdict::Explain(Anomaly anomaly) { result_.anomalies.push_back(std::move(anomaly)); }

@@ -50,7 +50,9 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   const Json& total = At(DataOf(results, "stats"), "total");
   std::set<std::string> covered, signs;
   const std::optional<RunEffort> effort = EffortFromJson(At(results, "effort"));
-  const bool no_election = effort && effort->leader_changes == 0;
+  // A storm that has found a violation has done its work, whoever was seen to lead.
+  const bool no_election =
+      effort && effort->leader_changes == 0 && TextAt(results, "verdict") != "invalid";
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") != true) continue;
     const FaultInfo* const row = FindFault(TextAt(fault, "fault"));

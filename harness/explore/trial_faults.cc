@@ -65,6 +65,11 @@ class FaultChooser {
     if (kind == kStormKind) AddStorm();
     if (kind == kMixedStormKind) AddMixedStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
+    // A sequence may restart all nodes, so it gets longer than a storm.
+    const TestOptions& base = space_.base().options;
+    const bool plays = kind == kWrittenKind || kind == kComposedKind || !base.sequences.empty();
+    if (plays && !OnlyConverges(base.consistency))
+      ShortenRecovery(static_cast<double>(base.recovery_time) / 2e9);
     const std::vector<bool>& stalls = turns_.kind().stalls;
     const bool has_stalls = std::ranges::any_of(
         faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
@@ -175,9 +180,9 @@ class FaultChooser {
 
   /// A short search must outlast a majority or a shard that is stuck. A slow store still gets
   /// several times its longest election, and ten times its start.
-  void ShortenRecovery() {
-    constexpr double kRecoverySeconds = 20, kFailoversPerRecovery = 10;
-    const double recovery = std::max(kRecoverySeconds, kFailoversPerRecovery * trial_.failover);
+  void ShortenRecovery(double seconds = 20) {
+    constexpr double kFailoversPerRecovery = 10;
+    const double recovery = std::max(seconds, kFailoversPerRecovery * trial_.failover);
     Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
   }
 

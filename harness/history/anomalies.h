@@ -62,4 +62,8 @@ inline bool IsStandstill(std::string_view anomaly) {
   return AnomalyNamed(anomaly).Has(AnomalyInfo::kStandstill);
 }
 
+/// A loss may stand for more writes than it cites. This key of its detail then has the call of the
+/// latest one, because a cause must explain that one too.
+inline constexpr char kLatestLostWrite[] = "latest-write";
+
 }  // namespace cleave

@@ -22,6 +22,7 @@ struct CheckInfo {
     kCitesHints = 1 << 7,    // it sees only the end, and its operations may all be innocent
     kUnfair = 1 << 8,        // if it is unknown, the run was no fair test
 
+    kListsUnread = 1 << 14,  // what it leaves out is the data of nodes or groups
     // How it is shown.
     kLeads = 1 << 9,          // it explains the results of the checkers, so it stands before them
     kAlwaysShown = 1 << 10,   // a screen has its reason, also if it has passed
@@ -51,7 +52,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"recovery", CheckInfo::kRecovery, "did not recover"},
     {"majorities", 0, "stopped serving"},
     {"crashes", 0, "crashed"},
-    {"audit", CheckInfo::kCitesHints, "failed the audit of its data"},
+    {"audit", CheckInfo::kCitesHints | CheckInfo::kListsUnread, "failed the audit of its data"},
     {"read-back", CheckInfo::kReadsBack, "lost writes that it had acknowledged"},
     {"whole-values", CheckInfo::kLeads},
     {"durability", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
@@ -66,7 +67,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"automatic-keys"},
     {"changed-files"},
     {"convergence"},
-    {"damaged-nodes"},
+    {"damaged-nodes", CheckInfo::kListsUnread},
     {"data"},
     {"environment"},
     {"functions"},
@@ -87,6 +88,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"snapshots"},
     {"stops"},
     {"terms"},
+    {"unread-nodes"},
     {"workload"},
 };
 

@@ -129,4 +129,18 @@ std::string Duration(int64_t nanoseconds) {
   return text + std::string(unit);
 }
 
+std::string ReturnedHowLongAfter(const History& history, size_t first, size_t second,
+                                 std::string* wait) {
+  constexpr int64_t kNoticeableWait = 50'000'000;
+  const int64_t from = history.times()[first].ret;
+  const auto [call, ret] = history.times()[second];
+  if (from < 0 || call <= from || ret < call ||
+      ret - call < std::max(kNoticeableWait, (call - from) / 10)) {
+    return HowLongAfter(history, first, second);
+  }
+  *wait = " It had begun " + Duration(call - from) + " after that, and waited for " +
+          Duration(ret - call) + ".";
+  return Duration(ret - from) + " after";
+}
+
 }  // namespace cleave

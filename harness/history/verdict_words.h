@@ -47,4 +47,9 @@ std::string Shorten(std::string_view text, size_t bytes);
 /// Nanoseconds as readable text: "412 µs", "1.83 s", "2 min 5 s".
 std::string Duration(int64_t nanoseconds);
 
+/// HowLongAfter for a sentence that says when the second one returned. If it was slow, this counts
+/// until its return, and `wait` gets a sentence that says so, with a space before it.
+std::string ReturnedHowLongAfter(const History& history, size_t first, size_t second,
+                                 std::string* wait);
+
 }  // namespace cleave

@@ -20,6 +20,7 @@
 #include "harness/run/load/uneven_load.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/record/standstill.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/spawn.h"
@@ -31,8 +32,7 @@ namespace cleave {
 namespace {
 
 constexpr auto kStopTime = std::chrono::milliseconds(2'000);
-/// A machine on which the nodes need long to start needs long for their recovery, too.
-constexpr int64_t kRecoveryPerStart = 10, kRecoveryBesideHopeless = 15 * kSecond;
+constexpr int64_t kRecoveryBesideHopeless = 15 * kSecond;
 
 /// Built-in targets know when their store serves, a user's running store gets no more load than was
 /// asked for, and the faults of --during follow a step. A short run waits only briefly.
@@ -40,6 +40,7 @@ int64_t LongestWarmUp(const TestSetup& setup) {
   constexpr int64_t kLongest = 30 * kSecond, kTimeLimits = 3;
   const TestOptions& options = setup.options;
   if (!setup.target.Traits().users_client || options.running || !options.during.empty()) return 0;
+  if (setup.faults_from_start) return 0;
   if (options.time_limit == 0) return kLongest;
   return kTimeLimits * std::min(options.time_limit, kLongest / kTimeLimits);
 }
@@ -142,6 +143,7 @@ void RunningTest::Enter(RunPhase phase) {
   RecordPhase();
   if (phase == kAudit) return;  // It leaves no events, so the history lacks it.
   Json mark = {{"phase", PhaseName(phase)}};
+  if (phase == kMain && setup_.faults_from_start) mark["faults-from-start"] = true;
   // Until now the clients may have waited for answers, and nobody asked anything new.
   if (Phase() == kHeal) {
     mark["clients-stopped-ms"] = static_cast<double>(runner_.exhausted_at()) / 1e6;
@@ -167,6 +169,13 @@ void RunningTest::Mark(const std::string& what, Json value) {
     Failed(e.what());
   }
   for (const auto& part : parts_) part->TakeMark(event);
+  if (what == kStandstillMark && !setup_.options.keep_going) {
+    stood_still_ = true;
+    Warn(
+        "stopped, because the store has not served for its recovery time (use --keep-going to go "
+        "on)");
+    StopSoon(kMain);
+  }
   if (what != kViolationMark) return;
   Violated("the first violation: " + event.value.value("what", ""));
   StopFor(event.value.value("anomaly", ""));
@@ -289,6 +298,8 @@ asio::awaitable<void> RunningTest::AtRest(const LastPhase& last, RunPart::Rest r
 }
 
 int64_t RunningTest::RecoveryLimit() const {
+  // It has had its time. The rest only shows the state of each node.
+  if (stood_still_) return kShortestStandstill;
   const int64_t asked = setup_.options.recovery_time;
   return asked > 0 ? std::max(asked, kRecoveryPerStart * start_time_) : 0;
 }

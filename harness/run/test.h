@@ -78,6 +78,7 @@ struct TestSetup {
   std::shared_ptr<NodeClients> clients = nullptr;  // RunTest sets this
   std::shared_ptr<StoreView> view = nullptr;       // and this, unless the caller has
   bool fresh_reads = false;  // the store promises that a read shows all earlier writes
+  bool faults_from_start = false;  // they do not wait for the first ok operation
 };
 
 /// The caller's callbacks as one part, and then `parts`.

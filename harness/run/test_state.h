@@ -125,6 +125,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   bool stopping_ = false;
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready
   int64_t ballast_time_ = 0, interrupted_at_ = 0, stopped_at_ = 0, limit_at_ = 0;
+  bool stood_still_ = false;  // see kStandstillMark
   int64_t warm_up_time_ = 0, main_at_ = 0, healed_at_ = 0, violated_at_ = 0;
   int64_t restarts_ = 0;  // of servers, before the final reads
 };

@@ -21,9 +21,10 @@ namespace {
 
 /// A row of the gallery with the same name has the title, the link and the versions.
 KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
-  in.RequireKeys({"id", "targets", "title", "link", "anomaly", "options", "unless", "message",
-                  "affected", "skip", "faults", "requests", "spreads", "by_design", "keeps"},
-                 {"id", "anomaly"});
+  in.RequireKeys(
+      {"id", "targets", "title", "link", "anomaly", "options", "unless", "message", "affected",
+       "skip", "faults", "requests", "spreads", "by_design", "keeps", "where"},
+      {"id", "anomaly"});
   const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
   const Json about = row != gallery.end() ? row->about : Json();
   KnownBug bug = {{in.Text("id"), in.Text("title", TextAt(about, "title")),
@@ -38,6 +39,11 @@ KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& galler
                   in.Texts("requests"),
                   in.Flag("spreads"),
                   in.Text("keeps")};
+  bug.where = in.Text("where", bug.about.by_design.empty() ? "before" : kBetweenPlace);
+  const std::vector<std::string> places = {"before", kBetweenPlace, kFailoverPlace,
+                                           kEitherWritePlace};
+  if (std::ranges::count(places, bug.where) == 0) in.Fail(UnknownWord("place", bug.where, places));
+  if (bug.where == "before") bug.where.clear();
   if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
   for (const std::string& range : bug.versions.ranges) InVersionRange("1", range);
   if (bug.about.title.empty() || bug.about.link.empty())
@@ -64,13 +70,21 @@ std::string NamesNeeded(const AnomalyContext::Names& names) {
 bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun& run,
                 const SeenAnomaly& seen) {
   const bool older = seen.needs.is_null();
-  const std::string faults = older ? options : NamesNeeded(ContextOf(seen.needs).faults);
+  const AnomalyContext context = ContextOf(seen.needs);
+  std::vector<std::string> faults = {older ? options : NamesNeeded(context.faults)};
+  for (const FaultsByPlace& of_write : context.places) {
+    const auto there = of_write.find(bug.where);
+    if (there == of_write.end()) continue;
+    faults.push_back(NamesNeeded(std::vector(there->second.begin(), there->second.end())));
+  }
   std::string requests = NamesNeeded(ContextOf(seen.needs).requests);
   for (const SeenAnomaly& other : run.first.anomalies) {
     if (bug.spreads) requests += NamesNeeded(ContextOf(other.needs).requests);
   }
   const auto preceded = [&faults](const std::string& text) {
-    return text == "*" ? !faults.empty() : HasAlternative(faults, text);
+    return std::ranges::all_of(faults, [&text](const std::string& names) {
+      return text == "*" ? !names.empty() : HasAlternative(names, text);
+    });
   };
   const auto sent = [&](const std::string& text) {
     return older || HasAlternative(requests, text);

@@ -26,6 +26,7 @@ struct KnownBug {
   std::vector<std::string> requests = {};  // each was sent to every affected scope
   bool spreads = false;  // to innocent scopes, so any anomaly of the run may show the requests
   std::string keeps = {};  // a level of isolation that the anomaly's check has not refuted
+  std::string where = {};  // the place of FaultsByPlace in which `faults` lie; "": anywhere before
 };
 
 /// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.

@@ -11,6 +11,7 @@
 #include "harness/base/write_file.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
+#include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/left_data.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
@@ -78,7 +79,11 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     if (fresh) attempt->anomalies.push_back(one);
     // The earliest one shows best how little the bug needs.
     Json& needs = attempt->anomalies[place->second].needs;
+    // But a known cause must explain each of them.
+    std::set<FaultsByPlace> places = ContextOf(needs).places;
+    places.merge(ContextOf(one.needs).places);
     if (ListAt(one.needs, "faults").size() < ListAt(needs, "faults").size()) needs = one.needs;
+    AddContext({.places = std::move(places)}, &needs);
   }
   if (seen.empty()) attempt->anomalies.push_back({name, name, check.reason});
 }

@@ -84,4 +84,11 @@ bool ApplyDoubt(const Doubt& doubt, const History& history, CheckResult* result)
   return true;
 }
 
+bool ConcernsOtherNodes(const Anomaly& anomaly, const std::vector<Anomaly>& listed) {
+  return std::ranges::none_of(listed, [&anomaly](const Anomaly& other) {
+    return At(other.detail, "node") == At(anomaly.detail, "node") &&
+           At(other.detail, "nodes") == At(anomaly.detail, "nodes");
+  });
+}
+
 }  // namespace cleave

@@ -24,4 +24,8 @@ struct Doubt {
 /// Returns whether the doubt has covered anything.
 bool ApplyDoubt(const Doubt& doubt, const History& history, CheckResult* result);
 
+/// Whether none of the `listed` anomalies has the same nodes in its detail. A check must then list
+/// this one too, however many it has, or a doubt about the other nodes would hide it.
+bool ConcernsOtherNodes(const Anomaly& anomaly, const std::vector<Anomaly>& listed);
+
 }  // namespace cleave

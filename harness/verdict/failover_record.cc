@@ -91,6 +91,10 @@ FailoverRecord RecordOfFailovers(const History& history, int nodes, int64_t reco
   // The writes of one group say nothing of the majority of another.
   if (leaders.grouped()) return {};
   const std::vector<FaultSpan>& spans = history.course().faults;
+  // Nodes outside the only group, such as routers, have no vote, but the store may need them.
+  const StoreShape shape = history.course().shapes.Last();
+  const bool declared = shape.source == StoreShape::kDeclared && shape.groups.size() == 1;
+  if (declared) nodes = shape.groups[0].size();
   const WriteFilter writes(history);
   FailoverRecord record;
   std::set<NodeSet> spared;
@@ -98,6 +102,7 @@ FailoverRecord RecordOfFailovers(const History& history, int nodes, int64_t reco
   for (const FaultSpan& span : spans) {
     const NodeSet away = NodesTakenAway(span);
     if (away.empty() || std::cmp_greater(away.size(), MinorityOf(nodes))) continue;
+    if (declared && shape.GroupWith(away) == nullptr) continue;
     const WritesWithoutNodes seen = WritesDuringAbsence(history, writes, span, away);
     if (seen.first_ok != INT64_MAX) {
       spared.insert(away);

@@ -98,7 +98,51 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
   return result;
 }
 
+Judgement JudgeHistoryOfRun(const RecordedRun& run, const Judges& judges) {
+  Judgement judgement = Judge(run.history, judges);
+  if (!MistakeOfWorkload(judgement).empty()) return judgement;
+  const bool guessed =
+      !run.workload && (!run.test || FindWorkload(run.test->options.workload) == nullptr);
+  if (guessed && judgement.results.size() == 1) {
+    DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
+  }
+  if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
+    PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
+  }
+  return judgement;
+}
+
+/// A check lists only its first anomalies, and a doubt can excuse only those that it has seen. So
+/// if doubts have covered a list that was cut, the checks make ever longer lists, until one anomaly
+/// is beyond doubt or there are no more.
+Judgement JudgeBeyondDoubts(const RecordedRun& run, const Judges& judges,
+                            const KeysOnDisks& disks) {
+  constexpr size_t kGrowth = 16;
+  std::optional<Judgement> first;
+  size_t listed_before = 0;
+  for (Judges wider = judges;; wider.options.max_anomalies *= kGrowth) {
+    Judgement judgement = JudgeHistoryOfRun(run, wider);
+    if (!MistakeOfWorkload(judgement).empty()) return judgement;
+    AddChecksOfRun(run, wider, &judgement, &disks);
+    size_t listed = 0, found = 0;
+    for (CheckResult& result : judgement.results) {
+      listed += result.anomalies.size();
+      found += result.anomaly_count;
+      if (first && result.anomalies.size() > judges.options.max_anomalies) {
+        result.anomalies.resize(judges.options.max_anomalies);
+      }
+    }
+    if (judgement.verdict == Verdict::kInvalid) return judgement;
+    if (!first) first = std::move(judgement);
+    if (listed >= found || listed <= std::exchange(listed_before, listed)) return std::move(*first);
+  }
+}
+
 }  // namespace
+
+bool PromisesFreshReads(const Judges& judges) {
+  return !judges.promise.empty() && ForbidsStaleReads(judges.options.consistency_models);
+}
 
 HistoryFormat RequireFormat(const std::string& name) {
   if (const auto format = FindHistoryFormat(name)) return *format;
@@ -259,21 +303,17 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     const CheckResult mistake = {"workload", Verdict::kUnknown, run.test->error, {}, 0, {}};
     return {Verdict::kUnknown, {mistake}, ""};
   }
-  Judgement judgement = began ? Judge(run.history, judges) : Judgement{};
-  if (!MistakeOfWorkload(judgement).empty()) return judgement;
-  const bool guessed =
-      !run.workload && (!run.test || FindWorkload(run.test->options.workload) == nullptr);
-  if (guessed && judgement.results.size() == 1) {
-    DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
-  }
-  if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
-    PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
-  }
   const KeysOnDisks disks(run);
-  AddChecksOfRun(run, judges, &judgement, &disks);
+  Judgement judgement;
+  if (began) {
+    judgement = JudgeBeyondDoubts(run, judges, disks);
+  } else {
+    AddChecksOfRun(run, judges, &judgement, &disks);
+  }
+  if (!MistakeOfWorkload(judgement).empty()) return judgement;
   if (run.test) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
-    AddNeeds(run, &judgement.results);
+    AddNeeds(run, judges, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);

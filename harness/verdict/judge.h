@@ -46,6 +46,9 @@ struct Judgement {
   Json left_out = nullptr;                 // of a run: see harness/run/record/omissions.h
 };
 
+/// Whether a read must show every write that was acknowledged before it.
+bool PromisesFreshReads(const Judges& judges);
+
 /// The format that --format names. Throws UsageError for an unknown name.
 HistoryFormat RequireFormat(const std::string& name);
 

@@ -102,7 +102,9 @@ class ShownCrashes {
     const std::string key = LogTemplate(own.message) + DumpJson(needs);
     const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;
     const bool new_here = on_nodes_.insert(node + HowItEnded(exit) + key).second;
-    if (!distinct && !(new_here && anomalies->size() < kMostCrashesShown)) return;
+    // A doubt about other nodes must not excuse this one.
+    const bool first_here = on_nodes_.insert(node).second;
+    if (!distinct && !first_here && !(new_here && anomalies->size() < kMostCrashesShown)) return;
     Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
     anomaly.log_line = own.message;
     AddContext({.last_line = own.last_line}, &needs);
@@ -174,6 +176,7 @@ void ExplainMissingNodes(const History& history, CheckResult* recovery) {
       anomaly.detail["failed-starts"] = starts.count;
     }
     if (!point.empty()) anomaly.detail["point"] = point;
+    anomaly.detail.erase("headline");
     anomaly.explanation.insert(0, text);
   }
   // The other nodes may only lack a quorum.

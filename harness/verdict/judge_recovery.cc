@@ -2,9 +2,14 @@
 #include <algorithm>
 
 #include "checkers/run/loss_claim.h"
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/standstill.h"
+#include "harness/run/record/summary_record.h"
 #include "harness/verdict/run_checks.h"
+#include "harness/verdict/standstills.h"
 #include "workloads/own/api/requests_again.h"
 #include "workloads/own/workload_file.h"
 
@@ -39,7 +44,7 @@ std::string UnfinishedOfRecovery(const Recovery& recovery) {
 
 }  // namespace
 
-CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
+CheckResult JudgeRecovery(const Recovery& recovery, bool failed, bool had_faults) {
   CheckResult result;
   result.checker = "recovery";
   const std::string time = Duration(recovery.waited);
@@ -73,23 +78,31 @@ CheckResult JudgeRecovery(const Recovery& recovery, bool failed) {
     return result;
   }
   result.verdict = Verdict::kInvalid;
+  const std::string calm = had_faults ? "every fault was healed" : "there was no fault";
   if (!keys.empty()) {
     Anomaly& anomaly = result.anomalies.emplace_back();
     anomaly.name = "did-not-recover";
-    anomaly.explanation = "Although every fault was healed, " + keys + ".";
+    anomaly.explanation = "Although " + calm + ", " + keys + ".";
   }
   result.anomaly_count = result.anomalies.size() + recovery.missing.size();
   for (const auto& [node, seen] : recovery.missing) {
-    result.anomalies.push_back({.name = "did-not-recover",
-                                .explanation = node + " did not serve again within " + time +
-                                               ", although every fault was healed.\n" + seen,
-                                .operations = {},
-                                .detail = {{"node", node}}});
+    result.anomalies.push_back(
+        {.name = "did-not-recover",
+         .explanation = Join(
+             {node, " did not serve again within ", time, ", although ", calm, ".\n", seen}, ""),
+         .operations = {},
+         .detail = {{"node", node}}});
+  }
+  if (nodes.size() > 1 && keys.empty()) {
+    result.anomalies[0].detail["headline"] =
+        JoinWithAnd(nodes) + " did not serve again within " + time + ", although " + calm + ".";
   }
   return result;
 }
 
-std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
+namespace {
+
+std::optional<CheckResult> JudgeRecoveryAtEnd(const RunFacts& facts) {
   Recovery recovery = facts.test.recovery;
   if (recovery.waited < 0 && recovery.untested.empty() && UnfinishedOfRecovery(recovery).empty()) {
     const bool is_off = facts.test.options.recovery_time == 0;
@@ -115,8 +128,48 @@ std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
     recovery.keys = std::max(recovery.keys, recovery.keys_read + unread);
   }
   BlameStuckChange(facts, &recovery);
-  CheckResult result = JudgeRecovery(recovery, !facts.test.error.empty());
+  CheckResult result = JudgeRecovery(recovery, !facts.test.error.empty(),
+                                     !facts.run.history.course().faults.empty());
   ExplainMissingNodes(facts.run.history, &result);
+  return result;
+}
+
+void NameFaultThatEndedService(const History& history, Anomaly* anomaly) {
+  const std::string node = TextAt(anomaly->detail, "node");
+  const bool early = anomaly->detail.contains("event");
+  if (node.empty() && !early) return;
+  const auto end = early ? static_cast<Position>(CountAt(anomaly->detail, "event")) : kNever;
+  const FaultSpan* const fault = FaultThatEndedService(history, node, end);
+  // The sentence of a node that cannot start names its fault already.
+  if (fault == nullptr || anomaly->detail.contains("failed-starts") ||
+      anomaly->detail.contains("point"))
+    return;
+  anomaly->detail["headline"] =
+      TextAt(anomaly->detail, "headline", WhatHappened(anomaly->explanation)) + " Writes" +
+      (early ? "" : " on " + node) + " had failed since the " + fault->fault + " at " +
+      Duration(fault->asked.time) + ".";
+}
+
+}  // namespace
+
+std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
+  std::optional<CheckResult> result = JudgeRecoveryAtEnd(facts);
+  const History& history = facts.run.history;
+  const bool excused = !facts.test.error.empty() || !facts.test.recovery.excuses.empty();
+  const bool failed = result && result->verdict == Verdict::kInvalid;
+  // After that mark, the wait at the end was short, so the standstill says more.
+  const bool cut_short = !history.course().Marks({kStandstillMark}).empty();
+  if (const auto standstill =
+          cut_short || (!excused && !failed) ? FindStandstill(facts) : std::nullopt) {
+    CheckResult& own = result ? *result : result.emplace();
+    own.verdict = Verdict::kInvalid;
+    own.applies = true;
+    own.reason = "did not recover: no node served within the recovery time";
+    own.anomalies.insert(own.anomalies.begin(), *standstill);
+    ++own.anomaly_count;
+  }
+  if (result && !result->anomalies.empty())
+    NameFaultThatEndedService(history, &result->anomalies[0]);
   return result;
 }
 

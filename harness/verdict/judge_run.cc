@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "checkers/promise.h"
+#include "checkers/run/lacking_replicas.h"
 #include "checkers/run/run_checkers.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
@@ -67,9 +68,12 @@ std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
   if (facts.run.workload) return {};  // A user's workload may remove keys on purpose.
   const FinalReplicas replicas = FinalReplicasOf(facts.run.history, facts.test.options.nodes);
   std::optional<CheckResult> lost = FindLostKeys(facts.run.history, replicas);
+  if (lost) return lost;
   // Other anomalies, such as lost updates, would show up again under this name.
-  if (lost || WorstOf(facts.earlier.results) == Verdict::kInvalid) return lost;
-  return FindLostLastWrites(facts.run.history, replicas);
+  if (WorstOf(facts.earlier.results) != Verdict::kInvalid)
+    return FindLostLastWrites(facts.run.history, replicas);
+  if (!PromisesFreshReads(facts.judges)) return {};
+  return FindLackingReplicas(facts.run.history, replicas);
 }
 
 std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts) {

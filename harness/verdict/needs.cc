@@ -9,6 +9,8 @@
 #include "harness/history/anomalies.h"
 #include "harness/history/run_course.h"
 #include "harness/run/record/anomaly_context.h"
+#include "harness/verdict/cause_places.h"
+#include "harness/verdict/standstills.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/own/workload_file.h"
 
@@ -19,11 +21,6 @@ constexpr size_t kMostNearFaults = 3;
 
 using NeedNames = std::set<std::string>;
 using RequestsByScope = std::map<std::string, NeedNames>;
-
-std::string NameWithShape(const FaultSpan& span) {
-  const std::string shape = TextAt(span.parameters, "shape");
-  return shape.empty() ? span.fault : span.fault + ":" + shape;
-}
 
 /// From the first event of the evidence to its last one. The audit sees only the end of the run,
 /// and the operations that it cites are mere hints.
@@ -72,6 +69,11 @@ AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>
     return context;
   }
   if (!latest.empty() && (near.empty() || last == kNever)) near = {latest};
+  if (AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStaysDown)) {
+    const FaultSpan* const cause =
+        FaultThatEndedService(history, TextAt(anomaly.detail, "node"), last);
+    if (cause != nullptr) near = {NameWithShape(*cause)};
+  }
   context.near = ListOfNames(near);
   return context;
 }
@@ -109,7 +111,7 @@ NeedNames RequestsNeeded(const RequestsByScope& scopes, const Anomaly& anomaly) 
 
 }  // namespace
 
-void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results) {
+void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckResult>* results) {
   const auto has_none = [](const CheckResult& result) { return result.anomalies.empty(); };
   if (std::ranges::all_of(*results, has_none)) return;
   const std::vector<FaultSpan>& spans = run.history.course().faults;
@@ -118,6 +120,7 @@ void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results) {
     for (Anomaly& anomaly : result.anomalies) {
       if (!anomaly.detail.is_null() && !anomaly.detail.is_object()) continue;
       AnomalyContext context = FaultsNeeded(run.history, spans, anomaly);
+      context.places = PlacesOfCauses(run.history, anomaly, PromisesFreshReads(judges));
       // The requests beside a workload keep off the data that its model judges.
       const bool of_model = !anomaly.operations.empty() && !anomaly.detail.contains("paths");
       if (!scopes.empty() && !of_model)

@@ -6,6 +6,6 @@
 namespace cleave {
 
 /// Adds the faults and the requests to the AnomalyContext of each anomaly.
-void AddNeeds(const RecordedRun& run, std::vector<CheckResult>* results);
+void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckResult>* results);
 
 }  // namespace cleave

@@ -165,8 +165,11 @@ std::optional<Anomaly> PositionCheck::Report(bool* reported, Anomaly anomaly,
                                              const PositionFact& first,
                                              const PositionFact& second) {
   ++result_.anomaly_count;
-  if (std::exchange(*reported, true)) return std::nullopt;
   anomaly.detail["node"] = second.stream.node;
+  // A state that differs on one node also differs as seen from each other one.
+  const bool own =
+      first.stream.node == second.stream.node && ConcernsOtherNodes(anomaly, result_.anomalies);
+  if (std::exchange(*reported, true) && !own) return std::nullopt;
   anomaly.detail["answers"] = Json::array({AnswerOfFact(first), AnswerOfFact(second)});
   for (const PositionFact& fact : recent_) anomaly.detail["recent"].push_back(AnswerOfFact(fact));
   result_.anomalies.push_back(anomaly);

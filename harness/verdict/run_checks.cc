@@ -100,6 +100,7 @@ constexpr RunCheck kRunChecks[] = {
     {.name = "missing-faults", .judge = JudgeMissingFaults, .amend = DropGapsOfMissingFaults},
     {"leader-faults", JudgeAim, HeadlineOfAim},
     {"data", RequireJudgedData},
+    {"unread-nodes", ListUnreadNodes},
     {"servers", NoteInseparableServers},
     {"private-files", JudgePrivateFiles},
     {"changed-files", JudgeChangedBuild},

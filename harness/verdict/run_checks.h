@@ -74,7 +74,7 @@ std::string LastBlowTo(const History& history, const std::string& node, Position
 
 /// Invalid if a node did not serve again in time. Unknown if something else than the store may have
 /// kept it from that: a fault that could not be healed, or the run itself `failed`.
-CheckResult JudgeRecovery(const Recovery& recovery, bool failed);
+CheckResult JudgeRecovery(const Recovery& recovery, bool failed, bool had_faults = true);
 
 /// The same as a row of the table, with the reason why each node is missing.
 std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts);
@@ -100,6 +100,9 @@ std::optional<CheckResult> SummarizeStops(const RunFacts& facts);
 std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts);
 /// Lists the nodes that have run on with a damaged file, and whose data nothing has read.
 std::optional<CheckResult> JudgeDamagedNodes(const RunFacts& facts);
+/// Lists the other nodes of a valid run whose data nothing has read.
+std::optional<CheckResult> ListUnreadNodes(const RunFacts& facts);
+
 /// Has a result if a node had copies for a view, or has met old files or old data.
 std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts);
 /// Has a result if the run has failed after the store's code had changed. It doubts all anomalies.

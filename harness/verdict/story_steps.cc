@@ -116,4 +116,13 @@ std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time) {
   return " in round " + std::to_string((next - 1)->round);
 }
 
+void AddEarlierCrash(const std::vector<StormStep>& storm, int64_t write,
+                     const std::vector<std::string>& nodes, std::vector<StoryStep>* steps) {
+  const auto crash = std::find_if(storm.rbegin(), storm.rend(), [&](const StormStep& step) {
+    return step.time < write && step.Crashes() &&
+           std::ranges::find_first_of(step.nodes, nodes) != step.nodes.end();
+  });
+  if (crash != storm.rend()) steps->push_back({crash->time, crash->nodes, "fault", crash->Words()});
+}
+
 }  // namespace cleave

@@ -118,7 +118,10 @@ std::optional<Anomaly> TermCheck::Take(const std::string& name, EventType type, 
   std::optional<Anomaly> anomaly = TakeTerm(seen);
   if (!anomaly) return std::nullopt;
   anomaly->detail["event"] = position;
-  if (++result_.anomaly_count <= kMostTermAnomalies) result_.anomalies.push_back(*anomaly);
+  if (++result_.anomaly_count <= kMostTermAnomalies ||
+      ConcernsOtherNodes(*anomaly, result_.anomalies)) {
+    result_.anomalies.push_back(*anomaly);
+  }
   return anomaly;
 }
 

@@ -6,6 +6,7 @@
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
+#include "harness/verdict/other_keys.h"
 
 namespace cleave {
 namespace {
@@ -22,15 +23,9 @@ std::vector<std::string> PartsOfError(const History& history, size_t operation) 
 
 bool NextReadDecides(const History& history, size_t index) {
   const Operation& op = history.operations()[index];
-  if (op.outcome != Outcome::kInfo || op.function != kWrite) return false;
+  if (op.outcome != Outcome::kInfo || (op.function != kWrite && op.function != kCas)) return false;
   const std::vector<std::string> error = PartsOfError(history, index);
   return !error.empty() && error[0] == "next-read-decides";
-}
-
-bool MayWriteValue(const History& history, const Operation& op, ValueId value) {
-  if (op.outcome == Outcome::kFail) return false;
-  if (op.function != kCas) return op.function == kWrite && op.input == value;
-  return history.values().ToJson(op.input).back() == history.values().ToJson(value);
 }
 
 struct ReadsAfterWrite {
@@ -41,21 +36,23 @@ struct ReadsAfterWrite {
 ReadsAfterWrite ReadsAfterGivingUp(const History& history, uint32_t write,
                                    const std::vector<uint32_t>& of_key) {
   const auto ops = history.operations();
+  const ValueId value = ValueStoredBy(history, ops[write]);
   ReadsAfterWrite reads;
   for (const uint32_t i : of_key) {
-    if (i != write && MayWriteValue(history, ops[i], ops[write].input)) return {};
+    if (i != write && ops[i].outcome != Outcome::kFail && ValueStoredBy(history, ops[i]) == value)
+      return {};
     if (ops[i].function != kRead || ops[i].outcome != Outcome::kOk) continue;
     if (reads.found || history.times()[i].call <= history.times()[write].ret) continue;
     const Position missed_at = reads.missed ? ops[*reads.missed].ret : kNever;
-    if (ops[i].output != ops[write].input && ops[i].ret < missed_at) reads.missed = i;
-    if (ops[i].output == ops[write].input && ops[i].call > missed_at) reads.found = i;
+    if (ops[i].output != value && ops[i].ret < missed_at) reads.missed = i;
+    if (ops[i].output == value && ops[i].call > missed_at) reads.found = i;
   }
   return reads;
 }
 
 Anomaly RevivedWrite(const History& history, uint32_t write, uint32_t missed, uint32_t found) {
   const auto ops = history.operations();
-  const std::string value = history.values().ToShortText(ops[write].input);
+  const std::string value = history.values().ToShortText(ValueStoredBy(history, ops[write]));
   Anomaly anomaly;
   anomaly.name = "revived-write";
   anomaly.key = ops[write].key;
@@ -84,8 +81,7 @@ void QuoteErrorOfFailedWrite(const History& history, Anomaly* anomaly) {
   }
 }
 
-std::optional<CheckResult> FindRevivedWrites(const History& history) {
-  constexpr size_t kMostRevivedShown = 10;
+std::optional<CheckResult> FindRevivedWrites(const History& history, size_t most_listed) {
   const auto ops = history.operations();
   std::vector<uint32_t> writes;
   std::map<KeyId, std::vector<uint32_t>> by_key;
@@ -103,7 +99,7 @@ std::optional<CheckResult> FindRevivedWrites(const History& history) {
   for (const uint32_t write : writes) {
     const ReadsAfterWrite reads = ReadsAfterGivingUp(history, write, by_key[ops[write].key]);
     missed += reads.missed.has_value();
-    if (!reads.missed || !reads.found || ++result.anomaly_count > kMostRevivedShown) continue;
+    if (!reads.missed || !reads.found || ++result.anomaly_count > most_listed) continue;
     result.anomalies.push_back(RevivedWrite(history, write, *reads.missed, *reads.found));
     result.verdict = Verdict::kInvalid;
   }
@@ -114,7 +110,8 @@ std::optional<CheckResult> FindRevivedWrites(const History& history) {
 
 std::optional<CheckResult> JudgeRevivedWrites(const RunFacts& facts) {
   if (facts.judges.promise != "linearizable") return std::nullopt;
-  return FindRevivedWrites(facts.run.history);
+  return FindRevivedWrites(facts.run.history,
+                           std::max<size_t>(1, facts.judges.options.max_anomalies));
 }
 
 }  // namespace cleave

@@ -12,7 +12,7 @@ void QuoteErrorOfFailedWrite(const History& history, Anomaly* anomaly);
 /// "next-read-decides", a store promises more: if a later read misses the write, no read after that
 /// one returns it (strict linearizability: Aguilera and Frølund, 2003). Only values that were
 /// written once are judged. No result without such a write. O(such writes · operations of a key).
-std::optional<CheckResult> FindRevivedWrites(const History& history);
+std::optional<CheckResult> FindRevivedWrites(const History& history, size_t most_listed = 16);
 
 /// The same as a row of the table. Under a weaker promise, a stale read would explain a miss.
 std::optional<CheckResult> JudgeRevivedWrites(const RunFacts& facts);

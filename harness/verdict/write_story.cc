@@ -41,6 +41,7 @@ class WriteStory {
   /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
     AddFaultsAndLeaders();
+    AddEarlierCrash(run_.storm, write_.call, {NodeOf(fate_.write), NodeOf(fate_.miss)}, &steps_);
     AddMoves();
     if (fate_.record) {
       AddRecord(*fate_.record);
@@ -99,6 +100,13 @@ class WriteStory {
     return {read - since, Duration(std::max<int64_t>(read - since, 0)) + " after " + what};
   }
 
+  bool FaultFollowsWrite() const {
+    return std::ranges::any_of(run_.faults, [this](const FaultSpan& fault) {
+      return !IsOfAudit(fault) && fault.begun.time > write_.call &&
+             fault.asked.time < history_.times()[fate_.miss].ret;
+    });
+  }
+
   /// A read that comes soon after a fault cannot tell a loss from a lag.
   std::string FateInWords(bool lost) const {
     const auto [calm, when] = CalmBeforeLastMiss();
@@ -109,7 +117,8 @@ class WriteStory {
     switch (fate_.kind) {
       case WriteFate::kNeverSeen: return "The write was never seen." + doubt;
       case WriteFate::kNotRead:
-        if (!storm_.rounds.empty()) return "No read found the write." + doubt;
+        if (!storm_.rounds.empty() || !FaultFollowsWrite())
+          return "No read found the write." + doubt;
         return "No read looked for the write before the fault, and none found it afterwards." +
                doubt;
       case WriteFate::kVanished: return "The write was seen, and then vanished." + doubt;
@@ -240,9 +249,11 @@ class WriteStory {
     }
     const std::string who =
         replaced && former == reader ? reader + ", the old leader," : "A read on " + reader;
-    return who + " returned " + ValueOf(fate_.miss) + ", " + Duration(read - write_.ret) +
-           " after " + writer + " had acknowledged a write of " + WrittenValue() +
-           (reader != writer && WereApart(reader, writer) ? ", across a partition." : ".");
+    std::string wait;
+    const std::string when = ReturnedHowLongAfter(history_, fate_.write, fate_.miss, &wait);
+    return who + " returned " + ValueOf(fate_.miss) + ", " + when + " " + writer +
+           " had acknowledged a write of " + WrittenValue() +
+           (reader != writer && WereApart(reader, writer) ? ", across a partition." : ".") + wait;
   }
 
   std::string WrittenValue() const {

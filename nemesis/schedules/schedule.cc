@@ -120,6 +120,7 @@ void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
 std::string ToText(const Schedule& schedule) {
   std::string text = "{\"nodes\": " + std::to_string(schedule.nodes);
   if (!schedule.names.empty()) text += ", \"names\": " + DumpJson(schedule.names);
+  if (schedule.from_start) text += ", \"from-start\": true";
   if (schedule.repeat) text += ", \"repeat\": true";
   text += ", \"faults\": [";
   const char* separator = "\n  ";
@@ -139,12 +140,13 @@ Schedule ParseSchedule(std::string_view text, const std::string& name) {
   }
   if (json.is_object()) json.erase("seed");  // old runs wrote it here, too; test.json has it
   const JsonReader in(json, name, [](const Json& value) { return DumpJson(value); });
-  in.RequireKeys({"nodes", "names", "repeat", "faults"}, {"faults"});
+  in.RequireKeys({"nodes", "names", "repeat", "from-start", "faults"}, {"faults"});
   Schedule schedule;
   if (const Json* nodes = in.Find("nodes"))
     schedule.nodes = in.Number("nodes", *nodes, 1'000'000, 0);
   schedule.names = ReadNodeNames(in);
   schedule.repeat = in.Flag("repeat");
+  schedule.from_start = in.Flag("from-start");
   int64_t last = 0;
   if (!json["faults"].is_array()) in.Expect("faults", "a list", json["faults"]);
   for (const Json& item : json["faults"]) {

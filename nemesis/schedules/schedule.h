@@ -38,6 +38,9 @@ struct Schedule {
   NodeNameRoles names = {};
   bool repeat = false;  // begins again after the last fault
   int failovers = 0;    // of --failovers: it ends after so many
+  /// The times count from when the nodes are ready, and not from the first ok operation. A recorded
+  /// schedule keeps this.
+  bool from_start = false;
 };
 
 /// Where a run keeps the schedule that --schedule gave it.

@@ -125,8 +125,10 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
   AddPowerLoss(At(first, "lost").is_object() ? first : last, &sentences);
   AddDiskCalls(last, &sentences);
   AddDamage(fault.injected, &sentences);
-  AddLinks(last, &sentences);
-  if (last.contains("longest-absence")) {
+  // A storm of rounds does its damage by elections and restarts, whatever packets it drops.
+  if (!last.contains("longest-absence")) {
+    AddLinks(last, &sentences);
+  } else {
     sentences.push_back("It had " + CountOf(CountAt(last, "rounds"), "round") + " and " +
                         CountOf(CountAt(last, "kills") + CountAt(last, "power-losses"), "restart") +
                         ", " + Grouped(CountAt(last, "power-losses")) + " after a power loss.");

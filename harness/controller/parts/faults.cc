@@ -87,6 +87,8 @@ std::shared_ptr<RunPart> FirstElectionPart(FaultContext* context) {
 void SetUpFaults(const LiveRun& run) {
   const TestOptions& options = run.plan.options;
   run.setup.nemesis_generator = NemesisGeneratorOf(run);
+  run.setup.faults_from_start = run.plan.schedule.from_start;
+  if (run.plan.schedule.from_start) run.nemesis.RecordFromStart();
   if (!run.plan.schedule.faults.empty()) {
     run.setup.parts.push_back(CuesPart(&run.cues));
   } else if (run.setup.nemesis_generator != nullptr) {

@@ -29,7 +29,7 @@ SnapshotSources SnapshotSourcesOf(const TargetInfo& target);
 
 /// Adds its RunPart to `run.setup.parts`, if the plan asks for it.
 using SetUpPart = void(const LiveRun& run);
-SetUpPart SetUpMissingFaults, SetUpRepair, SetUpClientClocks;
+SetUpPart SetUpMissingFaults, SetUpRepair, SetUpClientClocks, SetUpStandstillWatch;
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
@@ -45,11 +45,11 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpSequences,  // replaces the faults
     SetUpFirstWrite,  SetUpSpareClients,  SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,         SetUpLateAnswers,  SetUpLastLook, SetUpSnapshotWatch,
+    SetUpActions,     SetUpRelay,         SetUpLateAnswers,     SetUpLastLook, SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch, SetUpStorms,   SetUpResponses,
-    SetUpRepair,      SetUpClientClocks,
+    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,    SetUpStorms,   SetUpResponses,
+    SetUpRepair,      SetUpClientClocks,  SetUpStandstillWatch,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

@@ -12,6 +12,7 @@
 #include "harness/run/audit/audit_pace.h"
 #include "harness/run/audit/audit_record.h"
 #include "harness/run/audit/left_out.h"
+#include "harness/run/audit/reads_at_rest.h"
 #include "harness/run/audit/replicas.h"
 #include "harness/run/audit/restart_at_rest.h"
 #include "harness/run/audit/waking_write.h"
@@ -64,7 +65,10 @@ class StepsOnStore : public AuditSteps {
     if (dumps_.empty()) {
       co_await CompareReadsAcross(restart);
     } else {
+      const bool back = co_await Restart(restart);
+      if (!back) co_return;
       co_await CompareDumpsAcross(restart);
+      co_await Serves(restart);  // Only now, because a read may change what a dump shows.
     }
   }
 
@@ -343,6 +347,10 @@ class StepsOnStore : public AuditSteps {
     return RestartAtRest({setup_, phase_, how, plan_.rolling}, stop_, &record_);
   }
 
+  asio::awaitable<bool> Serves(AuditPlan::Restart how) {
+    return RequireService({setup_, phase_, how, plan_.rolling}, stop_, &record_);
+  }
+
   void ReportRestart(AuditPlan::Restart how, Differences found, const Dumps& after,
                      const std::string& passed) {
     const size_t late = memory_.late_writes().Excuse(&found);
@@ -354,14 +362,13 @@ class StepsOnStore : public AuditSteps {
       record_.Passed(passed + " after " + RestartWords(how));
       return;
     }
-    Report("changed-by-restart", "The store was at rest, but " + RestartWords(how) + " changed it",
+    const char* const what = plan_.dump ? " changed it" : " changed its answer";
+    Report("changed-by-restart", "The store was at rest, but " + RestartWords(how) + what,
            kOfLastWrites, NodesIn(after), found);
     Keep(after, "after-restart");
   }
 
   asio::awaitable<void> CompareDumpsAcross(AuditPlan::Restart how) {
-    const bool back = co_await Restart(how);
-    if (!back) co_return;
     AuditPace pace;
     Dumps after;
     Differences asleep;  // before the first waking write
@@ -403,55 +410,20 @@ class StepsOnStore : public AuditSteps {
     }
   }
 
-  /// The answers to the final reads stand in for a dump. They are filed under the first node.
-  asio::awaitable<Dumps> ReadAsDumps() {
-    Dumps dumps;
-    Dump dump = co_await memory_.ReadAgain(phase_);
-    dumps[phase_.nodes.front()->name()] = std::move(dump);
-    co_return dumps;
-  }
-
-  /// Each node is asked once, so all of them may refuse during an election.
-  asio::awaitable<Dumps> ReadOnceServed() {
-    for (AuditPace pace;;) {
-      Dumps dumps = co_await ReadAsDumps();
-      const bool answered = !dumps.begin()->second.shards[""].objects.empty();
-      if (answered || stop_() || pace.waited() >= plan_.patience) co_return dumps;
-      co_await pace.Pause();
-    }
-  }
-
   asio::awaitable<void> CompareReadsAcross(AuditPlan::Restart how) {
-    if (!memory_.has_reads()) {
-      record_.NotOffered("a restart", "there is no dump, and no final read to repeat");
-      co_return;
-    }
-    AuditPace pace;
-    Dumps first = co_await ReadOnceServed();
-    if (memory_.drains()) first = co_await ReadAsDumps();  // The last writes have left something.
-    while (plan_.reads_may_lag && pace.waited() < kLongestLag && !stop_()) {
-      co_await pace.Pause();
-      first = co_await ReadAsDumps();
-    }
-    dumps_ = co_await ReadOnceServed();
-    DumpedObjects& wanted = dumps_.begin()->second.shards[""].objects;
-    if (wanted.empty()) {
-      record_.Unfinished("a restart", "no final read was answered again");
-      co_return;
-    }
-    KeepSettledAnswers(first.begin()->second.shards.at("").objects, &wanted);
-    if (wanted.empty()) {
-      record_.NotOffered("a restart", "no final read gave the same answer twice");
-      co_return;
-    }
+    dumps_ = co_await ReadsAtRest(memory_, phase_, plan_, stop_, &record_);
+    if (dumps_.empty()) co_return;
+    const DumpedObjects& wanted = dumps_.begin()->second.shards.at("").objects;
     const bool back = co_await Restart(how);
     if (!back) co_return;
+    const bool serves = co_await Serves(how);
+    if (!serves) co_return;
     const int64_t for_reads = memory_.drains() ? 0 : kPatienceWithoutLag;
     const int64_t patience = plan_.reads_may_lag ? plan_.patience : for_reads;
-    pace = AuditPace();
+    AuditPace pace;
     for (int64_t unanswered_until = 0; !stop_();) {
       co_await pace.Pause();
-      const Dumps after = co_await ReadAsDumps();
+      const Dumps after = co_await ReadAsDumps(memory_, phase_);
       const DumpedObjects& now = after.begin()->second.shards.at("").objects;
       const auto answered = static_cast<size_t>(std::ranges::count_if(
           wanted, [&now](const auto& read) { return now.contains(read.first); }));
@@ -460,7 +432,13 @@ class StepsOnStore : public AuditSteps {
       Differences found = ChangedAnswers(wanted, now);
       const bool settled = all && (found.empty() || pace.waited() - unanswered_until >= patience);
       if (!settled && pace.waited() < limit_) continue;
-      if (!all) {
+      // RequireService cannot ask a store whose reads change it.
+      if (answered == 0 && setup_.target.MustRecover(*phase_.nodes.front())) {
+        record_.Found("did-not-recover",
+                      "No final read was answered within " + Duration(limit_) + " after " +
+                          RestartWords(how) + " at rest.",
+                      {});
+      } else if (!all) {
         record_.Unfinished(CountOf(wanted.size() - answered, "final read"),
                            "no answer came after a restart");
       }

@@ -216,6 +216,12 @@ std::vector<std::string> ScalarsOnlyIn(const std::optional<Json>& value,
 
 std::string DescribeValue(const std::optional<Json>& value, const std::optional<Json>& other) {
   if (!value) return "none";
+  if (value->contains(kDisagreeingNodes)) {
+    std::vector<std::string> answers;
+    for (const Json& answer : value->at(kDisagreeingNodes))
+      answers.push_back(DescribeValue(std::make_optional<Json>(answer), other));
+    return Join(answers, " or ") + ", depending on the node";
+  }
   const std::string text = DumpJson(*value);
   if (text.size() <= kLongestValueShown || !value->is_array() || !other)
     return BeginningOfValue(text);

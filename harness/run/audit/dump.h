@@ -70,4 +70,7 @@ std::string DescribeDifference(const CopyDifference& difference);
 std::vector<std::string> ScalarsOnlyIn(const std::optional<Json>& value,
                                        const std::optional<Json>& other);
 
+/// The only member of a value that stands for the different answers of several nodes to one read.
+inline constexpr char kDisagreeingNodes[] = "answers of the nodes";
+
 }  // namespace cleave

@@ -65,6 +65,7 @@ class TourOfLeaders {
       leader = co_await std::move(next);
       if (leader == nullptr) why_not_ = "no other node took the lead within " + Duration(patience_);
     }
+    if (leader == nullptr && struck_) co_await FindHaltedNodes();
   }
 
   asio::awaitable<void> Heal() {
@@ -88,6 +89,11 @@ class TourOfLeaders {
       record->Passed(Join(read) + " led " + (group_.empty() ? "" : group_ + " ") + "in turn" +
                      (by_guess_ ? ", as their packets suggest" : "") +
                      ", and each answered " + CountOf(fewest, "final read"));
+    }
+    if (!halted_.empty()) {
+      record->Unfinished("whether " + Join(halted_) + " ever serves again",
+                         "a majority serves only if it does not need that node, which may have "
+                         "halted, or have no vote");
     }
     const std::string of_group = group_.empty() ? "" : group_ + " on ";
     if (!unread.empty()) record->NotOffered("the data of " + of_group + Join(unread), why_not_);
@@ -208,6 +214,42 @@ class TourOfLeaders {
     co_return old;
   }
 
+  /// No other node has taken the lead. That is by design if the store has a fixed primary. But a
+  /// replica may also have halted while its process lives on. So each minority of the followers is
+  /// taken away in turn. Equal followers are all needed or all dispensable, but a halted one leaves
+  /// the leader without a quorum when the others are away.
+  asio::awaitable<void> FindHaltedNodes() {
+    if (view_.groups().shape().groups.size() > 1) co_return;  // The probe may be of another group.
+    while (!away_.empty()) co_await BringBack();
+    const RecoveryPhase& with = phase_.recovery;
+    co_await WaitUntilReady(with.cluster, with.target, patience_, with.give_up, true);
+    Node* const leader = co_await AwaitLeader();
+    if (leader == nullptr) co_return;
+    std::vector<Node*> followers = nodes_;
+    std::erase(followers, leader);
+    std::vector<Node*> suspects = followers;
+    // A restart would cure the node.
+    if (how_ != Handover::kPartition) how_ = Handover::kPause;
+    bool served = false, stalled = false;
+    for (size_t first = 0; first < followers.size() && !suspects.empty() && !tour_.stop();
+         ++first) {
+      for (size_t i = first; MayLeave(*followers[i % followers.size()]); ++i) {
+        co_await TakeAway(followers[i % followers.size()]);
+      }
+      co_await Sleep(std::chrono::nanoseconds(patience_ / 2));  // until the leader's lease is over
+      const Node* const serving = co_await AwaitService();
+      (serving != nullptr ? served : stalled) = true;
+      std::erase_if(suspects, [&](Node* node) {
+        return (std::ranges::count(away_, node) > 0) != (serving != nullptr);
+      });
+      while (!away_.empty()) co_await BringBack();
+      co_await AwaitService();
+    }
+    for (const Node* node : suspects) {
+      if (served && stalled) halted_.push_back(node->name());
+    }
+  }
+
   asio::awaitable<void> TakeAway(Node* leader) {
     while (!away_.empty() && !MayLeave(*leader)) co_await BringBack();
     away_.push_back(leader);
@@ -224,8 +266,8 @@ class TourOfLeaders {
   /// Each node has a fault of its own, but one partition cuts off all that are away.
   asio::awaitable<void> Strike(const Node& node, bool leaves) {
     constexpr const char* kFaults[] = {"none", "partition", "pause", "kill", "shutdown"};
-    const std::string fault = kFaults[static_cast<int>(tour_.how)];
-    const bool cuts = tour_.how == Handover::kPartition;
+    const std::string fault = kFaults[static_cast<int>(how_)];
+    const bool cuts = how_ == Handover::kPartition;
     Json value, mark;
     if (!cuts) value["nodes"].push_back(node.name());
     for (const auto& one : tour_.setup.cluster.nodes()) {
@@ -253,6 +295,8 @@ class TourOfLeaders {
   const bool followers_refuse_ = FollowersRefuse();
   const bool by_guess_ =
       group_.empty() ? !followers_refuse_ && view_.guesses() : Group() && Group()->guessed;
+  Handover how_ = tour_.how;
+  std::vector<std::string> halted_;
   std::deque<Node*> away_;                 // in the order in which they left
   std::map<const Node*, size_t> answers_;  // of the nodes that have been read
   std::string why_not_ = "a follower may pass its reads on, and no leader showed at the end";

@@ -1,9 +1,16 @@
 // See restart_at_rest.h.
 #include "harness/run/audit/restart_at_rest.h"
 
+#include <bit>
+
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/audit/audit_pace.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/final/final_answers.h"
+#include "harness/run/final/write_check.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/record/standstill.h"
 #include "harness/run/target.h"
 
 namespace cleave {
@@ -80,6 +87,42 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
 
 std::string RestartWords(AuditPlan::Restart how) {
   return how == AuditPlan::kKill ? "a kill and restart" : "a clean restart";
+}
+
+asio::awaitable<bool> RequireService(AuditRestart restart, const std::function<bool()>& stop,
+                                     AuditRecord* record) {
+  const LastPhase& phase = restart.phase;
+  if (phase.calls.reads().empty() || !phase.workload.repeatable_reads) co_return true;
+  NodeRequests probes;
+  for (Node* node : phase.nodes) probes.push_back({node, phase.calls.reads().front()});
+  const auto served = [](const NodeRequest& one) {
+    return StoreAnswered(EventOf(one.op, &one.done));
+  };
+  const int64_t limit = std::max(phase.recovery.limit, kShortestStandstill);
+  AuditPace pace;
+  for (unsigned round = 0; round < 2 || pace.waited() < limit; ++round) {
+    // A client may cling to its old connection, but a new one may be slow to start.
+    if (std::has_single_bit(round)) phase.clients.Close();
+    probes = co_await phase.clients.AskAll(probes);
+    if (std::ranges::any_of(probes, served)) co_return true;
+    if (stop()) co_return false;
+    for (NodeRequest& one : probes) one.op.timeout = std::min(limit, kPatienceWithWrites);
+    co_await pace.Pause();
+  }
+  std::vector<std::string> nodes;
+  std::string text = "No node served again within " + Duration(limit) + " after " +
+                     RestartWords(restart.how) + " at rest.";
+  for (const NodeRequest& one : probes) {
+    if (!restart.setup.target.MustRecover(*one.node)) {
+      record->Unfinished("a restart", "no node served again, which may need an operator");
+      co_return false;
+    }
+    nodes.push_back(one.node->name());
+    text += "\n" + nodes.back() + " answered no read (" +
+            ErrorInOneLine(EventOf(one.op, &one.done).error) + "). " + EndOfNewestLog(*one.node);
+  }
+  record->Found("did-not-recover", text, nodes);
+  co_return false;
 }
 
 }  // namespace cleave

@@ -27,4 +27,10 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
 /// "a clean restart"
 std::string RestartWords(AuditPlan::Restart how);
 
+/// A server may pass its probe and give its dump, and still serve no client. If no node answers one
+/// of the final reads within the recovery time, this records that the store did not recover.
+/// Returns false unless the store serves, or cannot be asked.
+asio::awaitable<bool> RequireService(AuditRestart restart, const std::function<bool()>& stop,
+                                     AuditRecord* record);
+
 }  // namespace cleave

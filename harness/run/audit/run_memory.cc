@@ -13,7 +13,6 @@ namespace {
 /// The final reads begin with the newest keys, and go on with a sample of all ages.
 constexpr size_t kMostReadsRepeated = 500;
 constexpr int64_t kTimeOfRepeatedReads = 20 * kSecond;
-constexpr char kDisagreeingNodes[] = "answers of the nodes";
 
 std::string NameOfRead(const std::string& f, const Json& key, const Json& value) {
   return f + (key.is_null() ? "" : " " + WordOfKey(key)) +

@@ -59,6 +59,7 @@ void WriteCheck::Take(const Event& event, const Node& asked) {
   if (call == calls_.end() || !Passes(*call, event)) return;
   call->before.insert(&asked);
   ++call->count;
+  call->worked = call->worked || event.type == EventType::kOk;
 }
 
 /// Takes the completion of a last write. Returns whether it has passed.
@@ -74,7 +75,7 @@ bool WriteCheck::Note(Call& call, const Event& event, const Node* node) {
 /// those do that used to answer it beside the others.
 WriteCheck::Nodes WriteCheck::Owing(size_t index, const Target& target) const {
   const Call& call = calls_[index];
-  if (call.before.empty()) return {};  // it never worked, which makes the run vacuous
+  if (!call.worked) return {};  // The check "vacuous" says so.
   Nodes owing;
   if (!workload_.go_on) owing = index == 0 ? asked_ : calls_[index - 1].passed;
   // The workload chooses who calls what, so a node owes only what has failed there repeatedly.
@@ -126,7 +127,7 @@ asio::awaitable<void> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int
   }
   for (size_t i = 0; i < calls_.size() && !ops.empty() && !*phase.recovery.give_up; ++i) {
     Call& call = calls_[i];
-    if (call.before.empty()) break;
+    if (!call.worked) break;
     NodeRequests writes;
     for (auto& [node, own] : ops) {
       own[i].timeout = timeout;

@@ -40,6 +40,7 @@ class WriteCheck {
     std::string f;
     Nodes before = {};  // they have answered it in the main phase
     int64_t count = 0;  // of these answers
+    bool worked = false;  // One was ok. Refusals alone may come from a function that never works.
     Nodes passed = {};
     std::map<const Node*, std::vector<std::string>> errors = {};
   };

@@ -35,6 +35,16 @@ AnomalyContext ContextOf(const Json& needs) {
   const auto* const fate = std::ranges::find(kNamesOfFates, TextAt(needs, "fate"));
   if (fate != std::end(kNamesOfFates))
     context.fate = static_cast<AnomalyContext::Fate>(fate - std::begin(kNamesOfFates));
+  for (const Json& stored : ListAt(needs, "places")) {
+    FaultsByPlace faults;
+    for (const auto& place : stored.items()) {
+      std::set<std::string>& names = faults[place.key()];
+      for (const Json& name : place.value()) {
+        if (name.is_string()) names.insert(name.get<std::string>());
+      }
+    }
+    context.places.insert(std::move(faults));
+  }
   return context;
 }
 
@@ -45,6 +55,7 @@ void AddContext(const AnomalyContext& context, Json* needs) {
   for (const auto& [key, text] : kTextsOfContext) {
     if (!(context.*text).empty()) (*needs)[key] = context.*text;
   }
+  if (!context.places.empty()) (*needs)["places"] = context.places;
   if (context.fate) (*needs)["fate"] = kNamesOfFates[static_cast<size_t>(*context.fate)];
 }
 

@@ -2,13 +2,24 @@
 // stored as "needs" in the anomaly's detail. Older runs lack some members, or all.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/base/json.h"
 
 namespace cleave {
+
+/// The faults that lie where the cause of one missing write can lie, by the name of each place:
+///
+///   between       the write and the read that missed it
+///   failover      the same, or its failover was not over at the write
+///   either-write  the same, from the earlier write on whose value has survived
+using FaultsByPlace = std::map<std::string, std::set<std::string>>;
+inline constexpr char kBetweenPlace[] = "between", kFailoverPlace[] = "failover",
+                      kEitherWritePlace[] = "either-write";
 
 struct AnomalyContext {
   using Names = std::optional<std::vector<std::string>>;
@@ -28,6 +39,8 @@ struct AnomalyContext {
   /// Of a crash: its backtrace. Without that and a message, how it ended and what it last logged.
   Names frames = {};
   std::string ending = {}, last_line = {};
+  /// For each of the writes that it stands for. Empty if its evidence names no write.
+  std::set<FaultsByPlace> places = {};
 };
 
 AnomalyContext ContextOf(const Json& needs);

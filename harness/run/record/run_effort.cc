@@ -75,7 +75,14 @@ void CountWritesReadBack(const History& history, const FinalReplicas& replicas, 
 }  // namespace
 
 void RunEffort::Add(const RunEffort& other) {
+  // All runs test the same store, so their nodes do not add up. The run that has left the most of
+  // them unread speaks for all.
+  const bool worse = nodes_read == 0 ||
+                     (other.nodes_read > 0 && other.nodes - other.nodes_read > nodes - nodes_read);
+  const RunEffort least = worse ? other : *this;
   for (const auto& [key, figure] : kFiguresOfEffort) this->*figure += other.*figure;
+  nodes = least.nodes;
+  nodes_read = least.nodes_read;
 }
 
 std::string RunEffort::Words() const {

@@ -171,10 +171,11 @@ std::vector<FactGap> FactReader::GapsOf(const FactSource& source, const Account&
                       "Cleave cannot use a value such as " + QuotedFact(account.unusable.at(name)),
                       declared || !account.heard});
     } else {
-      // Even in an optional source, the name in a rule may be misspelt.
+      // Even in an optional source, the name in a rule may be misspelt. But a store that
+      // elects by a lease has roles and no terms, so only a term that the file names is owed.
       const bool of_rule = !source.log && source.rules.Names().contains(name);
       gaps.push_back({subject, "it is missing in " + QuotedFact(account.example),
-                      of_rule || (owed && (declared || !account.heard))});
+                      of_rule || (owed && declared)});
     }
   }
   if (!account.heard && gaps.empty()) {
