@@ -72,7 +72,13 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun&
   const bool older = seen.needs.is_null();
   const AnomalyContext context = ContextOf(seen.needs);
   std::vector<std::string> faults = {older ? options : NamesNeeded(context.faults)};
-  for (const FaultsByPlace& of_write : context.places) {
+  // An anomaly that names no write is a symptom of the run's losses, and has no better excuse.
+  std::set<FaultsByPlace> places = context.places;
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    const bool loses = AnomalyNamed(other.name).Has(AnomalyInfo::kLoss);
+    if (context.places.empty() && loses) places.merge(ContextOf(other.needs).places);
+  }
+  for (const FaultsByPlace& of_write : places) {
     const auto there = of_write.find(bug.where);
     if (there == of_write.end()) continue;
     faults.push_back(NamesNeeded(std::vector(there->second.begin(), there->second.end())));

@@ -19,6 +19,7 @@
 #include "harness/controller/script/launchers.h"
 #include "harness/controller/script/record_script.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/nodes/kernel_settings.h"
 #include "targets/common/programs.h"
 #include "targets/common/user/node_values.h"
 #include "targets/common/user/running.h"
@@ -55,8 +56,8 @@ WatchedLines LinesOfScript(const Plan& plan, const UserDescription& file) {
     return common.contains(name) && !file.from_setup.contains(name);
   };
   for (const auto& [name, text] : file.environment) {
-    if (name.starts_with("CLEAVE_") || !std::ranges::all_of(PlaceholdersIn(text), is_common))
-      continue;
+    const bool internal = name.starts_with("CLEAVE_") && name != kTunesKernelVariable;
+    if (internal || !std::ranges::all_of(PlaceholdersIn(text), is_common)) continue;
     watched.variables[name] = Fill(text, common);
   }
   if (const std::string bin = BinFolder(options, file.settings); !bin.empty()) {
