@@ -195,7 +195,13 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
   return followed;
 }
 
-std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels) {
+std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels,
+                     bool with_group) {
+  if (with_group && CanonicalChecker(checker) == "log") {
+    return std::string(AllowsDuplicates(levels) ? "the group skips"
+                                                : "the group skips or repeats") +
+           " no message, and that polls agree with the sends";
+  }
   if (std::ranges::any_of(levels, OnlyConverges)) return "";
   const bool strict = levels.empty() || ForbidsStaleReads(levels);
   if (strict && CanonicalChecker(checker) == "set") return "";  // It then decides linearizability.

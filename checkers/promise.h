@@ -17,6 +17,8 @@ namespace cleave {
 inline constexpr const char* kAtLeastOnce = "at-least-once";
 /// The promise of a linearizable log whose consumer group consumes each message exactly once.
 inline constexpr const char* kExactlyOnce = "exactly-once";
+/// A figure that the checker of logs gives only if it has judged a consumer group.
+inline constexpr const char* kConsumedByGroup = "consumed";
 
 /// The names and aliases of all promises.
 std::vector<std::string> PromiseNames();
@@ -41,8 +43,10 @@ struct PromisedCheck {
 PromisedCheck FollowPromise(std::string_view checker, const std::vector<std::string>& levels);
 
 /// What a valid verdict of the checker shows, if that is less than `levels`: "the total of all
-/// balances is conserved". "" if the checker decides the levels themselves.
-std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels);
+/// balances is conserved". "" if the checker decides the levels themselves. `with_group` says that
+/// it has judged a consumer group.
+std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels,
+                     bool with_group = false);
 
 /// Whether one of the levels demands that a read shows everything acknowledged before its call.
 bool ForbidsStaleReads(const std::vector<std::string>& levels);

@@ -8,6 +8,7 @@
 #include "checkers/register/delete_answer.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
+#include "checkers/streaming/log_values.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/reading/consumer_fields.h"
 #include "harness/history/reading/event_fields.h"
@@ -254,7 +255,7 @@ constexpr ValueShape kAskSend{kLogWords, [](Values values, Op op, ValueId v) {
                                                        : LooksLikeTransaction(values, v);
                               }};
 constexpr ValueShape kAskPoll{kLogWords, [](Values values, Op, ValueId v) {
-                                return v == kNull || values.IsInt(v) ||
+                                return v == kNull || OffsetOf(values, v) ||
                                        LooksLikeTransaction(values, v);
                               }};
 constexpr ValueShape kSent{kLogWords, [](Values values, Op op, ValueId v) {
@@ -263,11 +264,17 @@ constexpr ValueShape kSent{kLogWords, [](Values values, Op op, ValueId v) {
                            }};
 constexpr ValueShape kPolled{kLogWords, AnswersSends};
 
-constexpr ValueShape kLogNames{"a list of logs", [](Values values, Op, ValueId v) {
-                                 return v == kNull || IsListOf(values, v, [&](ValueId log) {
-                                          return values.kind(log) < ValueKind::kList;
-                                        });
-                               }};
+/// A name may have parts, such as a topic and a partition.
+bool IsLogName(Values values, ValueId log) {
+  const auto is_plain = [&](ValueId v) { return values.kind(v) < ValueKind::kList; };
+  return is_plain(log) ||
+         (values.Elements(log).size() > 1 && std::ranges::all_of(values.Elements(log), is_plain));
+}
+
+constexpr ValueShape kLogNames{
+    "a list of logs", [](Values values, Op, ValueId v) {
+      return v == kNull || IsListOf(values, v, [&](ValueId log) { return IsLogName(values, log); });
+    }};
 
 constexpr ValueShape kAssigned{"an acknowledgement", [](Values values, Op op, ValueId v) {
                                  return SeeksToBeginning(values, op) || Acknowledges(values, op, v);

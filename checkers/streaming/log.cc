@@ -16,6 +16,7 @@ namespace {
 /// How far a process has come in a log.
 struct Reached {
   uint32_t message = kNone, operation = kNone;
+  uint32_t index = kNone;  // of that copy of the message
   uint32_t epoch = 0;  // the assignment; after a new one the process may begin elsewhere
   uint32_t ahead = 0;  // the index behind what its aborted transactions have polled since
 };
@@ -51,12 +52,7 @@ class Logs {
       shown.data["redelivered"] = redelivered_;
       shown.valid += "; " + std::to_string(redelivered_) + " came again, as the promise allows";
     }
-    if (exactly_once_ && HasGroup()) {
-      const uint64_t consumed = JudgeGroup(log_, &findings_);
-      shown.data["consumed"] = consumed;
-      shown.valid += "; the group consumed " + std::to_string(consumed) + " once each";
-      if (consumed == 0) shown.unknown = "the group has consumed no message";
-    }
+    if ((exactly_once_ || at_least_once_) && HasGroup()) Group(&shown);
     return shown;
   }
 
@@ -75,6 +71,17 @@ class Logs {
   std::string Text(const LogMessage& m) const { return log_.Text(m); }
   Json Detail(const LogMessage& m) const { return log_.Detail(m); }
   KeyId Independent(const LogMessage& m) const { return log_.keys[m.key].independent; }
+
+  void Group(Shown* shown) {
+    const auto [consumed, left] = JudgeGroup(log_, exactly_once_, &findings_);
+    shown->data[kConsumedByGroup] = consumed;
+    shown->data["unconsumed"] = left;
+    shown->valid += "; the group consumed " + std::to_string(consumed) +
+                    (exactly_once_ ? " once each" : " and skipped none") +
+                    (left == 0 ? ", up to the end of every log"
+                               : ", and had not come to the last " + std::to_string(left));
+    if (consumed == 0) shown->unknown = "the group has consumed no message";
+  }
 
   /// Numbers the offsets of all logs. A message at several offsets gets the first of its places.
   void Order() {
@@ -137,12 +144,14 @@ class Logs {
     if (m.polled == kNone || m.sends > 0) return;
     findings_.Report(
         m.send == kNone ? "unwritten" : "G1a", Independent(m), {m.polled, m.send}, [&] {
-          return Explained{
-              findings_.Name(m.polled) + " returned " + Text(m) +
-                  (m.send == kNone ? ", which nobody ever sent."
-                                   : ", but " + findings_.Name(m.send) +
-                                         " of it had certainly failed (an aborted read)."),
-              Detail(m)};
+          std::string why = ", which nobody ever sent.";
+          if (m.send != kNone) {
+            why = ", but " + findings_.Name(m.send) +
+                  (findings_.op(m.send).outcome == Outcome::kFail
+                       ? " of it had certainly failed (an aborted read)."
+                       : " was to abort, and never asked for a commit (an aborted read).");
+          }
+          return Explained{findings_.Name(m.polled) + " returned " + Text(m) + why, Detail(m)};
         });
   }
 
@@ -159,7 +168,7 @@ class Logs {
     for (LogMessage& m : log_.messages) {
       if (m.polled != kNone || m.index == kNone || highest[m.key] == kNone) continue;
       const LogMessage& top = log_.messages[highest[m.key]];
-      if (m.index >= top.index || m.glimpsed) continue;
+      if (m.index >= top.index) continue;
       m.lost = true;
       findings_.Report("lost-write", Independent(m), {m.send, top.polled}, [&] {
         return Explained{findings_.Name(m.send) + " of " + Text(m) +
@@ -186,24 +195,29 @@ class Logs {
     if (op.function == log_.crash) ++process.epoch;  // a new consumer takes over
     // A send of unknown outcome may land after the later sends of its process.
     std::vector<std::pair<uint64_t, Reached>> undo;
+    Reached previous;               // the last polled message
+    Reached* position = &previous;  // of the process, in the log of that message
     for (uint32_t at = o.begin; at < o.end; ++at) {
       const LogMop& mop = log_.mops[at];
       const LogMessage& m = log_.messages[mop.message];
       const uint64_t place = uint64_t{process.number} << 32 | m.key;
-      if (mop.poll && !o.committed()) {
-        // After an abort, a consumer may go on or go back.
-        uint32_t& ahead = polled_[place].ahead;
-        if (m.index != kNone) ahead = std::max(ahead, m.index + 1);
-      } else if (mop.poll) {
-        if (m.send == o.operation) Precommitted(m);
-        Reached& reached = polled_[place];
-        if (reached.message != kNone && reached.epoch == process.epoch) Polled(reached, o, mop);
-        reached = {mop.message, o.operation, process.epoch};
-      } else if (m.index != kNone && op.outcome != Outcome::kFail) {
+      const Reached now = {mop.message, o.operation, IndexOf(mop, m), process.epoch};
+      if (mop.poll) {
+        if (m.send == o.operation && m.sends == 1) Precommitted(m);
+        if (mop.first) position = &polled_[place];
+        const Reached& before = mop.first ? *position : previous;
+        if (before.message != kNone && before.epoch == now.epoch) Polled(before, now, o, mop);
+        previous = now;
+        if (o.committed()) {
+          *position = now;
+        } else if (now.index != kNone) {  // After an abort, a consumer may go on or go back.
+          position->ahead = std::max(position->ahead, now.index + 1);
+        }
+      } else if (now.index != kNone && !o.aborted) {
         Reached& reached = sent_[place];
-        if (reached.message != kNone) Sent(reached, o.operation, mop.message);
+        if (reached.message != kNone) Sent(reached, now);
         if (op.outcome != Outcome::kOk) undo.emplace_back(place, reached);
-        reached = {mop.message, o.operation, 0};
+        reached = now;
       }
     }
     for (; !undo.empty(); undo.pop_back()) sent_[undo.back().first] = undo.back().second;
@@ -229,18 +243,28 @@ class Logs {
     });
   }
 
-  /// How many places `b` comes after `a`; 1 if that is not known.
-  int64_t Delta(const LogMessage& a, const LogMessage& b) const {
-    if (a.index == kNone || b.index == kNone) return 1;
-    if (at_least_once_ && (a.places > 1 || b.places > 1)) return 1;
-    return int64_t{b.index} - int64_t{a.index};
+  /// A message that was sent again has several copies, which only their offsets tell apart.
+  uint32_t IndexOf(const LogMop& mop, const LogMessage& m) const {
+    if (m.places <= 1 && m.sends <= 1) return m.index;
+    const auto where = [&](uint32_t at) {
+      return std::pair(log_.places[at].key, log_.places[at].offset);
+    };
+    const std::pair wanted(m.key, mop.offset);
+    const auto* found = std::ranges::lower_bound(at_, wanted, {}, where);
+    if (found == at_.end() || where(*found) != wanted) return kNone;
+    return static_cast<uint32_t>(found - at_.begin());
   }
 
-  void Polled(const Reached& before, const LogOperation& o, const LogMop& mop) {
+  /// How many places `b` comes after `a`; 1 if that is not known.
+  static int64_t Delta(const Reached& a, const Reached& b) {
+    return a.index == kNone || b.index == kNone ? 1 : int64_t{b.index} - int64_t{a.index};
+  }
+
+  void Polled(const Reached& before, const Reached& now, const LogOperation& o, const LogMop& mop) {
+    const int64_t delta = Delta(before, now);
+    if (delta == 1 || (delta > 1 && now.index <= before.ahead)) return;
     const uint32_t operation = o.operation;
-    const LogMessage &a = log_.messages[before.message], &b = log_.messages[mop.message];
-    const int64_t delta = Delta(a, b);
-    if (delta == 1 || (delta > 1 && b.index <= before.ahead)) return;
+    const LogMessage &a = log_.messages[before.message], &b = log_.messages[now.message];
     const bool inside = before.operation == operation;
     if (!inside && delta < 1 && at_least_once_) {
       ++redelivered_;
@@ -254,7 +278,7 @@ class Logs {
     }
     const char* name = delta > 1 ? (inside ? "int-poll-skip" : "poll-skip")
                                  : (inside ? "int-nonmonotonic-poll" : "nonmonotonic-poll");
-    const uint32_t skipped = delta > 1 ? log_.places[at_[a.index + 1]].message : kNone;
+    const uint32_t skipped = delta > 1 ? log_.places[at_[before.index + 1]].message : kNone;
     const uint32_t writer = skipped == kNone ? kNone : log_.messages[skipped].send;
     findings_.Report(name, Independent(b), {before.operation, operation, writer}, [&] {
       std::string text = findings_.Name(operation) + " returned " + Text(b) + " after " +
@@ -268,12 +292,13 @@ class Logs {
     });
   }
 
-  void Sent(const Reached& before, uint32_t operation, uint32_t now) {
-    const LogMessage &a = log_.messages[before.message], &b = log_.messages[now];
-    const int64_t delta = Delta(a, b);
+  void Sent(const Reached& before, const Reached& now) {
+    const uint32_t operation = now.operation;
+    const int64_t delta = Delta(before, now);
     const bool inside = before.operation == operation;
     if (delta > 1 && inside) ++send_skips_;  // allowed: others may send in between
     if (delta >= 1) return;
+    const LogMessage &a = log_.messages[before.message], &b = log_.messages[now.message];
     findings_.Report(inside ? "int-nonmonotonic-send" : "nonmonotonic-send", Independent(b),
                      {before.operation, operation}, [&] {
                        return Explained{

@@ -1,9 +1,11 @@
-// Judges the promise that a consumer group consumes each message exactly once. All subscribers form
-// one group, and an operation consumes what it polls if it commits.
+// Judges the promise that a consumer group consumes each message, at least once or exactly once.
+// All subscribers form one group, and an operation consumes what it polls if it commits.
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
+#include "checkers/final_reads.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
 
@@ -12,19 +14,20 @@ namespace {
 
 class ConsumerGroup {
  public:
-  ConsumerGroup(const LogHistory& log, Findings* findings)
+  ConsumerGroup(const LogHistory& log, bool only_once, Findings* findings)
       : log_(log),
         findings_(*findings),
-        consumer_(log.messages.size(), kNone),
-        perhaps_(log.messages.size()) {}
+        only_once_(only_once),
+        consumer_(log.messages.size(), kNone) {}
 
-  uint64_t Judge() {
+  GroupProgress Judge() {
     for (const LogOperation& o : log_.operations) {
-      if (o.subscribed && findings_.op(o.operation).outcome != Outcome::kFail) Consume(o);
+      if (o.subscribed && !o.aborted) Consume(o);
     }
+    if (!perhaps_.empty()) DropLateCommits();
     std::ranges::sort(blind_, {}, &BlindPoll::from);
     for (auto& [key, gaps] : FindGaps()) JudgeGaps(&gaps);
-    return consumed_;
+    return progress_;
   }
 
  private:
@@ -37,6 +40,7 @@ class ConsumerGroup {
   struct Gap {
     uint32_t first = kNone, count = 0;
     uint32_t next = kNone;  // the consumed message behind it
+    uint32_t due = 0;       // those that were sent before the final phase
   };
 
   void Consume(const LogOperation& o) {
@@ -45,41 +49,64 @@ class ConsumerGroup {
     // A transaction has not committed as long as a log lacks its message.
     for (const LogMop& mop : log_.Mops(o)) {
       const LogMessage& m = log_.messages[mop.message];
-      if (!mop.poll && !o.committed() && m.polled == kNone && !m.glimpsed) {
+      if (!mop.poll && !o.committed() && m.polled == kNone) {
         blind.from = std::max(blind.from, log_.ReadUntil(m.key));
       }
     }
     blind_.insert(blind_.end(), o.blind_polls, blind);
     for (const LogMop& mop : log_.Mops(o)) {
+      if (!mop.poll) continue;
       uint32_t& consumer = consumer_[mop.message];
-      if (!mop.poll || consumer == o.operation) continue;
       if (!o.committed()) {
-        perhaps_[mop.message] = true;
+        Position& from = perhaps_.try_emplace(mop.message, kNever).first->second;
+        // If no message of it is missing, it may also have made up for a skip later.
+        from = std::min(from, blind.from > findings_.op(o.operation).call ? blind.from : 0);
       } else if (consumer == kNone) {
         consumer = o.operation;
-        ++consumed_;
-      } else if (log_.messages[mop.message].places <= 1) {  // or else it is in the log twice
-        Twice(log_.messages[mop.message], consumer, o.operation);
+        ++progress_.consumed;
+      } else if (only_once_) {
+        const LogMessage& m = log_.messages[mop.message];
+        const uint32_t copies = m.places > 0 ? m.places : m.sends;
+        if (++repeats_[mop.message] >= copies) Twice(m, consumer, o.operation);
       }
     }
   }
 
-  /// By log. The group need not have come to the end.
-  std::map<uint32_t, std::vector<Gap>> FindGaps() const {
+  /// An operation explains no message that the group had passed before it can have committed.
+  void DropLateCommits() {
+    std::vector<Position> passed(log_.keys.size(), kNever);  // by log
+    for (size_t at = log_.places.size(); at-- > 0;) {
+      const LogPlace& place = log_.places[at];
+      if (log_.messages[place.message].places > 1) continue;
+      if (consumer_[place.message] != kNone) {
+        passed[place.key] = std::min(passed[place.key], findings_.op(consumer_[place.message]).ret);
+      }
+      const auto found = perhaps_.find(place.message);
+      if (found != perhaps_.end() && found->second >= passed[place.key]) perhaps_.erase(found);
+    }
+  }
+
+  /// By log. The end of a log is no gap: only a run knows how long the group may take for it.
+  std::map<uint32_t, std::vector<Gap>> FindGaps() {
     std::map<uint32_t, std::vector<Gap>> gaps;
+    const Position final_phase = FinalPhase(findings_.history());
     Gap gap;
     for (const LogPlace& place : log_.places) {
       log_.PrefetchAround(place);
       const LogMessage& m = log_.messages[place.message];
-      if (gap.count > 0 && log_.messages[gap.first].key != place.key) gap = {};
+      if (gap.count > 0 && log_.messages[gap.first].key != place.key) {
+        progress_.left += std::exchange(gap, {}).due;
+      }
       if (m.lost || m.displaced || m.sends == 0 || m.places > 1) continue;
       if (consumer_[place.message] != kNone) {
         if (gap.count > 0) gaps[place.key].push_back({gap.first, gap.count, place.message});
         gap = {};
-      } else if (!perhaps_[place.message] && gap.count++ == 0) {
-        gap.first = place.message;
+      } else if (!perhaps_.contains(place.message)) {
+        if (gap.count++ == 0) gap.first = place.message;
+        gap.due += findings_.op(m.send).call < final_phase;
       }
     }
+    progress_.left += gap.due;
     return gaps;
   }
 
@@ -104,10 +131,12 @@ class ConsumerGroup {
 
   void Twice(const LogMessage& m, uint32_t first, uint32_t second) {
     findings_.Report("consumed-twice", log_.keys[m.key].independent, {first, second}, [&] {
-      return Explained{"The group consumed " + log_.Text(m) + " twice.\n" + findings_.Name(first) +
-                           " and " + findings_.Name(second) +
-                           " both polled it, and both have committed.",
-                       log_.Detail(m)};
+      const std::string how = first == second ? " polled it twice, and has committed."
+                                              : " and " + findings_.Name(second) +
+                                                    " both polled it, and both have committed.";
+      return Explained{
+          "The group consumed " + log_.Text(m) + " twice.\n" + findings_.Name(first) + how,
+          log_.Detail(m)};
     });
   }
 
@@ -127,16 +156,19 @@ class ConsumerGroup {
 
   const LogHistory& log_;
   Findings& findings_;
+  const bool only_once_;
   std::vector<uint32_t> consumer_;  // by message: the first operation that consumed it
-  std::vector<bool> perhaps_;       // by message: an operation of unknown outcome polled it
+  /// By message that an operation of unknown outcome has polled: its earliest possible commit.
+  boost::unordered_flat_map<uint32_t, Position> perhaps_;
   std::vector<BlindPoll> blind_;
-  uint64_t consumed_ = 0;
+  std::map<uint32_t, uint32_t> repeats_;  // by message
+  GroupProgress progress_;
 };
 
 }  // namespace
 
-uint64_t JudgeGroup(const LogHistory& log, Findings* findings) {
-  return ConsumerGroup(log, findings).Judge();
+GroupProgress JudgeGroup(const LogHistory& log, bool only_once, Findings* findings) {
+  return ConsumerGroup(log, only_once, findings).Judge();
 }
 
 }  // namespace cleave

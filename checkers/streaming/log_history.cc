@@ -2,6 +2,7 @@
 #include "checkers/streaming/log_history.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/sort/pdqsort/pdqsort.hpp>
 #include <numeric>
 #include <stdexcept>
@@ -35,8 +36,28 @@ LogHistory::LogHistory(Findings* findings)
   const auto names = findings_.history().keys();
   for (KeyId key = 0; key < names.size(); ++key) independent_.emplace(same_(names[key]), key);
   for (uint32_t i = 0; i < ops.size(); ++i) Take(i);
+  RequireOneNaming();
   InferCommits();
   SortPlaces();
+}
+
+/// If sends name a log ["orders", 0] and polls name it "orders-0", every message seems unwritten.
+void LogHistory::RequireOneNaming() const {
+  const auto has_parts = [&](const LogKey& key) {
+    return values_.kind(key.name) >= ValueKind::kList;
+  };
+  const auto sent = std::ranges::find_if(keys, has_parts);
+  if (sent == keys.end()) return;
+  ValueId polled = kNoValue;
+  for (const LogMessage& m : messages) {
+    if (m.polled == kNone) continue;
+    if (m.send != kNone || has_parts(keys[m.key])) return;
+    polled = keys[m.key].name;
+  }
+  if (polled == kNoValue) return;
+  throw std::invalid_argument("sends name logs like " + findings_.Text(sent->name) +
+                              ", and polls like " + findings_.Text(polled) +
+                              "; give a log the same name in both");
 }
 
 /// The places of one log come almost in order, so it pays to separate the logs first.
@@ -74,21 +95,32 @@ void LogHistory::Take(uint32_t i) {
   if (op.function != send_ && op.function != poll_ && op.function != kTxn) {
     UnknownFunction(findings_.history(), i, "send, poll, txn, assign, subscribe, crash");
   }
-  const bool plain = op.function != kTxn && op.input != kNoValue && values_.IsInt(op.input);
-  if (plain && op.function == poll_) return TakePlain(i);
+  if (op.function == poll_) {
+    if (const auto from = OffsetOf(values_, op.input)) return TakeSeek(i, *from);
+  }
+  const bool plain = op.function == send_ && values_.IsInt(op.input);
   const bool answered = op.outcome == Outcome::kOk && values_.IsList(op.output);
   if (!plain && !answered && !values_.IsList(op.input)) return;  // a poll without content
   entry_[i] = static_cast<uint32_t>(operations.size());
   operations.push_back({i, begin, begin});
   LogOperation& o = operations[entry_[i]];
   o.subscribed = subscribed_[op.process];
-  if (plain) {
-    TakePlain(i);
+  o.aborted = op.outcome == Outcome::kFail || (op.outcome != Outcome::kOk && AsksToAbort(op));
+  if (plain) {  // The workload log sends a number to a key, and is answered [offset, number].
+    const ValueId asked[] = {kNull, kNull, op.input}, answer[] = {kNull, kNull, op.output};
+    Send(o, asked, answer);
   } else {
     TakeSteps(&o);
   }
   o.end = static_cast<uint32_t>(mops.size());
   if (op.outcome == Outcome::kOk) Commit(&o, i);
+}
+
+bool LogHistory::AsksToAbort(const Operation& op) const {
+  if (!values_.IsList(op.input) || values_.Elements(op.input).empty()) return false;
+  const ValueId last = values_.Elements(op.input).back();
+  return values_.IsList(last) &&
+         std::ranges::equal(values_.Elements(last), std::array{abort_step_});
 }
 
 /// Jepsen's clients also say how far a transaction had come when it failed or timed out. Any other
@@ -98,7 +130,7 @@ bool LogHistory::RecordsProgress(const Operation& op) const {
     return values_.IsList(v) ? values_.Elements(v) : std::span<const ValueId>();
   };
   const auto is_record = [&](ValueId v) {
-    return parts(v).size() == 2 && (parts(v)[0] == kNull || values_.IsInt(parts(v)[0]));
+    return parts(v).size() == 2 && (parts(v)[0] == kNull || OffsetOf(values_, parts(v)[0]));
   };
   const auto answers = [&](ValueId question, ValueId answer) {
     const auto asked = parts(question), done = parts(answer);
@@ -131,7 +163,7 @@ void LogHistory::TakeSteps(LogOperation* o) {
     if (parts.size() == 3 && parts[0] == send_step_) {
       const bool known = at < questions.size() && values_.IsList(questions[at]) &&
                          values_.Elements(questions[at]).size() == 3;
-      Send(i, known ? values_.Elements(questions[at]) : std::span<const ValueId>(), parts);
+      Send(*o, known ? values_.Elements(questions[at]) : std::span<const ValueId>(), parts);
     } else if (!parts.empty() && parts[0] == poll_step_ && parts.size() <= 2) {
       const bool told = answered && parts.size() == 2 && parts[1] != kNull;
       if (told) Poll(i, parts[1]);
@@ -156,8 +188,10 @@ void LogHistory::Rebalanced(const LogOperation& o, ValueId logs) {
 
 /// `asked` is empty if the invocation does not say what was sent. Then a pair in the answer is
 /// taken for [offset, value].
-void LogHistory::Send(uint32_t i, std::span<const ValueId> asked, std::span<const ValueId> answer) {
-  const Outcome outcome = findings_.op(i).outcome;
+void LogHistory::Send(const LogOperation& o, std::span<const ValueId> asked,
+                      std::span<const ValueId> answer) {
+  const uint32_t i = o.operation;
+  const Operation& op = findings_.op(i);
   ValueId value = asked.empty() ? answer[2] : asked[2], offset = kNull;
   if (values_.IsList(answer[2])) {
     const auto pair = values_.Elements(answer[2]);
@@ -166,11 +200,11 @@ void LogHistory::Send(uint32_t i, std::span<const ValueId> asked, std::span<cons
       value = pair[1];
     }
   }
-  const uint32_t id = Message(Key(findings_.op(i).key, answer[1]), value);
+  const uint32_t id = Message(Key(op.key, answer[1]), value);
   LogMessage& message = messages[id];
-  if (outcome != Outcome::kFail) ++message.sends;
-  if (message.sends == (outcome == Outcome::kFail ? 0u : 1u)) message.send = i;
-  if (outcome != Outcome::kOk && !values_.IsInt(offset)) offset = kNull;
+  if (!o.aborted) ++message.sends;
+  if (message.sends == (o.aborted ? 0u : 1u)) message.send = i;
+  if (op.outcome != Outcome::kOk && !OffsetOf(values_, offset)) offset = kNull;
   mops.push_back({.message = id, .poll = false, .offset = Offset(i, offset)});
 }
 
@@ -186,7 +220,7 @@ void LogHistory::Poll(uint32_t i, ValueId logs) {
       LogMop mop = Record(i, key, entry);
       mop.first = &entry == polled.data();
       mops.push_back(mop);
-      if (findings_.op(i).outcome != Outcome::kOk) messages[mop.message].glimpsed = true;
+      Believe(i, mop);  // A poll must be right whether or not its transaction commits.
     }
   }
 }
@@ -200,18 +234,21 @@ LogMop LogHistory::Record(uint32_t i, uint32_t key, ValueId entry) {
 
 int64_t LogHistory::Offset(uint32_t i, ValueId offset) const {
   if (offset == kNull) return kNoOffset;
-  if (!values_.IsInt(offset)) Bad(i, offset);
-  return values_.AsInt(offset);
+  constexpr int64_t kUnknownToKafka = -1;
+  const int64_t number =
+      values_.IsInt(offset) ? values_.AsInt(offset) : OffsetOf(values_, offset).value_or(kNoOffset);
+  if (number == kNoOffset) {
+    throw std::invalid_argument(
+        "an offset is a whole number of 64 bits, or a text of its digits; " + findings_.Name(i) +
+        " has " + findings_.Text(offset));
+  }
+  return number == kUnknownToKafka ? kNoOffset : number;
 }
 
-/// The form of the workload log, whose logs are independent keys: a send of a number is answered
-/// [offset, number], and a poll of an offset [[offset, number]…].
-void LogHistory::TakePlain(uint32_t i) {
+/// The form of the workload log, whose logs are independent keys: a poll of an offset is answered
+/// [[offset, number]…].
+void LogHistory::TakeSeek(uint32_t i, int64_t from) {
   const Operation& op = findings_.op(i);
-  if (op.function == send_) {
-    const ValueId asked[] = {kNull, kNull, op.input}, answer[] = {kNull, kNull, op.output};
-    return Send(i, asked, answer);
-  }
   if (op.outcome != Outcome::kOk || op.output == kNoValue) return;
   if (!values_.IsList(op.output)) Bad(i, op.output);
   const uint32_t key = Key(op.key, kNull);
@@ -220,10 +257,10 @@ void LogHistory::TakePlain(uint32_t i) {
     Believe(i, Record(i, key, entry));
     if (values_.Elements(entry)[0] == kNull) Bad(i, entry);
   }
-  seeks.push_back({i, key, values_.AsInt(op.input)});
+  seeks.push_back({i, key, from});
 }
 
-/// Takes what a committed operation says of a message for a fact.
+/// Takes what a poll or a committed send says of a message for a fact.
 void LogHistory::Believe(uint32_t i, const LogMop& mop) {
   LogMessage& m = messages[mop.message];
   if (mop.poll) {
@@ -239,12 +276,13 @@ void LogHistory::Believe(uint32_t i, const LogMop& mop) {
 void LogHistory::Commit(LogOperation* o, uint32_t proof) {
   o->proof = proof;
   for (const LogMop& mop : Mops(*o)) {
+    if (mop.poll) continue;
     Believe(o->operation, mop);
-    if (!mop.poll && messages[mop.message].proof == kNone) messages[mop.message].proof = proof;
+    if (messages[mop.message].proof == kNone) messages[mop.message].proof = proof;
   }
 }
 
-/// A transaction of unknown outcome has committed if a committed one has polled a message of it.
+/// A transaction of unknown outcome has committed if anybody has polled a message of it.
 void LogHistory::InferCommits() {
   const auto is_open = [&](const LogMessage& m) {
     return m.sends == 1 && !operations[Sender(m)].committed();
@@ -271,12 +309,13 @@ void LogHistory::InferCommits() {
 void LogHistory::ReadUpTo(uint32_t message) {
   const LogMessage& m = messages[message];
   uint32_t& newest = keys[m.key].newest;
-  if (linearizable_ && m.sends == 1 && (newest == kNone || messages[newest].send < m.send)) {
+  if (m.sends == 1 && (newest == kNone || messages[newest].send < m.send)) {
     newest = message;
   }
 }
 
 Position LogHistory::ReadUntil(uint32_t key) const {
+  if (!linearizable_ && !keys[key].read_to_end) return 0;
   return keys[key].newest == kNone ? 0 : findings_.op(messages[keys[key].newest].send).call;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/findings.h"
+#include "checkers/streaming/log_values.h"
 
 namespace cleave {
 
@@ -24,7 +25,6 @@ struct LogMessage {
   uint32_t proof = kNone;   // LogOperation::proof of a send of it
   bool lost = false;        // it was reported as a lost-write
   bool displaced = false;   // another message has its offset too
-  bool glimpsed = false;    // an operation that was not ok has polled it
 };
 
 inline constexpr int64_t kNoOffset = INT64_MIN;
@@ -41,11 +41,13 @@ struct LogMop {
 struct LogOperation {
   uint32_t operation;
   uint32_t begin, end;  // into LogHistory::mops
-  /// An ok operation by whose return this one had committed: itself, or one that polled a message
+  /// An operation by whose return this one had committed: itself, or one that polled a message
   /// of it. kNone if it has failed, or if nobody knows.
   uint32_t proof = kNone;
   uint32_t blind_polls = 0;  // polls whose results the history lacks
   bool subscribed = false;   // its process is a member of the consumer group
+  /// It has failed, or it was to abort. Nobody asks for its commit then, whatever its outcome is.
+  bool aborted = false;
   bool committed() const { return proof != kNone; }
 };
 
@@ -58,7 +60,7 @@ struct LogKey {
   bool read_to_end = false;
 };
 
-/// An offset that certainly holds a message, because a committed send or poll says so.
+/// An offset that certainly holds a message, because a committed send or any poll says so.
 struct LogPlace {
   uint32_t key;
   uint32_t message;
@@ -88,7 +90,7 @@ class LogHistory {
   Column<LogPlace> places;
   /// In call order. They are not among `operations`, because their process keeps no position.
   std::vector<LogSeek> seeks;
-  uint64_t polls = 0;  // messages of committed polls
+  uint64_t polls = 0;  // polled messages
 
   FunctionId assign, subscribe, crash;
   /// The index of the log with that name, or kNone.
@@ -111,22 +113,25 @@ class LogHistory {
     if (&place - places.begin() < kAhead || places.end() - &place <= kAhead) return;
     for (const LogPlace* other : {&place - kAhead, &place + kAhead}) {
       __builtin_prefetch(&messages[other->message].key);
-      __builtin_prefetch(&messages[other->message].glimpsed);
+      __builtin_prefetch(&messages[other->message].displaced);
     }
   }
   /// Keeps LogKey::newest up to date.
   void ReadUpTo(uint32_t message);
-  /// A message that was in this linearizable log before that event has been polled, or is lost.
+  /// A message that was in this log before that event has been polled, or is lost. A log that is
+  /// not linearizable shows this only if it has been read to its end.
   Position ReadUntil(uint32_t key) const;
 
  private:
   void Take(uint32_t operation);
-  void Send(uint32_t operation, std::span<const ValueId> asked, std::span<const ValueId> answer);
+  void Send(const LogOperation& o, std::span<const ValueId> asked, std::span<const ValueId> answer);
   void TakeSteps(LogOperation* o);
   bool RecordsProgress(const Operation& op) const;
   void Poll(uint32_t operation, ValueId logs);
   void Rebalanced(const LogOperation& o, ValueId logs);
-  void TakePlain(uint32_t operation);
+  void TakeSeek(uint32_t operation, int64_t from);
+  bool AsksToAbort(const Operation& op) const;
+  void RequireOneNaming() const;
   LogMop Record(uint32_t operation, uint32_t key, ValueId entry);
   int64_t Offset(uint32_t operation, ValueId offset) const;
   void Believe(uint32_t operation, const LogMop& mop);
@@ -140,7 +145,7 @@ class LogHistory {
 
   Findings& findings_;
   const ValueTable& values_;
-  mutable SameNumbers same_;  // a cache
+  mutable LogNames same_;  // a cache
   const FunctionId send_, poll_, debug_;
   const ValueId send_step_ = values_.FindString("send"), poll_step_ = values_.FindString("poll"),
                 rebalance_step_ = values_.FindString("rebalance"),
@@ -186,10 +191,15 @@ void JudgeAtomicity(LogHistory* log, Findings* findings);
 /// O(operations + polled messages).
 void JudgeCycles(const LogHistory& log, Findings* findings);
 
-/// The committed operations of all subscribers must poll no message twice (`consumed-twice`), and
-/// leave none out (`never-consumed`). Returns how many they have consumed. O(polled messages), plus
-/// a sort of the operations of unknown outcome for each log with a gap.
-uint64_t JudgeGroup(const LogHistory& log, Findings* findings);
+struct GroupProgress {
+  uint64_t consumed = 0;
+  uint64_t left = 0;  // at the ends of the logs, without those of a final phase
+};
+
+/// The committed operations of all subscribers must leave no message out (`never-consumed`). With
+/// `only_once`, they must poll none twice (`consumed-twice`). O(polled messages), plus a sort of
+/// the operations of unknown outcome for each log with a gap.
+GroupProgress JudgeGroup(const LogHistory& log, bool only_once, Findings* findings);
 
 /// A loss or a torn transaction breaks several rules at once. This gives each anomaly that it
 /// explains the kind of that cause as "follows" among its "needs". O(sent and polled messages).

@@ -99,7 +99,8 @@ class Seeks {
     const Operation& op = findings_.op(poll.operation);
     bool ordered = true;
     for (const ValueId entry : values_.Elements(op.output)) {
-      const int64_t offset = values_.AsInt(values_.Elements(entry)[0]);
+      const auto pair = values_.Elements(entry);
+      const int64_t offset = OffsetOf(values_, pair[0]).value_or(kNoOffset);
       const bool first = records.empty();
       if (ordered && (first ? offset < poll.from : offset <= records.back().first)) {
         ordered = false;
@@ -112,7 +113,7 @@ class Seeks {
                            return Explained{text, {{"offset", offset}}};
                          });
       }
-      records.emplace_back(offset, values_.Elements(entry)[1]);
+      records.emplace_back(offset, pair[1]);
     }
     if (!ordered) std::ranges::sort(records);
     return records;
@@ -143,6 +144,8 @@ class Seeks {
   bool JudgeEnd(const LogSeek& first, const LogSeek& last) {
     for (const LogPlace& place : Known(last, INT64_MAX)) {
       const LogMessage& m = log_.messages[place.message];
+      // The run itself waits for the records with which it drains the logs.
+      if (m.send != kNone && findings_.op(m.send).call > final_) continue;
       const bool inferred = findings_.op(place.operation).ret == kNever && m.proof != kNone;
       if (findings_.op(inferred ? m.proof : place.operation).ret >
           findings_.op(first.operation).call)

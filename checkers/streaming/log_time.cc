@@ -65,7 +65,7 @@ class FinalConsumers {
     Follow();
     std::string undecided;
     for (LogMessage& m : log_.messages) {
-      if (m.polled != kNone || m.proof == kNone || m.lost || m.glimpsed) continue;
+      if (m.polled != kNone || m.proof == kNone || m.lost) continue;
       findings_.Step(waiting_[m.key].size(), m.send);
       for (const FinalConsumer* consumer : waiting_[m.key]) {
         if (!StandsBefore(*consumer, m)) continue;
@@ -97,7 +97,7 @@ class FinalConsumers {
     Position sent = 0;
     for (const LogOperation& o : log_.operations) {
       const Operation& op = findings_.op(o.operation);
-      if (op.outcome == Outcome::kFail) continue;
+      if (o.aborted) continue;
       for (uint32_t at = o.begin; at < o.end; ++at) {
         if (!log_.mops[at].poll) sent = std::max(sent, op.ret == kNever ? op.call : op.ret);
       }
@@ -224,8 +224,9 @@ std::string WhyUnseen(const LogHistory& log, const Findings& findings) {
     if (findings.op(m.send).call > final_phase) continue;
     return "no poll returned " + log.Text(m) +
            (m.proof == m.send ? ", which was acknowledged" : ", whose transaction had committed") +
-           AtEvent(findings.op(m.proof).ret) +
-           ", so it may be lost; end the test with polls that read every log to its end";
+           AtEvent(findings.Found(m.proof)) + ", so it may be lost" +
+           (final_phase == kNever ? "; end the test with polls that read every log to its end"
+                                  : "");
   }
   return "";
 }

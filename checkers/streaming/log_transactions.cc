@@ -22,7 +22,7 @@ void FindLossesWithoutOffset(const LogOperation& o, LogHistory* log, Findings* f
     if (m.polled != kNone && (log->seeks.empty() || log->keys[m.key].read_to_end)) {
       later[m.key] = mop.message;
     }
-    if (m.polled != kNone || m.index != kNone || m.lost || m.glimpsed) continue;
+    if (m.polled != kNone || m.index != kNone || m.lost) continue;
     if (!later.contains(m.key) && log->ReadUntil(m.key) < findings->op(o.proof).ret) continue;
     const LogMessage& next =
         log->messages[later.contains(m.key) ? later[m.key] : log->keys[m.key].newest];
@@ -40,7 +40,7 @@ void FindLossesWithoutOffset(const LogOperation& o, LogHistory* log, Findings* f
 
 void FindTear(const LogOperation& o, const LogHistory& log, Findings* findings) {
   const Operation& op = findings->op(o.operation);
-  const bool failed = op.outcome == Outcome::kFail;
+  const bool failed = o.aborted;
   const LogMessage *visible = nullptr, *missing = nullptr;
   uint32_t sent = 0, seen = 0;
   for (const LogMop& mop : log.Mops(o)) {
@@ -56,8 +56,9 @@ void FindTear(const LogOperation& o, const LogHistory& log, Findings* findings) 
   }
   if (visible == nullptr || missing == nullptr) return;
   findings->Report("torn-transaction", op.key, {o.operation, visible->polled}, [&] {
-    const char* ended = failed                       ? " had aborted"
+    const char* ended = op.outcome == Outcome::kFail ? " had aborted"
                         : op.outcome == Outcome::kOk ? " was acknowledged"
+                        : failed                     ? " was to abort"
                                                      : " has an unknown outcome";
     return Explained{"Only a part of a transaction is visible: " + std::to_string(seen) +
                          " of its " + std::to_string(sent) + " messages.\n" +

@@ -91,6 +91,86 @@ TEST_F(LogTransactions, AnAbortedOneIsTornIfOnlyAPartIsVisible) {
   EXPECT_EQ(Found(), "torn-transaction (G1a)");
 }
 
+TEST_F(LogTransactions, OneThatWasToAbortNeverCommits) {
+  Call(0, "txn", "[[:send 1 10] [:abort]]", "info");
+  Poll(1, "1 [[0 10]]");
+  EXPECT_EQ(Found(), "G1a");
+}
+
+TEST_F(LogTransactions, OneThatWasToAbortExcusesNoGap) {
+  BeginGroup();
+  Call(1, "txn", "[[:poll] [:abort]]", "info");
+  Poll(2, "1 [[1 1]]");
+  EXPECT_EQ(Found(kExactlyOnce), "never-consumed");
+}
+
+TEST_F(LogTransactions, APollMustBeRightWhateverBecomesOfItsTransaction) {
+  for (const char* type : {"ok", "fail", "info"}) {
+    for (const auto& [records, anomaly] : {std::pair("[1 12]", "inconsistent-offsets"),
+                                           {"[5 13]", "G1a"},
+                                           {"[5 14]", "unwritten"},
+                                           {"[0 0] [2 2]", "int-poll-skip"},
+                                           {"[1 1] [0 0]", "int-nonmonotonic-poll"}}) {
+      text.clear();
+      Call(6, "txn", "[[:send 1 12]]", "info");
+      Call(7, "txn", "[[:send 1 13]]", "fail");
+      BeginGroup();
+      Poll(1, std::string("1 [") + records + "]", type);
+      EXPECT_EQ(Found(), anomaly) << type;
+    }
+  }
+}
+
+TEST_F(LogTransactions, TheOffsetMinusOneIsUnknown) {
+  Call(0, "txn", "[[:send 1 7] [:send 1 8]]", "ok", "[[:send 1 [-1 7]] [:send 1 [-1 8]]]");
+  Poll(1, "1 [[0 7] [1 8]]");
+  EXPECT_EQ(Found(), "valid");
+}
+
+TEST_F(LogTransactions, TheCopiesOfAResentMessageHaveTheirOwnPlaces) {
+  Call(0, "txn", "[[:send 1 2]]", "info");
+  Send(1, 1);
+  Send(1, 2);
+  Call(1, "subscribe", "[1]");
+  Poll(1, "1 [[0 2] [1 1] [2 2]]");
+  EXPECT_EQ(Found(kExactlyOnce), "valid");
+  Poll(1, "1 [[2 2]]");
+  EXPECT_EQ(Found(kExactlyOnce), "consumed-twice");
+  Poll(2, "1 [[2 2] [1 1]]");
+  EXPECT_EQ(Found(), "int-nonmonotonic-poll");
+}
+
+TEST_F(LogTransactions, ALogMayHaveATopicAndAPartitionAndTextsAsOffsets) {
+  for (const std::string log : {R"(["t" 0])", R"({:topic "t" :partition 0})"}) {
+    text.clear();
+    const std::string send = "[[:send " + log;
+    Call(0, "send", send + " 7]]", "ok", send + R"( ["9" 7]]])");
+    Call(0, "send", send + " 8]]", "ok", send + R"( ["10" 8]]])");
+    Call(1, "assign", "[" + log + R"( ["t" 1]])");
+    Poll(1, log + R"( [["9" 7] [10 8]])");
+    EXPECT_EQ(Found(), "valid") << Result("linearizable").reason;
+    Call(1, "assign", "[" + log + "]");
+    Poll(1, log + R"( [["9" 7]])");
+    EXPECT_EQ(Found(), "nonmonotonic-poll");
+  }
+  EXPECT_EQ(VerdictOf("log", R"(p0: k.send(7)=["3",7] | p1: k.poll("0")=[["3",7]])"), "valid");
+}
+
+TEST_F(LogTransactions, APollMayWriteSuchANameOnlyAsJson) {
+  Call(0, "txn", R"([[:send ["t" 0] 7]])");
+  const std::string sent = text;
+  Poll(1, R"("[\"t\", 0]" [[0 7]])");
+  EXPECT_EQ(Found(), "valid");
+  text = sent;
+  Poll(1, R"("t-0" [[0 7]])");
+  EXPECT_THAT(Result("linearizable").reason, testing::HasSubstr("the same name in both"));
+}
+
+TEST_F(LogTransactions, AnOffsetThatIsNoNumberIsRefused) {
+  Poll(1, R"(1 [["17-0" 7]])");
+  EXPECT_THAT(Result("linearizable").reason, testing::HasSubstr("a text of its digits"));
+}
+
 TEST_F(LogTransactions, TwoThatPollEachOtherAreACycle) {
   Event(0, "invoke", "txn", "[[:send 1 10] [:poll]]");
   Call(1, "txn", "[[:send 2 20] [:poll]]", "ok", "[[:send 2 [0 20]] [:poll {1 [[0 10]]}]]");
@@ -119,6 +199,7 @@ TEST_F(LogTransactions, ARebalanceExcusesOnlyTheLogsThatItNames) {
   const std::string twice = "[[:poll {1 [[0 0]]}] [:poll {1 [[0 0]]}]] :rebalance-log ";
   Call(1, "txn", "[[:poll] [:poll]]", "ok", twice + "({:type :revoked :keys [1]})");
   EXPECT_EQ(Found(), "valid");
+  EXPECT_EQ(Found(kExactlyOnce), "consumed-twice");
   Call(2, "txn", "[[:poll] [:poll]]", "ok", twice + "({:type :revoked :keys [2]})");
   EXPECT_EQ(Found(), "int-nonmonotonic-poll");
 }
@@ -150,6 +231,7 @@ TEST_F(LogTransactions, AGroupIsJudgedOnlyByItsPromise) {
   Poll(2, "1 [[1 1]]", "fail");
   Poll(2, "1 [[2 2]]");
   EXPECT_EQ(Found(kExactlyOnce), "consumed-twice never-consumed");
+  EXPECT_EQ(Found(kAtLeastOnce), "never-consumed");
   EXPECT_EQ(Found(), "valid");
   EXPECT_EQ(Result("linearizable").unchecked.size(), 1U);
 }
@@ -163,6 +245,16 @@ TEST_F(LogTransactions, AGroupThatConsumesNothingProvesNothing) {
 TEST_F(LogTransactions, OneWhoseMessageStaysAwayHasConsumedNothing) {
   BeginGroup();
   Call(1, "txn", "[[:poll] [:send 2 20]]", "info");
+  Poll(2, "1 [[1 1]]");
+  EXPECT_EQ(Found(kExactlyOnce), "valid");
+  Send(2, 7);
+  Poll(8, "2 [[7 7]]");
+  EXPECT_EQ(Found(kExactlyOnce), "never-consumed");
+}
+
+TEST_F(LogTransactions, NorHasItConsumedWhatItsRecordedPollReturned) {
+  BeginGroup();
+  Call(1, "txn", "[[:poll] [:send 2 20]]", "info", "[[:poll {1 [[0 0]]}] [:send 2 20]]");
   Poll(2, "1 [[1 1]]");
   EXPECT_EQ(Found(kExactlyOnce), "valid");
   Send(2, 7);

@@ -189,13 +189,14 @@ std::string MistakeOfWorkload(const Judgement& judgement) {
 Judgement Judge(const History& history, const Judges& judges) {
   Judgement judgement;
   judgement.promise = judges.promise;
-  if (!judges.promise.empty()) {
-    judgement.proven = ProvenBy(judges.checkers.front(), judges.options.consistency_models);
-  }
   for (const std::string& name : judges.checkers) {
     const bool first = judgement.results.empty();
     judgement.results.push_back(ResultOfJudge(name, first, history, judges));
     if (!MistakeOfWorkload(judgement).empty()) break;
+  }
+  if (!judges.promise.empty()) {
+    judgement.proven = ProvenBy(judges.checkers.front(), judges.options.consistency_models,
+                                judgement.results.front().data.contains(kConsumedByGroup));
   }
   judgement.verdict = WorstOf(judgement.results);
   return judgement;
