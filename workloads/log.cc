@@ -9,6 +9,7 @@
 #include "harness/history/convergence.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
+#include "workloads/log_drain.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -78,12 +79,14 @@ class PositionedPolls : public Generator {
 /// One thread polls the logs in turn, each until its end or until it stands still for too long.
 class FinalPolls : public Generator {
  public:
-  FinalPolls(std::shared_ptr<LogPositions> positions, int64_t logs)
-      : positions_(std::move(positions)) {
-    for (int64_t log = 0; log < logs; ++log) unread_.push_back({log});
+  FinalPolls(std::shared_ptr<LogPositions> positions, std::shared_ptr<LogDrain> drain,
+             int64_t patience)
+      : positions_(std::move(positions)), drain_(std::move(drain)), patience_(patience) {
+    for (const int64_t log : drain_->Unread()) unread_.push_back({log});
   }
 
   Step Next(const Context& context, const GeneratorPtr& self) const override {
+    if (unread_.empty()) return gen::Done();
     Step blocked;
     if (gen::Blocked(context, self, &blocked)) return blocked;
     Op poll = MakeOp("poll", nullptr, KeyName(unread_.front().log));
@@ -100,7 +103,7 @@ class FinalPolls : public Generator {
       return next;
     }
     if (event.type == EventType::kOk || answered_ < 0) next->answered_ = event.time;
-    if (event.time - next->answered_ >= kFinalPollTimeout) return nullptr;
+    if (event.time - next->answered_ >= patience_) return nullptr;
     next->unread_.erase(next->unread_.begin());
     if (const auto rest = RestAfter(event, unread_.front())) next->unread_.push_back(*rest);
     return next->unread_.empty() ? nullptr : next;
@@ -118,13 +121,16 @@ class FinalPolls : public Generator {
     if (poll.type != EventType::kOk) return unread;
     const int64_t reached = positions_->Next(poll.thread, poll.op->key);
     if (reached > poll.op->value.get<int64_t>()) return Unread{unread.log};
-    if (reached >= positions_->End(poll.op->key)) return std::nullopt;
+    const bool whole = reached >= positions_->End(poll.op->key);
     if (unread.empty_since < 0) unread.empty_since = poll.time;
-    if (called_ - unread.empty_since >= kConvergenceTime) return std::nullopt;
-    return unread;
+    if (!whole && called_ - unread.empty_since < kConvergenceTime) return unread;
+    drain_->ReadToEnd(unread.log, whole);
+    return std::nullopt;
   }
 
   std::shared_ptr<LogPositions> positions_;
+  std::shared_ptr<LogDrain> drain_;
+  int64_t patience_;  // nanoseconds without an answer
   std::vector<Unread> unread_;
   int64_t called_ = 0, answered_ = -1;  // of the last poll, and of the last one that was ok
 };
@@ -135,7 +141,8 @@ int64_t NumberOfLogs(const WorkloadOptions& options) {
   return options.key_count > 0 ? options.key_count : kUsualLogs;
 }
 
-Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendOfOne send) {
+Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendOfOne send,
+                     LastReader reader) {
   const int64_t logs = NumberOfLogs(options);
   const int nodes = options.nodes;
   const auto positions = std::make_shared<LogPositions>(nodes);
@@ -144,11 +151,22 @@ Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendO
   workload.generator = std::make_shared<PositionedPolls>(
       positions, gen::Fn(Random::For(options.seed, "log").Next(), std::move(make)));
   workload.on_result = std::bind_front(&LogPositions::Take, positions);
-  workload.final_generator = Late([positions, logs, nodes] {
+  const auto drain = std::make_shared<LogDrain>(logs, send, reader);
+  workload.on_event = std::bind_front(&LogDrain::Take, drain);
+  const auto polls = [positions, drain, nodes](int64_t patience) {
+    return gen::OnThreads(
+        [nodes](int32_t thread) { return thread < nodes; },
+        gen::EachThread(std::make_shared<FinalPolls>(positions, drain, patience)));
+  };
+  workload.final_generator = Late([positions, drain, polls] {
     positions->Rewind();
-    return gen::OnThreads([nodes](int32_t thread) { return thread < nodes; },
-                          gen::EachThread(std::make_shared<FinalPolls>(positions, logs)));
+    drain->Rewind();
+    return polls(kFinalPollTimeout);
   });
+  workload.drain = [drain, polls](int64_t patience) {
+    return gen::Then(polls(patience), LastRecords(drain, patience));
+  };
+  workload.backlog = std::bind_front(&LogDrain::Left, drain);
   workload.final_time = kFinalPollsTime;
   workload.write_again = [send](int64_t n) { return std::vector{send(KeyName(0), n)}; };
   workload.write_used_keys = [logs, send](int64_t n) {

@@ -9,8 +9,12 @@ int64_t NumberOfLogs(const WorkloadOptions& options);
 
 using SendOfOne = Op (*)(const std::string& log, int64_t record);
 
+/// Who must get a new record of each log after the final polls: see log_drain.h.
+enum class LastReader : uint8_t { kNobody, kAnyClient, kGroup };
+
 /// Each `poll` that `make` returns gets its offset. `send` makes the last writes of a run. The
 /// caller fills in the functions.
-Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendOfOne send);
+Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendOfOne send,
+                     LastReader reader = LastReader::kNobody);
 
 }  // namespace cleave

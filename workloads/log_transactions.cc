@@ -83,7 +83,8 @@ Workload TransactionsOnLogs(const WorkloadOptions& options, bool group) {
     if (random.Chance(aborts)) steps.push_back(Json::array({"abort"}));
     return MakeOp("txn", std::move(steps));
   };
-  Workload workload = LogWorkload(options, make, TransactionOfOneSend);
+  Workload workload = LogWorkload(options, make, TransactionOfOneSend,
+                                  group ? LastReader::kGroup : LastReader::kAnyClient);
   workload.functions = {"poll", "txn"};
   return workload;
 }
@@ -100,7 +101,6 @@ Workload MakeLogGroup(const WorkloadOptions& options) {
   for (int64_t log = 0; log < NumberOfLogs(options); ++log) logs.push_back(KeyName(log));
   workload.generator = std::make_shared<GroupMembers>(std::move(logs), workload.generator);
   workload.functions.emplace_back("subscribe");
-  workload.optional_reads = {"subscribe"};
   return workload;
 }
 

@@ -53,6 +53,12 @@ struct KeyCoverage {
   int64_t written_once = 0;  // of the used ones: see workloads/types/written_once.h
 };
 
+/// What the store has accepted, and has not delivered yet.
+struct Backlog {
+  std::string what;         // "no node served the log k1 from offset 7 on (timeout)"; "": nothing
+  std::string excuse = {};  // why the store may not be to blame
+};
+
 /// A built-in workload and a user's file both make this value, and a run asks nothing else. It
 /// serves for one run, because its generators may share what they have seen.
 struct Workload {
@@ -117,6 +123,10 @@ struct Workload {
   /// way to add that key to the final reads. Both are empty if the workload has no such keys.
   std::function<Op()> write_once = nullptr;
   std::function<void(const std::string& key)> read_at_end = nullptr;
+  /// After the final reads, the run repeats `drain` until there is no backlog, or the recovery time
+  /// is over. A round gives up after `patience` nanoseconds without progress. Both may be empty.
+  std::function<GeneratorPtr(int64_t patience)> drain = nullptr;
+  std::function<Backlog()> backlog = nullptr;
 };
 
 inline constexpr int64_t kMostKeysWrittenAgain = 100;

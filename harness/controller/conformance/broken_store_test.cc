@@ -6,6 +6,7 @@
 
 #include <list>
 
+#include "checkers/promise.h"
 #include "harness/base/manual_pages_test.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/conformance/small_store_test.h"
@@ -30,6 +31,8 @@ enum class Defect : uint8_t {
   kHanging,
   kErring,
   kOldKeysReadOnly,  // every second one of the keys that have been written
+  kStuckGroup,       // its polls return nothing
+  kStuckLog,         // polls fail behind the first record of k1
   kAmnesia,
   // From the beginning:
   kStaleReads,
@@ -59,6 +62,10 @@ std::shared_ptr<const TargetInfo> SmallTarget(const std::string& description) {
     for (const DataFunction& function : type.functions) offer.functions.push_back(function.name);
   }
   return target;
+}
+
+bool HasGroup(const Workload& workload) {
+  return std::ranges::count(workload.functions, "subscribe") > 0;
 }
 
 /// The keys that a write names. A store with one object has the key null.
@@ -136,6 +143,7 @@ class BrokenRun {
       options.ops = 130;
     }
     options.consistency = RequireFit(*SmallTarget(""), options, candidate.make(options));
+    if (HasGroup(candidate.make(options))) options.consistency = kExactlyOnce;
     setup_.workload = candidate.make(options);
     if (setup_.workload.set_up) setup_.workload.set_up(&setup_);
     if (how_.defect < Defect::kStaleReads) {
@@ -164,6 +172,16 @@ class BrokenRun {
       EXPECT_EQ(verdict, Verdict::kValid);
       EXPECT_EQ(headline.find("checked only") != std::string::npos,
                 !setup_.workload.proves.empty());
+      if (HasGroup(setup_.workload)) {
+        EXPECT_THAT(headline, HasSubstr("the group skips or repeats no message"));
+        EXPECT_TRUE(run.test->recovery.left_out.empty());
+      }
+    } else if (how_.defect == Defect::kStuckGroup || how_.defect == Defect::kStuckLog) {
+      EXPECT_EQ(verdict, Verdict::kInvalid);
+      EXPECT_THAT(summary,
+                  HasSubstr(how_.defect == Defect::kStuckGroup
+                                ? "the group did not consume the log k0 from offset"
+                                : "k1 from offset 1 on (last error: abort: it is broken)"));
     } else if (how_.defect >= Defect::kNoWrites) {
       EXPECT_EQ(verdict, refusals_ > 0 ? Verdict::kVacuous : Verdict::kValid);
       EXPECT_TRUE(refusals_ == 0 || summary.find("it is broken") != std::string::npos);
@@ -194,6 +212,8 @@ class BrokenRun {
     EXPECT_EQ(verdict, Verdict::kInvalid);
     EXPECT_THAT(text, HasSubstr(how_.defect == Defect::kHanging ? "timeout" : "it is broken"));
     if (how_.defect == Defect::kOldKeysReadOnly) return;
+    // Logs that cannot drain end the run before the last writes name any node.
+    if (how_.node.empty() && setup_.workload.drain && !recovery.unreadable.empty()) return;
     EXPECT_TRUE(recovery.missing.contains(how_.node.empty() ? "n1" : how_.node));
     EXPECT_TRUE(how_.node.empty() || recovery.missing.size() == 1);
   }
@@ -229,6 +249,8 @@ class BrokenRun {
     if (how_.defect == Defect::kNoWrites) return Writes(op) && op.f != "create";
     if (how_.defect == Defect::kNoReads) return !Writes(op);
     if (!healed_ || how_.defect == Defect::kNone || how_.defect >= Defect::kAmnesia) return false;
+    if (how_.defect == Defect::kStuckGroup) return false;
+    if (how_.defect == Defect::kStuckLog) return op.f == "poll" && op.key == "k1" && op.value > 0;
     if (how_.defect == Defect::kOldKeysReadOnly) {
       return Writes(op) && std::ranges::any_of(KeysWritten(op), [this](const Json& key) {
                return old_keys_.contains(key) && old_keys_.at(key) % 2 == 0;
@@ -253,6 +275,13 @@ class BrokenRun {
     reads_ += !Writes(op);
     if (stale && served_ % 30 == 0) copy_ = std::exchange(next_copy_, store_);
     Completion done = (stale && !Writes(op) ? copy_ : store_).Apply(candidate_.model, op);
+    if (healed_ && how_.defect == Defect::kStuckGroup && op.f == "txn" &&
+        op.value[0][0] == "poll") {
+      done.value[0][1].clear();
+    }
+    if (healed_ && how_.defect == Defect::kStuckLog && op.f == "poll" && op.key == "k1") {
+      done.value = Json::array({done.value.at(0)});
+    }
     const bool invents = how_.defect == Defect::kInventedValue;
     if (invents && served_ > kFewestOperations / 2 && done.outcome == Outcome::kOk) {
       Invent(op, &done);
@@ -324,6 +353,7 @@ std::vector<Breakage> BreakagesOf(const Workload& workload, int* turn) {
       {}, {Defect::kOldKeysReadOnly}, {Defect::kNoWrites}, {Defect::kNoReads}};
   if (workload.follows_promise) all.insert(all.end(), {{Defect::kAmnesia}, {Defect::kStaleReads}});
   if (WhyInventionsPass(workload).empty()) all.push_back({Defect::kInventedValue});
+  if (HasGroup(workload)) all.insert(all.end(), {{Defect::kStuckGroup}, {Defect::kStuckLog}});
   std::vector<std::string> functions = workload.functions;
   // A user's file does not say which functions it calls.
   if (functions.empty()) functions = {""};

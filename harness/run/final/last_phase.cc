@@ -63,6 +63,31 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAn
   }
 }
 
+/// A node may answer final reads, and still never deliver what lies behind some point.
+asio::awaitable<void> AwaitDrain(const LastPhase& phase, int64_t begin, Recovery* recovery) {
+  constexpr int64_t kLeastPatience = 2 * kSecond, kMostPatience = 10 * kSecond;
+  const RecoveryPhase& with = phase.recovery;
+  const std::set<const Node*> all(phase.nodes.begin(), phase.nodes.end());
+  const auto left = [&] { return with.Limit() - (phase.runner.Now() - begin); };
+  Backlog backlog = phase.workload.backlog();
+  while (!backlog.what.empty() && !*with.give_up) {
+    const GeneratorPtr drain =
+        phase.workload.drain(std::clamp(left(), kLeastPatience, kMostPatience));
+    const GeneratorPtr round = gen::TimeLimit(phase.workload.final_time, gen::Clients(drain));
+    co_await phase.runner.Run(round);
+    backlog = phase.workload.backlog();
+    if (recovery->waited >= 0) recovery->waited = phase.runner.Now() - begin;
+    if (backlog.what.empty() || left() <= 0) break;
+    co_await phase.BeforeNextRound(all);
+  }
+  if (backlog.what.empty() || *with.give_up) co_return;
+  recovery->unreadable = Redact(backlog.what);
+  recovery->waited = with.Limit();
+  if (!backlog.excuse.empty()) recovery->excuses.push_back(backlog.excuse);
+  const auto must = [&with](const Node* node) { return with.target.MustRecover(*node); };
+  if (!std::ranges::all_of(all, must)) recovery->excuses.emplace_back("it may need an operator");
+}
+
 }  // namespace
 
 asio::awaitable<void> LastPhase::BeforeNextRound(const std::set<const Node*>& owing) const {
@@ -95,6 +120,7 @@ asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers
   const bool failed = !recovery->missing.empty() || !recovery->unreadable.empty();
   const int64_t given = std::min(limit, phase.runner.Now() - begin);
   if (recovery->waited >= 0 || failed) recovery->waited = failed ? std::max(waited, given) : waited;
+  if (!failed && phase.workload.drain) co_await AwaitDrain(phase, begin, recovery);
 }
 
 }  // namespace cleave

@@ -31,6 +31,7 @@ struct LastPhase {
 };
 
 /// Makes the final reads, and corrects what the probes have said. `answers` must get their events.
+/// Then it drains the workload's backlog.
 asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers& answers,
                                       Recovery* recovery);
 
