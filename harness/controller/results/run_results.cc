@@ -56,8 +56,8 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
   untried->push_back(CountOf(others, "other workload") + " (--workload)");
 }
 
-/// Replicas, transactions, other workloads and the classic faults, each with the option that tries
-/// it. `target` is nullptr if it is unknown, and then only the faults are named.
+}  // namespace
+
 std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOptions& options,
                                       const History& history) {
   std::vector<std::string> untried;
@@ -72,6 +72,8 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
   if (!faults.empty()) untried.push_back("the faults " + Join(faults) + ", among others");
   return untried;
 }
+
+namespace {
 
 RunSummary SummaryOfJudgement(const RecordedRun& run, const Judgement& judgement) {
   const Json results = ResultsJson(judgement, run.history);

@@ -9,6 +9,13 @@
 
 namespace cleave {
 
+struct TargetInfo;
+
+/// Replicas, transactions, other workloads and the classic faults, each with the option that tries
+/// it. `target` is nullptr if it is unknown, and then only the faults are named.
+std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOptions& options,
+                                      const History& history);
+
 /// Judge, with the summary and the known bugs that the anomalies look like.
 Judgement JudgeAndSummarize(const RecordedRun& run, const Judges& judges);
 
