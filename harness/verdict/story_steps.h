@@ -32,8 +32,8 @@ bool IsBeforeFirstRound(const std::vector<StormStep>& storm, int64_t time);
 /// " in round 5", " before round 1,", or "" at other times.
 std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time);
 
-/// Adds the storm's last crash of one of these nodes before the write. What a node has lost then may
-/// show only some rounds later.
+/// Adds the storm's last crash of one of these nodes before the write. What a node has lost then
+/// may show only some rounds later.
 void AddEarlierCrash(const std::vector<StormStep>& storm, int64_t write,
                      const std::vector<std::string>& nodes, std::vector<StoryStep>* steps);
 
