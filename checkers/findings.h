@@ -59,6 +59,8 @@ class Findings {
   bool Full() const { return result_.anomalies.size() >= options_.max_anomalies; }
   /// Counts more anomalies of a kind without explaining them.
   void CountMore(const char* name, uint64_t more);
+  /// Takes the operations of such an anomaly: see kLatestLostWrite.
+  void NoteUnlisted(const char* name, std::span<const uint32_t> operations);
   uint64_t Count(std::string_view name) const;
 
   /// Counts the steps that an operation takes. Throws OutOfTime.
@@ -91,7 +93,6 @@ class Findings {
 
  private:
   bool Counted(const char* name);
-  void NoteUnlisted(const char* name, std::span<const uint32_t> operations);
   void Keep(const char* name, KeyId key, std::span<const uint32_t> operations, Explained words);
   std::string Where(uint32_t operation) const;
 

@@ -171,12 +171,14 @@ class Seeks {
         (kept ? diverged : lost).push_back(lack);
         if (!kept) log_.messages[lack.place->message].lost = true;
       }
-      if (!lost.empty()) Lacks("lost-write", lost.front(), lost.size());
-      if (!diverged.empty()) Lacks("diverged", diverged.front(), diverged.size());
+      if (!lost.empty()) Lacks("lost-write", lost);
+      if (!diverged.empty()) Lacks("diverged", diverged);
     }
   }
 
-  void Lacks(const char* name, const Lack& lack, size_t count) {
+  void Lacks(const char* name, const std::vector<Lack>& all) {
+    const Lack& lack = all.front();
+    const size_t count = all.size();
     const LogPlace& place = *lack.place;
     const KeyId key = log_.keys[place.key].independent;
     const uint32_t kept = kept_[place.message];
@@ -195,6 +197,7 @@ class Seeks {
                         {"value", values_.ToShortJson(log_.messages[place.message].value)}}};
     });
     findings_.CountMore(name, count - 1);
+    for (size_t i = 1; i < count; ++i) findings_.NoteUnlisted(name, {&all[i].place->operation, 1});
   }
 
   LogHistory& log_;

@@ -108,5 +108,11 @@ TEST(AuditDump, AWrongLineIsRefused) {
   }
 }
 
+TEST(DisagreeingNodes, AreToldInWords) {
+  const Json answers = {{kDisagreeingNodes, Json::array({7, nullptr})}};
+  EXPECT_EQ(DescribeValue(std::make_optional<Json>(answers), std::nullopt),
+            "7 or null, depending on the node");
+}
+
 }  // namespace
 }  // namespace cleave

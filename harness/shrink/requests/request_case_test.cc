@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/history/notation.h"
+
 namespace cleave {
 namespace {
 
@@ -59,6 +61,16 @@ TEST(RequestCase, AScriptHasTheFaultBetweenItsSteps) {
   EXPECT_EQ(StepsOfCase({way.lists.back(), way.common.scenario}), Json::parse(R"([
     {"text": "create"}, {"text": "a"}, {"note": "then: kill n3"}, {"text": "b"},
     {"note": "then: end kill"}, {"text": "c"}])"));
+}
+
+TEST(RecordedRequests, CountFromTheEndOfTheWarmUpAsTheScheduleDoes) {
+  const std::string request = R"(p0: request({"scope":"a","kind":"set","text":"a"}) ok)";
+  const History history =
+      ParseNotation(R"(nemesis: info phase {"phase":"main"} | )" + request + " | +600ms | " +
+                    request + R"( | nemesis: info phase {"phase":"heal","warm-up-ms":500})");
+  const ApiRequests requests = RequestsOfHistory(history);
+  EXPECT_EQ(requests.at(0).at, 0);
+  EXPECT_EQ(requests.at(1).at, 103'000'000);
 }
 
 }  // namespace

@@ -61,6 +61,13 @@ class Pinned(unittest.TestCase):
             with self.subTest(name):
                 self.assertEqual(results, pinned[name])
 
+    def test_a_story_has_the_earlier_crash_of_its_node_and_blames_no_later_fault(self):
+        run = Run().mark("storm-crash", nodes=["n2"], node="n2", how="power-loss").isolate("n3")
+        run.write("n1", "w", 1).stop("partition").end([]).wait(6).read("n2", "w", None)
+        story = anomalies(judge(CLEAVE, {0: run})[0])[0]["detail"]["story"]
+        self.assertEqual((story["steps"][0]["kind"], story["steps"][0]["nodes"]), ("fault", ["n2"]))
+        self.assertEqual(story["headline"], "No read found the write.")
+
     def test_each_check_passes_in_one_run_and_fails_in_another(self):
         table = (ROOT / "harness/verdict/run_checks.cc").read_text()
         checks = set(re.findall(r'^    \{(?:\.name = )?"([a-z-]+)"', table, re.MULTILINE))
