@@ -1,4 +1,4 @@
-"""admin.py setup|cleanup|dump|join|leave IP PORT PREFIX. Only a running cluster has a prefix."""
+"""admin.py setup|dump|join|leave IP PORT: for the nodes that Cleave starts."""
 from __future__ import annotations
 
 import contextlib
@@ -12,14 +12,12 @@ from typing import Callable
 
 from cassandra import DriverException
 from cassandra.cluster import NoHostAvailable
-from coordinator import Coordinator, Row, keyspace_of
+from cleave_access import RUN_PREFIX
+from coordinator import Coordinator, Row
+from schema import TABLE, create_keyspace, create_table
 
-TASK, HOME, PORT, PREFIX = sys.argv[1:]
-KEYSPACE, PEERS = keyspace_of(PREFIX), os.environ["PEERS"].split(",")
-COLUMNS = {"register": "p text PRIMARY KEY, v bigint, never int",
-           "set": "p text, k bigint, v bigint, never int, PRIMARY KEY (p, k)",
-           "counter": "p text PRIMARY KEY, v counter",
-           "append": "p text, k text, v list<bigint>, never int, PRIMARY KEY (p, k)"}
+TASK, HOME, PORT = sys.argv[1:]
+PEERS = os.environ["PEERS"].split(",")
 NOT_READY = 75
 
 
@@ -35,7 +33,7 @@ def until(holds: Callable[[], bool]) -> None:
 
 
 def ask(host: str, *queries: str, level: str = "ONE") -> list[Row]:
-    with contextlib.closing(Coordinator(host, PORT, waits_for_schema=True)) as node:
+    with contextlib.closing(Coordinator(host, PORT, schema_seconds=60)) as node:
         return [row for query in queries for row in node.run(query, level)]
 
 
@@ -46,33 +44,13 @@ def ring(host: str) -> dict[str, Row]:
     return {row["peer"]: row for row in rows if row["tokens"]}
 
 
-def oldest_release() -> int:
-    rows = ask(HOME, *(f"SELECT release_version FROM system.{one}" for one in ("local", "peers")))
-    return min(int((row["release_version"] or "0").split(".")[0]) for row in rows)
-
-
 def setup() -> None:
-    if not PREFIX:
-        until(lambda: all(len(ring(peer)) == len(PEERS) for peer in PEERS))
-    centres = [row["data_center"] for row in ring(HOME).values()]
-    replicas = min(int(os.environ["RF"]), centres.count(centres[0]))
-    replication = {"class": "NetworkTopologyStrategy", centres[0]: replicas}
-    ask(HOME, f"CREATE KEYSPACE {KEYSPACE} WITH replication = {replication}")
-    if columns := COLUMNS.get(os.environ["DATA_TYPE"]):
-        more = " AND transactional_mode = 'full'" if os.environ["MODE"] == "accord" else ""
-        if PREFIX and oldest_release() >= 5:  # The drop would leave a snapshot on the user's disks.
-            more += " AND allow_auto_snapshot = false"
-        ask(HOME, f"CREATE TABLE {KEYSPACE}.data ({columns}) "
-                  f"WITH gc_grace_seconds = {int(os.environ['GC_GRACE'])}{more}")
-    if columns and not PREFIX:  # Each node must also see the others as alive.
-        query = f"SELECT * FROM {KEYSPACE}.data"
-        until(lambda: all(ask(peer, query, level="ALL") == [] for peer in PEERS))
-
-
-def cleanup() -> None:
-    if not PREFIX:
-        sys.exit("without a prefix, the keyspace may be somebody else's")
-    ask(HOME, f"DROP KEYSPACE IF EXISTS {KEYSPACE}")
+    until(lambda: all(len(ring(peer)) == len(PEERS) for peer in PEERS))
+    ask(HOME, create_keyspace([row["data_center"] for row in ring(HOME).values()]))
+    if statement := create_table():
+        ask(HOME, statement)
+        # Each node must also see the others as alive.
+        until(lambda: all(ask(peer, f"SELECT * FROM {TABLE}", level="ALL") == [] for peer in PEERS))
 
 
 def dump() -> None:
@@ -84,7 +62,7 @@ def dump() -> None:
         low, high = order[last - 1], order[last]
         print(json.dumps({"shard": f"tokens up to {high}"}))
         above, below = f"token(p) > {low}", f"token(p) <= {high}"
-        queries = [f"SELECT * FROM {KEYSPACE}.data WHERE {where}"
+        queries = [f"SELECT * FROM {TABLE} WHERE {where}"
                    for where in ([f"{above} AND {below}"] if low < high else [above, below])]
         for row in ask(HOME, *queries, level="NODE_LOCAL"):
             name = "/".join(str(row[column]) for column in ("p", "k") if column in row)
@@ -96,7 +74,7 @@ def leave() -> None:
         rings = [ring(peer) for peer in PEERS if peer != HOME]
         return all(HOME not in one for one in rings)
 
-    if PREFIX:
+    if RUN_PREFIX:
         sys.exit("Cleave decommissions no node of a cluster that it did not start")
     # Cassandra takes one change at a time. While another node is out, gone() cannot reach it.
     try:
@@ -116,7 +94,7 @@ def join() -> None:
 
 
 try:
-    {"setup": setup, "cleanup": cleanup, "dump": dump, "join": join, "leave": leave}[TASK]()
+    {"setup": setup, "dump": dump, "join": join, "leave": leave}[TASK]()
 except (DriverException, NoHostAvailable) as problem:
     print(problem, file=sys.stderr)
     sys.exit(NOT_READY)

@@ -1,16 +1,15 @@
-"""client.py PREFIX: all clients of Cassandra. README.md explains the settings and the errors."""
+"""All clients of Cassandra. README.md explains the settings and the errors."""
 from __future__ import annotations
 
 import os
-import sys
 from typing import Any
 
 from cassandra import ConsistencyLevel, RequestExecutionException, Unavailable, WriteTimeout
 from cleave_client import Fail, Unknown, seconds_left, serve_all
-from coordinator import Coordinator, Row, keyspace_of
+from coordinator import Coordinator, Row
+from schema import TABLE
 
 MODE, READ, WRITE, BATCH = (os.environ[name] for name in ("MODE", "READ", "WRITE", "BATCH"))
-TABLE = keyspace_of(sys.argv[1]) + ".data"
 SERIAL = MODE != "plain"
 # Nothing writes this column, so the condition only sends a write through Paxos.
 ALWAYS = "never = null"

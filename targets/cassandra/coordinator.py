@@ -5,30 +5,25 @@ import os
 from typing import Any
 
 from cassandra import ConsistencyLevel
-from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile
 from cassandra.policies import FallthroughRetryPolicy, WhiteListRoundRobinPolicy
 from cassandra.query import SimpleStatement, dict_factory
+from login import Login
 
 Row = dict[str, Any]
 # The driver has no name for the level that reads only the node's own replica.
 LEVELS = {**ConsistencyLevel.name_to_value, "NODE_LOCAL": 11}
 
 
-def keyspace_of(prefix: str) -> str:
-    return f"{prefix}cleave"
-
-
 class Coordinator:
-    def __init__(self, host: str, port: str, waits_for_schema: bool = False) -> None:
+    def __init__(self, host: str, port: str, schema_seconds: int = 0) -> None:
         profile = ExecutionProfile(WhiteListRoundRobinPolicy([host]), FallthroughRetryPolicy(),
                                    row_factory=dict_factory)
-        user = os.environ["LOGIN"]
+        self.login = Login(host)
         self.cluster = Cluster(
             [host], int(port), execution_profiles={EXEC_PROFILE_DEFAULT: profile},
-            auth_provider=PlainTextAuthProvider(user, os.environ["PASSWORD"]) if user else None,
             protocol_version=4, schema_metadata_enabled=False, token_metadata_enabled=False,
-            max_schema_agreement_wait=60 if waits_for_schema else 0,
+            max_schema_agreement_wait=schema_seconds, **self.login.options,
             monitor_reporting_enabled=False, connect_timeout=20, control_connection_timeout=20)
         self.session = self.cluster.connect()
         self.session.use_client_timestamp = os.environ["STAMPS"] == "client"

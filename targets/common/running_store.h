@@ -71,6 +71,8 @@ class RunningStore : public Target, public ReplicaProbe {
   /// What the checks so far could not tell, as actions of Cleave.
   std::vector<std::string> OpenQuestions() const;
   virtual bool ListsLeftovers() const { return true; }
+  /// For a store that lists nothing. Empty if it cannot remove a run by its name either.
+  virtual std::optional<Leftover> LeftoverNamed(const std::string& /*scope*/) const { return {}; }
   /// Where FindLeftovers has looked: "keys that begin with /scratch/cleave_".
   virtual std::string SearchedWords() const { return ""; }
 
@@ -154,6 +156,7 @@ class RunningStore : public Target, public ReplicaProbe {
   std::string version_;
   StoreFindings findings_;
   std::chrono::seconds patience_{8};  // for each step of Prepare and CleanUp
+  std::chrono::nanoseconds probe_time_ = std::chrono::milliseconds(900);
   bool tells_identities_ = false;
 
  private:
@@ -203,7 +206,6 @@ class RunningStore : public Target, public ReplicaProbe {
   bool limit_is_known_ = false, main_phase_ended_ = false;
   bool address_has_replicas_ = false;  // one address has led to a replica, and then to the primary
   std::vector<std::string> not_ready_;
-  std::chrono::nanoseconds probe_time_ = std::chrono::milliseconds(900);
   bool claimed_ = false, prepared_ = false;
 };
 

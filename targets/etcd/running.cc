@@ -4,6 +4,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "targets/common/access/login_words.h"
 #include "targets/common/running_store.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/etcd_target.h"
@@ -121,6 +122,9 @@ class RunningEtcd : public RunningStore {
     if (url.port == 0) url.port = kEtcdClientPort;
     const std::string login = EnvironmentVariable("ETCDCTL_USER");  // user[:password]
     if (url.user.empty()) url.user = login.substr(0, login.find(':'));
+    if (url.user.empty() && url.password != EnvironmentVariable("CLEAVE_PASSWORD")) {
+      throw std::runtime_error("the password needs a user, as in USER@HOST");
+    }
     if (url.password.empty()) url.password = EnvironmentVariable("ETCDCTL_PASSWORD");
     if (url.password.empty() && login.starts_with(url.user + ":")) {
       url.password = login.substr(url.user.size() + 1);
@@ -156,6 +160,12 @@ class RunningEtcd : public RunningStore {
   }
 
   asio::awaitable<void> Inspect(size_t server) override {
+    const StoreUrl& url = urls_[server];
+    const bool tls = url.scheme == "https";
+    const bool by_certificate =
+        tls && url.user.empty() && !url.Parameter("cert", "ETCDCTL_CERT").empty();
+    findings_.Notice(LoginWords(by_certificate ? "the owner of the certificate" : url.user,
+                                tls ? TlsLevel::kVerified : TlsLevel::kNone));
     if (prefix_.starts_with("/registry/")) {
       findings_.Refuse(Hazard::kKubernetes,
                        "Kubernetes fails to list its objects if /registry/ has foreign keys",

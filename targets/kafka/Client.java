@@ -32,7 +32,7 @@ public final class Client implements CleaveClient.Connection {
   private KafkaConsumer<String, String> dirtyReader;
 
   public static void main(String[] arguments) {
-    Settings.logFrom("error");
+    Settings.logFrom(Settings.CONNECTED ? "warn" : "error");
     CleaveClient.serveAll(words -> new Client());
   }
 

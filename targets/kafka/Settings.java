@@ -21,6 +21,12 @@ final class Settings {
   /** Their hosts. */
   static final List<String> NODES = PEERS.stream().map(p -> p.replaceAll(":\\d+$", "")).toList();
 
+  static {
+    if (!CONNECTED) { // Cleave's own network has no name server to wait for.
+      System.getProperties().putIfAbsent("jdk.net.hosts.file", "/etc/hosts");
+    }
+  }
+
   private Settings() {}
 
   static String text(String name) {
@@ -70,6 +76,10 @@ final class Settings {
     all.put("retry.backoff.ms", "20");
     all.put("retry.backoff.max.ms", "200");
     all.put("reconnect.backoff.max.ms", "200");
+    if (CONNECTED) { // TLS and a login need more time than the limits below.
+      all.putAll(new Access().settings);
+      return all;
+    }
     all.put("socket.connection.setup.timeout.ms", "500");
     all.put("socket.connection.setup.timeout.max.ms", "1000");
     return all;

@@ -6,7 +6,6 @@ import os
 import sys
 import time
 
-import connected
 import kafka_wire as wire
 
 TOPIC = os.environ["KAFKA_TOPIC"]
@@ -102,9 +101,6 @@ def restore() -> None:
 
 
 try:
-    if os.environ["KAFKA_PREFIX"]:  # Only a cluster that the user runs has one.
-        connected.run(sys.argv[1], BROKER, TOPIC, partition_count())
-    else:
-        {f.__name__: f for f in (ready, groups, setup, reassign, restore)}[sys.argv[1]]()
+    {f.__name__: f for f in (ready, groups, setup, reassign, restore)}[sys.argv[1]]()
 except OSError as error:
     sys.exit(str(error))

@@ -1,4 +1,5 @@
 // A running MariaDB, MySQL or Galera cluster.
+#include "targets/common/access/login_words.h"
 #include "targets/common/sql/running.h"
 
 #include <strings.h>
@@ -31,6 +32,17 @@ constexpr const char* kSessionVariables =
 SqlReply IsolationVariable(const SqlReply& variables) {
   const SqlReply level = variables.Variable("transaction_isolation");
   return level.Unknown() ? variables.Variable("tx_isolation") : level;
+}
+
+TlsLevel LevelOfTls(MariadbLogin::Tls tls) {
+  switch (tls) {
+    case MariadbLogin::Tls::kDisabled: return TlsLevel::kNone;
+    case MariadbLogin::Tls::kPreferred: return TlsLevel::kIfOffered;
+    case MariadbLogin::Tls::kRequired: return TlsLevel::kUnverified;
+    case MariadbLogin::Tls::kVerifyCa: return TlsLevel::kAuthority;
+    case MariadbLogin::Tls::kVerifyIdentity: break;
+  }
+  return TlsLevel::kVerified;
 }
 
 class RunningMariadb : public RunningSql {
@@ -207,6 +219,9 @@ class RunningMariadb : public RunningSql {
   }
 
   asio::awaitable<void> Greet(size_t server) override {
+    const MariadbLogin& login = *servers_[server].login;
+    const char* const user = login.Option("user");
+    findings_.Notice(LoginWords(user != nullptr ? user : "your Unix user", LevelOfTls(login.tls)));
     const Connection connection = co_await LogInToCheck(server);
     version_ = co_await AskSql(*connection, "SELECT VERSION()");
     const int64_t limit = co_await InterruptedLoginLimit(*connection, options_, &findings_);

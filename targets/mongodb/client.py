@@ -7,19 +7,21 @@ import functools
 import sys
 from typing import Any
 
+from cleave_access import SERVER
 from cleave_client import Fail, serve
-from pymongo import MongoClient
+from connection import COLLECTION, DATABASE, DIRECT, connect
 from pymongo.errors import PyMongoError
 from pymongo.read_concern import ReadConcern
 
 home, interface, w, read_level, txn_level = sys.argv[1:]
+home = SERVER or home
 WRITE_CONFLICT = 112
 
 
 @functools.cache
 def server(address: str) -> Any:
-    return MongoClient(address, directConnection=True, retryWrites=False, retryReads=False,
-                       w=1 if w == "1" else w, serverSelectionTimeoutMS=700)
+    return connect([address], directConnection=True, retryWrites=False, retryReads=False,
+                   w=1 if w == "1" else w, serverSelectionTimeoutMS=5000 if SERVER else 700)
 
 
 def assign(value: int) -> object:
@@ -30,11 +32,12 @@ def assign(value: int) -> object:
 class Client:
     def __init__(self) -> None:
         hello = server(home).admin.command("hello")
-        primary = home if hello.get("msg") == "isdbgrid" else hello.get("primary")
+        primary = home if DIRECT or hello.get("msg") == "isdbgrid" else hello.get("primary")
         if not primary or not server(primary).admin.command("hello")["isWritablePrimary"]:
             raise Fail("temporarily-unavailable", "no primary")
-        self.server, self.data = server(primary), server(primary).cleave.data
-        self.served_by = primary.split(":")[0]
+        self.server, self.data = server(primary), server(primary)[DATABASE][COLLECTION]
+        if not SERVER:  # A user's members may share a host, or be missing from the URL.
+            self.served_by = primary.split(":")[0]
 
     def close(self) -> None:
         """After faults, a pooled connection can refuse all sessions. So the pool goes too."""
@@ -43,8 +46,8 @@ class Client:
 
     def read(self, key: str, _: None) -> object:
         # With find() on a direct connection, the driver would allow a secondary to answer.
-        cursor = self.server.cleave.command({
-            "find": "data", "filter": {} if interface == "set" else {"_id": key},
+        cursor = self.server[DATABASE].command({
+            "find": COLLECTION, "filter": {} if interface == "set" else {"_id": key},
             "batchSize": 10**7, "readConcern": {"level": read_level},
             "$readPreference": {"mode": "primary"}})["cursor"]
         if cursor["id"]:

@@ -4,11 +4,12 @@ import time
 from typing import Any
 
 import pymongo
+from cleave_access import SERVER
+from connection import COLLECTION, DATABASE, connect
 
 
 def admin_of(address: str) -> Any:
-    return pymongo.MongoClient(address, directConnection=True,
-                               serverSelectionTimeoutMS=100_000).admin
+    return connect([address], directConnection=True, serverSelectionTimeoutMS=100_000).admin
 
 
 def initiate(name: str, members: list[str], election_ms: int, **more: Any) -> None:
@@ -37,7 +38,7 @@ def set_up(members: list[str], election_ms: int) -> None:
 
 def probe() -> None:
     try:
-        with pymongo.timeout(1):
+        with pymongo.timeout(5 if SERVER else 1):
             hello = admin.command("hello")
     except pymongo.errors.PyMongoError as error:
         sys.exit(str(error)[:200])
@@ -50,11 +51,11 @@ def probe() -> None:
 
 
 def maintain() -> None:
-    database = admin.client.cleave
+    database = admin.client[DATABASE]
     if action == "compact":
-        print(database.command("compact", "data").get("bytesFreed", 0), "bytes freed")
+        print(database.command("compact", COLLECTION).get("bytesFreed", 0), "bytes freed")
     elif action == "build-index":
-        database.data.drop_index(database.data.create_index("v"))
+        database[COLLECTION].drop_index(database[COLLECTION].create_index("v"))
     elif action == "step-down":
         admin.command("replSetStepDown", 5, secondaryCatchUpPeriodSecs=4)
     elif action == "lock":
@@ -65,7 +66,7 @@ def maintain() -> None:
 
 
 if __name__ == "__main__":
-    action, admin = sys.argv[1], admin_of(sys.argv[2])
+    action, admin = sys.argv[1], admin_of(SERVER or sys.argv[2])
     if action == "setup":
         set_up(sys.argv[3].split(","), int(sys.argv[4]))
     elif action in ("ready", "leader"):

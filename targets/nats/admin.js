@@ -1,9 +1,10 @@
 // admin.js ACTION SERVER INTERFACE: the actions, as `nats stream` does them.
 const {setTimeout: sleep} = require('node:timers/promises');
-const {connect, createInbox} = require('@nats-io/transport-node');
+const {createInbox} = require('@nats-io/transport-node');
+const {BUCKET, STREAM, connect} = require('./connection');
 
 const [action, servers, type] = process.argv.slice(2);
-const stream = type === 'register' ? 'KV_registers' : 'log';
+const stream = type === 'register' ? `KV_${BUCKET}` : STREAM;
 
 async function ask(connection, subject, body) {
   const request = body ? JSON.stringify(body) : '';

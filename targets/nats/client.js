@@ -2,22 +2,23 @@
 const {randomUUID} = require('node:crypto');
 const {jetstreamManager} = require('@nats-io/jetstream');
 const {Kvm} = require('@nats-io/kv');
-const {connect, nanos} = require('@nats-io/transport-node');
+const {nanos} = require('@nats-io/transport-node');
 const {Fail, millisecondsLeft, serve} = require('cleave_client');
+const {BUCKET, STREAM, connect} = require('./connection');
 
 const [servers, type, reads] = process.argv.slice(2);
 const WRONG_REVISION = [10071, 10164];
 
 /** Returns the sequence number. `retries` counts the first attempt too. */
 const publish = async (js, key, value) =>
-  (await js.publish(`log.${key ?? 'all'}`, JSON.stringify(value), {retries: 1})).seq;
+  (await js.publish(`${STREAM}.${key ?? 'all'}`, JSON.stringify(value), {retries: 1})).seq;
 
 const log = (js, manager) => ({
   send: (key, value) => publish(js, key, value),
   async poll(key, offset) {
-    const records = [], query = {seq: Math.max(offset, 1), next_by_subj: `log.${key}`};
+    const records = [], query = {seq: Math.max(offset, 1), next_by_subj: `${STREAM}.${key}`};
     do {
-      const message = await manager.direct.getMessage('log', query);
+      const message = await manager.direct.getMessage(STREAM, query);
       if (!message) break;
       records.push([message.seq, message.json()]);
       query.seq = message.seq + 1;
@@ -35,7 +36,7 @@ const set = (js, manager) => ({
   async read(key) {
     const mark = randomUUID(), elements = [];
     await publish(js, key, mark);
-    const info = await manager.consumers.add('log', {
+    const info = await manager.consumers.add(STREAM, {
       name: mark, ack_policy: 'none', mem_storage: true, num_replicas: 1,
       inactive_threshold: nanos(3000)});
     this.servedBy = info.cluster?.leader;
@@ -49,7 +50,7 @@ const set = (js, manager) => ({
 });
 
 async function register(js) {
-  const bucket = await new Kvm(js).open('registers');
+  const bucket = await new Kvm(js).open(BUCKET);
   // Revision 0 means that the key is absent. `update` refuses it.
   const replace = (key, entry, value) =>
     bucket.put(key, JSON.stringify(value), {previousSeq: entry?.revision ?? 0}).catch((error) => {
@@ -74,7 +75,7 @@ async function register(js) {
 const drained = [];  // They are gone from the queue, so a drain that fails leaves them to the next.
 
 async function queue(js) {
-  const consumer = await js.consumers.get('log', 'work');
+  const consumer = await js.consumers.get(STREAM, 'work');
   const abort = (error) => Promise.reject(new Fail('abort', {text: `${error}`, reconnect: true}));
   async function drain() {
     while (millisecondsLeft() > 7000) {

@@ -6,8 +6,9 @@ import sys
 from contextlib import suppress
 
 import ldap
+from cleave_access import HOSTS, SERVER
 from cleave_client import seconds_left, serve
-from directory import ROOT
+from connection import ROOT, bind
 from ldap.ldapobject import LDAPObject
 
 TYPE, WRITES, IP, PORT, PEERS = sys.argv[1:]
@@ -18,18 +19,16 @@ def timed(provider: LDAPObject) -> LDAPObject:
     return provider
 
 
-def connect(ip: str) -> LDAPObject:
-    provider = ldap.initialize(f"ldap://{ip}:{PORT}")
-    provider.set_option(ldap.OPT_NETWORK_TIMEOUT, 1)
+def connect(server: str) -> LDAPObject:
     # This opens the connection, so that a write to a server that is down fails for certain.
-    timed(provider).simple_bind_s()
-    return provider
+    return bind(server, 5 if SERVER else 1, seconds_left())
 
 
 class Client:
     def __init__(self) -> None:
-        self.reader = connect(IP)
-        self.writer = self.reader if WRITES == "any" else connect(PEERS.split(",")[0])
+        self.reader = connect(SERVER or f"{IP}:{PORT}")
+        first = HOSTS[0] if HOSTS else f"{PEERS.split(',')[0]}:{PORT}"
+        self.writer = self.reader if WRITES == "any" else connect(first)
 
     def numbers(self, base: str, scope: int) -> list[int]:
         entries = timed(self.reader).search_s(base, scope, attrlist=["serialNumber"])

@@ -222,6 +222,19 @@ bool PostgresConnection::InTransaction() const {
 
 int PostgresConnection::AnnouncedProcess() const { return PQbackendPID(connection_); }
 
+TlsLevel PostgresConnection::Tls() const {
+  if (PQsslInUse(connection_) == 0) return TlsLevel::kNone;
+  std::string mode;
+  PQconninfoOption* const options = PQconninfo(connection_);
+  for (const auto* one = options; one != nullptr && one->keyword != nullptr; ++one) {
+    if (std::string_view(one->keyword) == "sslmode" && one->val != nullptr) mode = one->val;
+  }
+  PQconninfoFree(options);
+  if (mode == "verify-full") return TlsLevel::kVerified;
+  if (mode == "verify-ca") return TlsLevel::kAuthority;
+  return mode == "require" ? TlsLevel::kUnverified : TlsLevel::kIfOffered;
+}
+
 std::string PostgresConnection::AskedUser() const { return PQuser(connection_); }
 
 std::string PostgresConnection::AskedOptions() const {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/run/asio.h"
+#include "targets/common/access/login_words.h"
 #include "targets/common/sql/abandoned_sessions.h"
 #include "targets/common/sql/connection.h"
 
@@ -59,6 +60,8 @@ class PostgresConnection : public SqlConnection {
   /// What the login has asked for, from the URL or from libpq's variables and files.
   std::string AskedUser() const;
   std::string AskedOptions() const;
+  /// The least that libpq has checked.
+  TlsLevel Tls() const;
 
  private:
   using Socket = asio::posix::stream_descriptor;

@@ -100,6 +100,8 @@ class RunningPostgres : public RunningSql {
 
   asio::awaitable<void> Greet(size_t server) override {
     const Connection connection = co_await LogInToCheck(server);
+    const auto& session = dynamic_cast<const PostgresConnection&>(*connection);
+    findings_.Notice(LoginWords(session.AskedUser(), session.Tls()));
     version_ = co_await AskSql(*connection, "SHOW server_version");
     if (options_.empty) co_await ReadBackForOwnClient(server);
   }

@@ -4,13 +4,14 @@ import time
 from typing import Any
 
 import pika
+from connection import QUEUE, QUORUM
 
 
 def declare(ip: str, **options: Any) -> None:
     for _ in range(50):
         try:
             with pika.BlockingConnection(pika.ConnectionParameters(ip, int(sys.argv[1]))) as server:
-                server.channel().queue_declare("q", **options)
+                server.channel().queue_declare(QUEUE, **options)
                 return
         except pika.exceptions.AMQPError as error:
             print(ip, repr(error), flush=True)
@@ -19,8 +20,6 @@ def declare(ip: str, **options: Any) -> None:
 
 
 nodes = sys.argv[2].split()
-# By default the queue drops a message after 20 deliveries, which would look like a loss.
-declare(nodes[0], durable=True, arguments={"x-queue-type": "quorum", "x-delivery-limit": 10**9,
-                                           "x-quorum-initial-group-size": len(nodes)})
+declare(nodes[0], durable=True, arguments={**QUORUM, "x-quorum-initial-group-size": len(nodes)})
 for node in nodes:  # This fails unless the nodes form one cluster.
     declare(node, passive=True)

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "targets/common/access/login_words.h"
 #include "targets/common/running_store.h"
 #include "targets/common/served_by.h"
 #include "targets/redis/clients.h"
@@ -258,7 +259,7 @@ class RunningRedis : public RunningStore {
                           {"the server belongs to a Redis Cluster",
                            "keys on its other nodes would stay", AllowInfo(facts)});
     }
-    if (mode == "cluster") throw std::runtime_error("Redis Cluster is not supported");
+    if (mode == "cluster") throw std::runtime_error("Redis Cluster needs the target redis-cluster");
     if (mode == "sentinel") {
       throw std::runtime_error("it is a sentinel: name the master and its replicas");
     }
@@ -277,6 +278,11 @@ class RunningRedis : public RunningStore {
   }
 
   asio::awaitable<void> Inspect(size_t server) override {
+    for (size_t each = 0; each < urls_.size(); ++each) {
+      const StoreUrl& url = urls_[each];
+      findings_.Notice(LoginWords(url.user.empty() && !url.password.empty() ? "default" : url.user,
+                                  tls_[each] ? TlsLevel::kVerified : TlsLevel::kNone));
+    }
     if (ReadsOnReplica()) {
       const Connection replica = co_await ToReplica(server);
       findings_.Notice("send reads to a replica, and the final reads to the master");

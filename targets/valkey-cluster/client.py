@@ -9,11 +9,12 @@ import json
 import sys
 from typing import Any
 
+from cleave_access import HOST, RUN_PREFIX
 from cleave_client import Fail, serve
-from wire import Command, Server, ServerError, tag_of
+from connection import MOST_REDIRECTIONS, Server, address_in
+from wire import Command, ServerError, tag_of
 
-HOME, PORT, INTERFACE = sys.argv[1], int(sys.argv[2]), sys.argv[3]
-MOST_REDIRECTIONS = 4
+HOME, INTERFACE = (HOST or sys.argv[1], int(sys.argv[2])), sys.argv[3]
 # The server sends these before it executes anything.
 REFUSALS = ("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MISCONF", "READONLY", "MASTERDOWN")
 SWAP = """local found = redis.call('GET', KEYS[1]) or 'null'
@@ -22,7 +23,7 @@ return found"""
 
 
 def name_of(key: object) -> str:
-    return f"{{{tag_of(key, INTERFACE)}}}{key}"
+    return f"{RUN_PREFIX}{{{tag_of(key, INTERFACE)}}}{key}"
 
 
 def decoded(answer: Any) -> Any:
@@ -33,34 +34,35 @@ def decoded(answer: Any) -> Any:
 
 class Client:
     def __init__(self) -> None:
-        self.servers = {HOME: Server(HOME, PORT)}
+        self.servers = {HOME: Server(*HOME)}
 
-    def server(self, host: str) -> Server:
-        if host not in self.servers:
+    def server(self, address: tuple[str, int]) -> Server:
+        if address not in self.servers:
             try:
-                self.servers[host] = Server(host, PORT)
+                self.servers[address] = Server(*address)
             except OSError as error:
                 raise Fail("connection-refused", error) from error
-        return self.servers[host]
+        return self.servers[address]
 
     def execute(self, *commands: Command) -> Any:
         """Returns the answer to the last command, which is the only one or EXEC."""
-        host, asking = HOME, False
+        address, asking = HOME, False
         for _ in range(MOST_REDIRECTIONS):
-            answers = self.server(host).send([("ASKING",)] * asking + list(commands))[asking:]
-            self.served_by = host
+            answers = self.server(address).send([("ASKING",)] * asking + list(commands))[asking:]
+            if not HOST:  # A user's nodes may share a host, or be missing from the URL.
+                self.served_by = address[0]
             errors = [answer for answer in answers if isinstance(answer, ServerError)]
             if not errors:
                 return answers[-1]
             # Without MULTI, or with an EXEC that ran, some commands may have been executed.
             if answers[-1] is not errors[-1] or (len(answers) > 1 and answers[0] is errors[0]):
                 raise errors[0]
-            reason, *details = str(errors[0]).split()
+            reason = str(errors[0]).split()[0]
             if reason in REFUSALS:
                 raise Fail("temporarily-unavailable", errors[0], reconnect=reason == "MISCONF")
             if reason not in ("MOVED", "ASK"):
                 raise errors[0]
-            host, asking = details[1].rpartition(":")[0], reason == "ASK"
+            address, asking = address_in(errors[0], address[0]), reason == "ASK"
         raise Fail("temporarily-unavailable", "the nodes redirect to each other")
 
     def read(self, key: object, _: None) -> Any:

@@ -25,9 +25,12 @@ class Server:
 
     def __init__(self, host: str, port: int, timeout: float | None = None):
         self.host, self.port = host, port
-        self._socket = socket.create_connection((host, port), timeout)
+        self._socket = self._open(timeout)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._replies = self._socket.makefile("rb")
+
+    def _open(self, timeout: float | None) -> socket.socket:
+        return socket.create_connection((self.host, self.port), timeout)
 
     def send(self, commands: Sequence[Command]) -> list[Any]:
         lines = []

@@ -3,8 +3,10 @@ import json
 import os
 import sys
 import time
-from http.client import HTTPConnection
 from typing import Any
+
+from cleave_access import http_connection
+from connection import SERVER, headers
 
 
 class Refusal(Exception):
@@ -12,9 +14,8 @@ class Refusal(Exception):
 
 
 def call(method: str, path: str, **body: Any) -> Any:
-    http = HTTPConnection(os.environ["VAULT_HOST"], timeout=25)
-    http.request(method, f"/v1/{path}", json.dumps(body),
-                 {"X-Vault-Token": os.environ["VAULT_TOKEN"]})
+    http = http_connection(SERVER, timeout=25)
+    http.request(method, f"/v1/{path}", json.dumps(body), headers())
     reply = http.getresponse()
     text = reply.read().decode()
     if reply.status >= 300:

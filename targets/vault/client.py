@@ -1,21 +1,21 @@
 """client.py DATA_TYPE: a register is a secret, and a set is a folder of secrets."""
 import json
-import os
 import sys
-from http.client import HTTPConnection
 from typing import Any
 
+from cleave_access import RUN_PREFIX, http_connection
 from cleave_client import Fail, serve
+from connection import MOUNT, SERVER, headers
 
 
 class Secrets:
     def __init__(self) -> None:
-        self.http = HTTPConnection(os.environ["VAULT_HOST"])
+        self.http = http_connection(SERVER)
         self.http.connect()
 
     def call(self, method: str, path: str, body: object = None) -> Any:
-        self.http.request(method, f"/v1/kv/{path}", None if body is None else json.dumps(body),
-                          {"X-Vault-Token": os.environ["VAULT_TOKEN"]})
+        self.http.request(method, f"/v1/{MOUNT}/{path}",
+                          None if body is None else json.dumps(body), headers())
         reply = self.http.getresponse()
         text = reply.read().decode()
         if reply.status == 200:
@@ -30,16 +30,16 @@ class Secrets:
 
     def read(self, key: str, _: None) -> object:
         if sys.argv[1] == "set":
-            folder = self.call("LIST", "metadata/set")
+            folder = self.call("LIST", f"metadata/{RUN_PREFIX}set")
             return [int(name) for name in folder["keys"]] if folder else []
-        secret = self.call("GET", f"data/{key}")
+        secret = self.call("GET", f"data/{RUN_PREFIX}{key}")
         return secret["data"]["value"] if secret else None
 
     def write(self, key: str, value: object, **options: int) -> None:
-        self.call("POST", f"data/{key}", {"data": {"value": value}, "options": options})
+        self.call("POST", f"data/{RUN_PREFIX}{key}", {"data": {"value": value}, "options": options})
 
     def cas(self, key: str, values: list[object]) -> None:
-        secret = self.call("GET", f"data/{key}")
+        secret = self.call("GET", f"data/{RUN_PREFIX}{key}")
         found = secret["data"]["value"] if secret else None
         if found != values[0]:
             raise Fail("mismatch", observed=found)

@@ -8,19 +8,23 @@ import json
 import logging
 import sys
 
+from cleave_access import RUN_PREFIX, SERVER
 from cleave_client import Fail, seconds_left, serve
-from kazoo.client import KazooClient
+from connection import client_of
 from kazoo.exceptions import BadVersionError, ConnectionLoss, NodeExistsError, NoNodeError
 
 logging.basicConfig(level=logging.ERROR)
 ip, port, interface, sync = sys.argv[1:]
+SET = f"/{RUN_PREFIX}set"
 forever = {"max_tries": -1, "delay": 0.05, "backoff": 1}
-zookeeper = KazooClient(f"{ip}:{port}", timeout=4, connection_retry=forever)
+zookeeper = client_of(SERVER or f"{ip}:{port}", timeout=4, connection_retry=forever)
 started = zookeeper.start_async()
 
 
 def ask(request, *arguments, **options):
     """Sends one request, once. Its answer must come before the deadline of the operation."""
+    if SERVER:  # TLS and a distant server take longer to connect.
+        started.wait(seconds_left() / 2)
     if not zookeeper.connected:
         raise Fail("unreachable")  # Only an operation's last request changes something.
     try:
@@ -52,7 +56,7 @@ def write(path, data):
 
 def get(key):
     try:
-        data, status = fresh(zookeeper.get_async, f"/{key}")
+        data, status = fresh(zookeeper.get_async, f"/{RUN_PREFIX}{key}")
         return json.loads(data), status
     except NoNodeError:
         return None, None
@@ -63,7 +67,7 @@ class Register:
         return get(key)[0]
 
     def write(self, key, value):
-        write(f"/{key}", json.dumps(value).encode())
+        write(f"/{RUN_PREFIX}{key}", json.dumps(value).encode())
 
     def cas(self, key, value):
         held, status = get(key)
@@ -71,18 +75,18 @@ class Register:
             raise Fail("mismatch", observed=held)
         new = json.dumps(value[1]).encode()
         if status is None:
-            ask(zookeeper.create_async, f"/{key}", new)
+            ask(zookeeper.create_async, f"/{RUN_PREFIX}{key}", new)
         else:  # while the version is the same, the value is too
-            ask(zookeeper.set_async, f"/{key}", new, version=status.version)
+            ask(zookeeper.set_async, f"/{RUN_PREFIX}{key}", new, version=status.version)
 
 
 class Set:
     def add(self, _, value):
-        ask(zookeeper.create_async, f"/set/{value}", makepath=True)
+        ask(zookeeper.create_async, f"{SET}/{value}", makepath=True)
 
     def read(self, *_):
         try:
-            return [int(name) for name in fresh(zookeeper.get_children_async, "/set")]
+            return [int(name) for name in fresh(zookeeper.get_children_async, SET)]
         except NoNodeError:
             return []
 

@@ -13,6 +13,7 @@
 #include "targets/common/dialects.h"
 #include "targets/common/running/time_limits.h"
 #include "targets/common/running_store.h"
+#include "targets/common/user/description.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -20,10 +21,16 @@ namespace {
 
 std::shared_ptr<const TargetInfo> TargetToHeal(const std::string& name, const StoreUrl& url) {
   const auto takes_url = [&url](const TargetInfo& target) {
-    return std::ranges::count(target.connect.schemes, url.scheme) > 0;
+    return std::ranges::count(target.connect.schemes, InOwnDialect(url).scheme) > 0;
   };
   if (name.empty()) {
-    const auto found = std::ranges::find_if(Targets(), takes_url);
+    auto found = std::ranges::find_if(Targets(), takes_url);
+    if (found == Targets().end()) {
+      found = std::ranges::find_if(Targets(), [&url](const TargetInfo& target) {
+        return target.connect.why_not && !target.file.empty() &&
+               ReadUserDescription(target.file).connect.HasScheme(url.scheme);
+      });
+    }
     if (found != Targets().end()) return RequireTarget(found->name);
     throw UsageError("the URL does not say which store it is: cleave heal TARGET --connect URL");
   }
@@ -59,11 +66,36 @@ std::shared_ptr<RunningStore> StoreToHeal(const TargetInfo& target,
   TargetOptions options;
   options.scope = scope;
   for (const StoreUrl& url : urls) options.urls.push_back(url.Text());
+  if (!target.file.empty() && target.connect.why_not) {
+    // The clean-up of a target file is safe only if some run of that file is.
+    std::string why;
+    for (const Offer& offer : target.offers) {
+      options.interface = offer.interface;
+      why = target.connect.why_not(options);
+      if (why.empty()) break;
+    }
+    if (!why.empty()) throw UsageError(why);
+  }
   const std::shared_ptr<Target> made = target.connect.make(options);
   auto store = std::dynamic_pointer_cast<RunningStore>(made);
-  if (store && store->ListsLeftovers()) return store;
+  if (!store) throw UsageError("target " + target.name + " tests no running store");
+  return store;
+}
+
+std::vector<Leftover> NamedLeftovers(const TargetInfo& target, const RunningStore& store,
+                                     const std::vector<std::string>& ended) {
+  std::vector<Leftover> named;
+  for (const std::string& scope : ended) {
+    // A shorter name would also cover other runs, or the user's own data.
+    if (scope.empty() || ScopeAtStart(scope) != scope) {
+      throw UsageError("--ended: a run has a name like cleave_20270105_3fa94c01be77");
+    }
+    if (const auto leftover = store.LeftoverNamed(scope)) named.push_back(*leftover);
+  }
+  if (!named.empty()) return named;
   throw UsageError("Cleave cannot list the keys of " + target.name +
-                   ": remove those that begin with the \"scope\" of a dead run's test.json");
+                   (store.LeftoverNamed("") ? ": add --ended" : ": remove those that begin") +
+                   " with the \"scope\" of a dead run's test.json");
 }
 
 /// Says which leftovers stay, and returns the others.
@@ -94,11 +126,9 @@ std::vector<Leftover> LeftoversOfDeadRuns(const std::vector<Leftover>& found,
 
 bool HealStore(const StoreHealing& healing, std::ostream& out) {
   std::vector<StoreUrl> urls = ParseStoreUrls(healing.urls);
-  for (StoreUrl& url : urls) {
-    AddSecretsOfUrl(url);
-    url = InOwnDialect(url);
-  }
+  for (const StoreUrl& url : urls) AddSecretsOfUrl(url);
   const std::shared_ptr<const TargetInfo> target = TargetToHeal(healing.target, urls.front());
+  if (!target->connect.schemes.empty()) std::ranges::transform(urls, urls.begin(), InOwnDialect);
   const bool hostless = urls.size() == 1 && urls[0].host.empty() &&
                         !urls[0].parameters.contains("host") &&
                         !urls[0].parameters.contains("hostaddr") &&
@@ -107,8 +137,9 @@ bool HealStore(const StoreHealing& healing, std::ostream& out) {
   asio::io_context io;
   const std::shared_ptr<RunningStore> store = StoreToHeal(*target, urls, "cleave_");
   std::vector<Leftover> found;
+  if (!store->ListsLeftovers()) found = NamedLeftovers(*target, *store, healing.ended);
   try {
-    RunUntilDone(io, KeepResult(store->FindLeftovers(), &found));
+    if (store->ListsLeftovers()) RunUntilDone(io, KeepResult(store->FindLeftovers(), &found));
   } catch (const std::runtime_error& error) {
     throw std::runtime_error(Redact(error.what()));
   }

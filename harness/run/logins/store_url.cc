@@ -16,7 +16,9 @@
 namespace cleave {
 namespace {
 
-constexpr const char* kSchemeLetters = "abcdefghijklmnopqrstuvwxyz0123456789+-.";
+constexpr const char* kSchemeLetters =
+    "abcdefghijklmnopqrstuvwxyz0123456789+-."
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZ_";  // Kafka writes SASL_SSL://.
 
 [[noreturn]] void RefuseUrl(const std::string& why) {
   throw UsageError("--connect: " + why +
@@ -51,6 +53,9 @@ std::string FamilyOfScheme(std::string scheme) {
   return scheme.substr(0, scheme.find_first_of(":+"));
 }
 
+/// NATS writes a token as nats://TOKEN@host.
+bool IsOfNats(const std::string& family) { return family == "nats" || family == "tls"; }
+
 bool IsJdbc(const StoreUrl& url) { return url.scheme.starts_with("jdbc:"); }
 
 /// "ssl-key" names a file, and Go's "allowNativePasswords" is a switch.
@@ -79,10 +84,13 @@ std::string TextOfUrl(StoreUrl url, bool secrets) {
     url.parameters["password"] = std::exchange(url.password, "");
   }
   std::string text = (url.scheme.empty() ? "" : url.scheme + "://") + PercentEncoded(url.user);
-  if (!url.password.empty() || lone) text += ":" + PercentEncoded(url.password);
+  const bool token =
+      url.user.empty() && IsOfNats(url.Family()) && IsLonePassword(url.scheme, url.password);
+  if (!url.password.empty() || lone) text += (token ? "" : ":") + PercentEncoded(url.password);
   if (!url.user.empty() || !url.password.empty()) text += "@";
   text += HostAndPort(PercentEncoded(url.host, ":"), url.port);
-  if (!url.path.empty()) text += "/" + PercentEncoded(url.path, "/");
+  // RabbitMQ's usual virtual host is "/", which must stay %2F.
+  if (!url.path.empty()) text += "/" + PercentEncoded(url.path, url.path[0] == '/' ? "" : "/");
   char separator = '?';
   for (const auto& [name, value] : url.parameters) {
     text += separator + PercentEncoded(name) + "=" + PercentEncoded(value, "/:");
@@ -153,7 +161,7 @@ void InheritLogin(const StoreUrl& from, StoreUrl* url) {
 
 void ReadOneUrl(std::string text, std::vector<StoreUrl>* urls) {
   StoreUrl url;
-  url.scheme = text.substr(0, SchemeAt(text, 0));
+  url.scheme = Lowercase(text.substr(0, SchemeAt(text, 0)));
   if (!url.scheme.empty()) {
     text.erase(0, url.scheme.size() + 3);
   } else if (text.find_first_of("@/?") != std::string::npos) {
@@ -254,10 +262,13 @@ std::vector<StoreUrl> ParseStoreUrls(const std::string& pasted) {
 
 bool IsLonePassword(const std::string& scheme, const std::string& word) {
   const std::string family = FamilyOfScheme(scheme);
+  const std::string own = EnvironmentVariable("CLEAVE_PASSWORD");
+  if (IsOfNats(family)) {
+    return word == own || (own + EnvironmentVariable("NATS_PASSWORD")).empty();
+  }
   if (!family.starts_with("redis") && !family.starts_with("valkey") && family != "unix") {
     return false;
   }
-  const std::string own = EnvironmentVariable("CLEAVE_PASSWORD");
   const std::string usual = EnvironmentVariable("REDISCLI_AUTH");
   return (own.empty() && usual.empty()) || word == own || word == usual;
 }

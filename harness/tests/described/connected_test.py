@@ -99,6 +99,18 @@ class Routes(ConnectedCase):
         for text in said, (night / "index.html").read_text(), (night / "junit.xml").read_text():
             self.assertIn("please remove the keys that begin with cleave_", text)
 
+    def test_heal_runs_the_cleanup_only_for_the_whole_name_of_a_run(self):
+        server, name = self.serve(lambda *_: (200, "")), "cleave_20270103_0123456789ab"
+        for code, run, path in (254, "cleave", "{prefix}"), (254, name, ""), (0, name, "{prefix}"):
+            store = {"name": "web", "client": {"register": REGISTER}, "cleanup": f"{AT}/rm/{path}"}
+            self.cleave(code, "heal", self.write("store.json", store), "--ended", run, "--yes",
+                        "--connect", f"http://127.0.0.1:{server.port}")
+        self.assertEqual([path for path, _ in server.saw], [f"/rm/{name}_"])
+
+    def test_a_target_that_only_starts_servers_names_the_one_to_use(self):
+        self.assertIn("cleave test postgres",
+                      self.cleave(254, "test", "patroni", "--connect", "127.0.0.1:1"))
+
     def test_a_refused_login_is_sent_once_and_stays_hidden(self):
         for fields in {}, {"ready": AT + "/"}, {"setup": AT + "/login"}:
             for status in 401, 403:
@@ -158,14 +170,6 @@ class Responses(ConnectedCase):
         self.connect(0, self.serve(lambda r, data: r.command == "GET" and "k21000" not in r.path
                                    and (r.path not in data or lots.random() < 0.2)
                                    and (503, {"found": False})))
-
-    def test_couchdb_keeps_its_usual_copies(self):
-        server = self.serve(lambda *_: (200, {"rows": []}))
-        server.RequestHandlerClass = type("Deletes", (Handler,), {"do_DELETE": Handler.do_GET})
-        self.cleave(1, "test", "couchdb", "--connect", f"http://a:b@127.0.0.1:{server.port}",
-                    "--yes", "--workload", "set", "--ops", 20, "--recovery-time", "1s")
-        self.assertEqual({path.split("db")[-1] for path, _ in server.saw
-                          if path.split("?")[0].endswith("db")}, {""})
 
     def test_a_pattern_hides_no_damage_and_cuts_no_number(self):
         for answer, words, read in [

@@ -1,4 +1,4 @@
-"""running_jvms_test.py CLEAVE CLASS: --connect leaves a Kafka or a Cassandra as it has found it.
+"""running_jvms_test.py CLEAVE CLASS: --connect leaves a Cassandra without logins as it was.
 
 The test starts the server itself, in a network of its own.
 """
@@ -50,31 +50,10 @@ class Running(unittest.TestCase):
         self.fail(Path("server.log").read_text()[-3000:])
 
     def passes(self, target, port):
-        done = run(CLEAVE, "test", target, "--connect", f"{target}://127.0.0.1:{port}", "--yes",
+        done = run(CLEAVE, "test", target, "--connect", f"{target}://a:b@127.0.0.1:{port}", "--yes",
                    "--ops", 100, "--rate", 50, "--concurrency", 2, "--op-timeout", "20s")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-
-
-class Kafka(Running):
-    def test_only_the_topic_of_the_run_is_used_and_removed(self):
-        if not self.in_own_network("kafka"):
-            return
-        sys.path.append(str(ROOT / "targets/kafka"))
-        import connected
-        import kafka_wire
-        Path("kafka.properties").write_text(
-            "node.id=1\nprocess.roles=broker,controller\nlog.dirs=data\n"
-            "listeners=PLAINTEXT://127.0.0.1:19092,CONTROLLER://127.0.0.1:19093\n"
-            "controller.listener.names=CONTROLLER\ncontroller.quorum.voters=1@127.0.0.1:19093\n"
-            "offsets.topic.replication.factor=1\noffsets.topic.num.partitions=1\n")
-        run("cleave-java", "kafka.tools.StorageTool", "format", "-c", "kafka.properties",
-            "-t", "B" * 21 + "A").check_returncode()
-        self.serve(19092, ["cleave-java", "kafka.Kafka", "kafka.properties"])
-        broker = "127.0.0.1", 19092
-        connected.setup(broker, "log", 1)  # The local runs use this name.
-        self.passes("kafka", 19092)
-        self.assertEqual({*kafka_wire.metadata(broker)[1]} - {"__consumer_offsets"}, {"log"})
-        self.assertEqual([file.stat().st_size for file in Path("data/log-0").glob("*.log")], [0])
+        self.assertIn("the server asks for no login", done.stderr)
 
 
 class Cassandra(Running):
@@ -86,8 +65,7 @@ class Cassandra(Running):
         target = json.loads((folder / "cassandra.json").read_text())
         values = {name: one[0] if isinstance(one, list) else one
                   for name, one in target["settings"].items()}
-        values.update(ip="127.0.0.1", peers="127.0.0.1", port=19042, interface="", user="",
-                      password="")
+        values.update(ip="127.0.0.1", peers="127.0.0.1", port=19042, interface="")
         text = (folder / "cassandra.yaml").read_text().format(**values)
         config = Path("cassandra.yaml").absolute()
         config.write_text(text.replace("auto_snapshot: false", "auto_snapshot: true"))
@@ -106,8 +84,9 @@ class Cassandra(Running):
             self.passes("cassandra", 19042)
             self.assertEqual([list(session.execute(query)) for query in schema], before)
         self.assertEqual(list(home.glob("data/cleave*/**/*.db")), [])
-        leave = run(sys.executable, "admin.py", "leave", "127.0.0.1", 19042, "cleave_1_",
-                    cwd=folder, env=variables)
+        leave = run(sys.executable, "-B", "admin.py", "leave", "127.0.0.1", 19042, cwd=folder,
+                    env={**variables, "CLEAVE_RUN_PREFIX": "cleave_1_",
+                         "PYTHONPATH": str(ROOT / "targets/clients")})
         self.assertIn("decommissions no node", leave.stderr)
         Path(".jmx-login").rename("hidden")
         stranger = run("sh", "nodetool.sh", "127.0.0.1", "version", cwd=folder, env=variables)

@@ -52,6 +52,7 @@ bool UsesPlaceholder(const Command& texts, const std::string& name) {
 bool ClientGetsPrefix(const UserDescription& description, const std::string& interface) {
   if (!HasPrefixOfRun(description)) return false;
   if (!description.table.empty()) return TableGetsPrefix(description.table, interface);
+  if (!description.connect.data.empty()) return true;  // as CLEAVE_RUN_PREFIX
   return CommandGetsPrefix(description, description.NeedsOfClients());
 }
 
@@ -61,6 +62,11 @@ UserDescription ForRunningStore(UserDescription description, const std::string& 
   }
   description.dump = description.up = description.stop = NodeProbe();
   description.start_in_order.reset();
+  if (!description.connect.data.empty()) {
+    description.setup = description.cleanup = description.ready = NodeProbe();
+  }
+  if (description.connect.LeavesOut("leader")) description.leader = {};
+  if (description.connect.LeavesOut("groups")) description.groups = {};
   if (description.start.empty()) return description;
   // It may form the cluster.
   if (!ProbeSendsPrefix(description, description.setup)) description.setup = {};
@@ -92,12 +98,19 @@ std::string PasswordAsArgument(const UserDescription& description, const StoreUr
 }
 
 std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {
+  if (!description.connect.refusal.empty()) {
+    return description.name + " tests no running store: " + description.connect.refusal;
+  }
   if (description.localhost || description.private_files) {
     const char* const key = description.localhost ? "localhost" : "private_files";
     return description.name + " has \"" + key + "\": true, which is only for nodes that Cleave " +
            "starts on this machine. Remove the key to use --connect";
   }
   const UserDescription running = ForRunningStore(description, interface);
+  if (!description.connect.data.empty() &&
+      (ClientGetsPrefix(description, interface) || CanPrefixKeys(interface))) {
+    return "";
+  }
   Command used = running.NeedsOfClients();
   for (const auto& [name, value] : running.environment) used.push_back(value);
   if (const std::string name = SetupValueIn(running, used);

@@ -42,6 +42,7 @@ std::string NameOfClientPort(const UserDescription& description) {
 }
 
 bool ClientLearns(const UserDescription& description, const std::string& port) {
+  if (description.connect.declared()) return true;
   Command words = description.NeedsOfClients();
   words.push_back(description.peer);
   for (const auto& [name, value] : description.environment) words.push_back(value);
@@ -64,7 +65,8 @@ void RequireServerInCommands(const UserDescription& description, const std::stri
   }
 }
 
-/// All placeholders of a server, as far as they are known before the run.
+}  // namespace
+
 Placeholders ForeseenValues(const UserDescription& description, const TargetOptions& options,
                             size_t server, const Placeholders& of_url) {
   Placeholders common = CommonValues(description, options);
@@ -77,8 +79,6 @@ Placeholders ForeseenValues(const UserDescription& description, const TargetOpti
   for (const auto& [name, value] : Fill(description.environment, values)) values[name] = value;
   return values;
 }
-
-}  // namespace
 
 Placeholders ValuesOfUrl(const UserDescription& description, const TargetOptions& options,
                          size_t server, StoreUrl* url) {

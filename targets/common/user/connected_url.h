@@ -14,6 +14,10 @@ namespace cleave {
 Placeholders ValuesOfUrl(const UserDescription& description, const TargetOptions& options,
                          size_t server, StoreUrl* url);
 
+/// All placeholders of a server, as far as they are known before the run.
+Placeholders ForeseenValues(const UserDescription& description, const TargetOptions& options,
+                            size_t server, const Placeholders& of_url);
+
 struct PlannedRequest {
   const NodeProbe* probe;
   std::string origin;   // "": it goes to the URL as the user has written it

@@ -345,6 +345,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
       if (form.bare) require(form.field, {form.path}, known);
     }
   }
+  require("connect.data", out.connect.data, all);
   require("check", out.check, all);
   std::vector<std::string> of_start = all;
   for (const auto& [name, text] : out.environment) {
@@ -396,7 +397,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "client_chooses_node", "as_user", "tunes_kernel", "env_file", "test_double_of", "script",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
-      "nemesis_interval", "when", "default_nodes", "repair"};
+      "nemesis_interval", "when", "default_nodes", "repair", "connect"};
   // clang-format on
   return kFields;
 }
@@ -477,6 +478,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   out.log = in.Text("log", out.log);
   if (out.log.find('/') != std::string::npos) in.Expect("log", "a file's name", out.log);
   out.not_root = in.Flag("not_root");
+  out.connect = ReadConnectKey(in);
   ReadActions(in, &out);
   out.dump = ReadDumpRequest(in, probes);
   out.facts = ReadFactSources(in, probes);

@@ -16,6 +16,7 @@
 #include "harness/base/suggest.h"
 #include "harness/run/nodes/private_files.h"
 #include "harness/run/target.h"
+#include "targets/common/access/connect_key.h"
 #include "targets/common/facts/fact_source.h"
 #include "targets/common/user/borrowed/client_url.h"
 #include "targets/common/user/described_groups.h"
@@ -94,6 +95,7 @@ struct UserDescription {
   NodeProbe dump;                                    // of the audit, unless that is a command
   std::vector<FactSource> facts;
   DescribedGroups groups;
+  ConnectKey connect;
   bool leaderless = false;       // "leader" is false
   int64_t nemesis_interval = 0;  // see TargetInfo
 

@@ -58,6 +58,7 @@ void DropPathsOfValues(Json* json) {
 void AddSecretsOf(const Json& description) {
   Json searched = description;
   searched.erase("from_setup");  // It names secrets, and holds none.
+  if (searched["connect"].is_object()) searched["connect"].erase("takes");  // So does this.
   // Their members have the names of operations and markers, such as "rotate-key", not of values.
   for (const char* path : {"/actions", "/paths", "/audit/backups"}) {
     const Json::json_pointer place(path);

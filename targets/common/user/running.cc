@@ -8,7 +8,8 @@
 #include "harness/base/words.h"
 #include "harness/run/record/left_data.h"
 #include "harness/run/sleep.h"
-#include "targets/common/access/unused_parts.h"
+#include "targets/common/access/data_program.h"
+#include "targets/common/access/run_access.h"
 #include "targets/common/http_client.h"
 #include "targets/common/running_store.h"
 #include "targets/common/store_socket.h"
@@ -29,48 +30,53 @@ bool MayPassLater(const ProbeAnswer& answer) {
          answer.kind == ProbeAnswer::kFailed;
 }
 
-/// What the URLs have, and the run does without. Throws UsageError if it must not.
-std::string IgnoredPartsOfUrls(const UserDescription& running, const TargetOptions& options) {
-  std::set<std::string> ignored;
-  for (const std::string& text : options.urls) {
-    const UnusedParts parts = PartsThatNothingGets(running, ParseStoreUrls(text)[0], options.empty);
-    parts.RequireNone(running.name);
-    ignored.insert(parts.ignored.begin(), parts.ignored.end());
-  }
-  if (ignored.empty()) return "";
-  return Join({ignored.begin(), ignored.end()}) + ", which " + running.name + " does not use";
-}
-
 class RunningDescribed : public RunningStore, public FactTeller, public ResponseKeeper {
  public:
   RunningDescribed(const UserDescription& description, const TargetOptions& options)
       : RunningStore(options),
         description_(ForRunningStore(description, options.interface)),
-        prefix_(options.scope + "_"),
-        ignored_(IgnoredPartsOfUrls(description_, options)),
+        access_(description_, options),
+        prefix_(access_.PrefixOf(options.scope)),
         opened_(options.empty) {
-    patience_ = 2 * kCheckTime;  // Each command has a shorter limit of its own.
+    patience_ = kDataTime + kCheckTime;  // Each command has a shorter limit of its own.
+    if (HasData()) probe_time_ = patience_;
   }
 
-  bool ListsLeftovers() const override { return false; }
+  bool ListsLeftovers() const override { return HasData(); }
+  std::string SearchedWords() const override {
+    return NamesWords(access_.value().prefix + "cleave_");
+  }
+  std::optional<Leftover> LeftoverNamed(const std::string& scope) const override {
+    const NodeProbe& cleanup = description_.cleanup;
+    Command needs = cleanup.needs;
+    for (const auto& [name, value] : description_.environment) needs.push_back(value);
+    const bool needs_run = !SetupValueIn(description_, needs).empty() ||
+                           UsesPlaceholder(needs, "data") || UsesPlaceholder(needs, "logs");
+    if (cleanup.empty() || needs_run) return std::nullopt;
+    return Leftover{scope, "the " + NamesWords(access_.PrefixOf(scope))};
+  }
   TargetTraits Traits() const override { return DescribedTraits(description_); }
   Json Description() const override { return description_.json; }
   std::vector<std::string> Warnings() const override {
     if (!store_) return {};
     std::vector<std::string> warnings = store_->Warnings();
     warnings.insert(warnings.end(), left_out_.begin(), left_out_.end());
-    if (!ignored_.empty()) warnings.push_back("the run has ignored " + ignored_);
+    if (!access_.ignored().empty()) warnings.push_back("the run has ignored " + access_.ignored());
     if (const std::string shown = PasswordAsArgument(description_, urls_[0]); !shown.empty()) {
       warnings.push_back(shown + " as an argument, so `ps` shows the password to every user of " +
                          "this machine: pass it in \"environment\"");
     }
-    if (opened_ && description_.cleanup.empty()) {
+    if (opened_ && description_.cleanup.empty() && !HasData()) {
       warnings.push_back(ScopeWords() + kStayWithoutCleanup);
     }
     return warnings;
   }
-  asio::awaitable<bool> Ready(Node& node) override { return store_->Ready(node); }
-  std::string WhyNotReady(const Node& node) const override { return store_->WhyNotReady(node); }
+  asio::awaitable<bool> Ready(Node& node) override {
+    return HasData() ? RunningStore::Ready(node) : store_->Ready(node);
+  }
+  std::string WhyNotReady(const Node& node) const override {
+    return HasData() ? RunningStore::WhyNotReady(node) : store_->WhyNotReady(node);
+  }
   asio::awaitable<std::optional<std::string>> Leader() override { return store_->Leader(); }
   asio::awaitable<bool> Follows(Node& node) override {
     const bool member = co_await RunningStore::Follows(node);
@@ -96,7 +102,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
       if (facts || !field.starts_with("facts")) fields[request.origin].insert('"' + field + '"');
     }
     std::vector<std::string> actions;
-    if (!ignored_.empty()) actions.push_back("ignore " + ignored_);
+    if (!access_.ignored().empty()) actions.push_back("ignore " + access_.ignored());
     for (const auto& [origin, names] : fields) {
       actions.push_back("send " + Join({names.begin(), names.end()}) + " to " + origin);
     }
@@ -124,12 +130,46 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   std::map<std::string, std::string> Access(const Node& node) const override {
     std::map<std::string, std::string> access = RunningStore::Access(node);
     access["PREFIX"] = prefix_;
+    if (description_.connect.declared()) access.merge(access_.value().Variables());
     if (store_) access.merge(store_->Access(node));
     return access;
   }
 
  private:
+  bool HasData() const { return !description_.connect.data.empty(); }
+
+  /// The file, with the access in the environment of its commands.
+  UserDescription WithAccess() const {
+    UserDescription file = description_;
+    for (const auto& [name, value] : access_.Variables(urls_, 0)) {
+      file.environment[name] = "{" + name + "}";
+    }
+    return file;
+  }
+
+  std::vector<Placeholders> ValuesWithAccess() const {
+    std::vector<Placeholders> all = values_;
+    for (size_t server = 0; server < all.size(); ++server) {
+      if (all[server].contains("prefix")) all[server]["prefix"] = prefix_;
+      all[server].merge(access_.Variables(urls_, server));
+    }
+    return all;
+  }
+
+  const DataProgram& Data() {
+    if (!data_) data_ = std::make_unique<DataProgram>(WithAccess(), options_);
+    return *data_;
+  }
+
+  Placeholders ValuesForData(size_t server) const {
+    Placeholders values =
+        ForeseenValues(WithAccess(), options_, server, ValuesWithAccess()[server]);
+    values["data"] = values["logs"] = "/nonexistent";
+    return values;
+  }
+
   void Configure(StoreUrl& url) override {
+    if (description_.connect.declared()) url = access_.value().AppliedTo(url, description_.connect);
     values_.push_back(ValuesOfUrl(description_, options_, values_.size(), &url));
     if (values_.size() == 1) RequireEncryptedSecrets();
   }
@@ -154,7 +194,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     asio::ip::make_address(url.host, is_name);
     if (is_name) moved["ip"] = values_[server]["ip"];
     values_[server] = std::move(moved);
-    if (store_) store_->Connect(values_);
+    if (store_) store_->Connect(ValuesWithAccess());
   }
 
   asio::awaitable<void> Greet(size_t server) override {
@@ -166,8 +206,23 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     ip = co_await socket.Connect(url.host, url.port, nullptr, 2 * kConnectTimeout);
   }
 
+  /// One login stands for all servers, because a store may lock an account after a few bad ones.
+  asio::awaitable<void> Inspect(size_t server) override {
+    if (!HasData()) co_return co_await RunningStore::Inspect(server);
+    if (server > 0 || options_.looked) co_return;
+    const std::vector<std::string> actions = co_await Data().Check(ValuesForData(0));
+    for (const std::string& action : actions) findings_.Notice(action);
+    findings_.Notice("check nothing of the store's limits or neighbours");
+  }
+
+  asio::awaitable<bool> ListLeftovers(std::vector<Leftover>* found) override {
+    *found = co_await Data().List(ValuesForData(0), access_.value().prefix);
+    for (Leftover& each : *found) each.words = "the " + NamesWords(access_.PrefixOf(each.scope));
+    co_return true;
+  }
+
   asio::awaitable<void> Claim() override {
-    store_ = MakeDescribedStore(description_, options_, values_);
+    store_ = MakeDescribedStore(WithAccess(), options_, ValuesWithAccess());
     co_await store_->Prepare(*cluster_);
     version_ = store_->Version();
     const Command& cleanup = description_.cleanup.command;
@@ -175,9 +230,13 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
       store_->CommandAbout(*cluster_->nodes()[0], "cleanup", cleanup);  // it must exist
   }
 
-  asio::awaitable<void> Furnish() override { return RunField(description_.setup, 0); }
+  asio::awaitable<void> Furnish() override {
+    if (!HasData()) return RunField(description_.setup, 0);
+    return Data().Create(ValuesForData(0), OwnerRecord(options_.time_limit));
+  }
 
   asio::awaitable<bool> SeesScope(size_t server) override {
+    if (HasData()) co_return co_await Data().Shows(ValuesForData(server));
     Node& node = *cluster_->nodes()[server];
     const bool ready = co_await Ready(node);
     if (store_->RefusesProbe(node)) throw StoreRefused(WhyNotReady(node));
@@ -186,13 +245,20 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   asio::awaitable<bool> Remove(size_t server) override {
+    if (HasData() || !store_) co_return co_await Data().Drop(ValuesForData(server));
     if (opened_ || !description_.setup.empty()) {
       co_await RunField(description_.cleanup, server);
     }
     co_return true;
   }
 
-  std::string ScopeWords() const override { return "the keys that begin with " + prefix_; }
+  std::string ScopeWords() const override { return "the " + NamesWords(prefix_); }
+
+  std::string NamesWords(const std::string& start) const {
+    const std::string& place = access_.value().place;
+    return (HasData() ? description_.connect.creates : "keys") + " that begin with " + start +
+           (place.empty() ? "" : " in the " + description_.connect.path + " " + place);
+  }
 
   /// Runs a command about the first node with clients, from `server` on.
   asio::awaitable<void> RunField(const NodeProbe& probe, size_t server) {
@@ -216,11 +282,13 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   UserDescription description_;
-  const std::string prefix_, ignored_;
+  const RunAccess access_;
+  const std::string prefix_;
+  std::unique_ptr<DataProgram> data_;
   std::vector<Placeholders> values_;
   std::unique_ptr<DescribedStore> store_;
   std::vector<std::string> left_out_;  // a warning for each probe that is not sent
-  bool opened_;  // a client may have written, if only that of a workload
+  bool opened_;                        // a client may have written, if only that of a workload
 };
 
 }  // namespace
@@ -243,11 +311,13 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
   };
   info.why_not = [description](const TargetOptions& options) {
     std::string why = WhyNotSafe(description, options.interface);
-    if (why.empty()) IgnoredPartsOfUrls(ForRunningStore(description, options.interface), options);
+    if (why.empty())
+      std::ignore = RunAccess(ForRunningStore(description, options.interface), options);
     return why;
   };
   const UserDescription running = ForRunningStore(description, "");
   Command used = running.client;
+  used.insert(used.end(), running.connect.data.begin(), running.connect.data.end());
   used.push_back(running.peer);
   for (const NodeProbe* probe : running.Probes()) {
     used.insert(used.end(), probe->needs.begin(), probe->needs.end());
@@ -265,6 +335,10 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
   info.writes = std::string("write keys that begin with {scope}_, and ") +
                 (description.cleanup.empty() ? "LEAVE them: the target file has no \"cleanup\""
                                              : "run \"cleanup\" at the end");
+  if (!description.connect.data.empty()) {
+    info.writes = "create " + WithoutPlaceholders(description.connect.creates) +
+                  " that begin with {prefix}{scope}_, and remove them at the end";
+  }
   return info;
 }
 

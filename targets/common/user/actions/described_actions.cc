@@ -126,7 +126,7 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     ReadPlaceOfAction(part, *out, &action);
     ReadEndOfAction(part, *out, &action);
     ReadTimeoutOfAction(part, "timeout", &action);
-    action.on_running_store = action.then == StoreAction::kNothing;
+    action.on_running_store = action.then == StoreAction::kNothing && !out->connect.LeavesOut(name);
     for (const std::string step : {"do", "undo"}) {
       if (!whole.contains(step)) continue;
       const std::string field = FieldOfAction(action, step == "undo");

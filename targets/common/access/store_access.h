@@ -1,0 +1,36 @@
+// How to get into a running store. It is read once from the URL and the user's environment, and
+// every client and command of the target file gets it.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "targets/common/access/connect_key.h"
+#include "targets/common/access/unused_parts.h"
+
+namespace cleave {
+
+/// A text is empty if the user has not given it.
+struct StoreAccess {
+  std::string scheme, user, password, token, mechanism;
+  bool tls = false;                            // with a verified certificate and name
+  std::string cacert, cert, key, config;       // absolute paths
+  std::string place;                           // a database, keyspace, chroot or virtual host
+  std::string prefix;                          // comes before the run's own
+  std::map<std::string, std::string> options;  // for the driver
+
+  /// The members as texts, by their names in capitals.
+  std::map<std::string, std::string> Variables() const;
+  /// `url` with this login and TLS, in the spelling that requests follow.
+  StoreUrl AppliedTo(StoreUrl url, const ConnectKey& declared) const;
+};
+
+/// The keys of ConnectKey::takes.
+std::vector<std::string> AccessFieldNames();
+
+/// The URL wins over variables, and these over files. Adds the secrets to those that Redact hides.
+/// Throws UsageError if the URL contradicts itself, or names a file that cannot be read.
+StoreAccess ReadAccess(const ConnectKey& declared, const StoreUrl& url, UnusedParts* unused);
+
+}  // namespace cleave
