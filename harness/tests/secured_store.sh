@@ -2,9 +2,9 @@
 # For connect_test.cc: a server as users have it, on loopback. It needs TLS and a password, and the
 # user "me" is no administrator. It has data under the names that Cleave's own servers use.
 #   secured_store.sh serve|fill|show postgres|mariadb|etcd|redis PORT [PEER_PORT]
-# Its files are in the current directory.
+# Its files are in the current directory. The step "certificates" only makes those.
 set -eu
-step=$1 store=$2 port=$3 peer_port=${4:-} password='s3cr3t/p@ss'
+step=$1 store=${2:-} port=${3:-} peer_port=${4:-} password='s3cr3t/p@ss'
 for folder in /usr/lib/postgresql/*/bin /usr/sbin; do PATH=$folder:$PATH; done
 
 certificate() {
@@ -20,7 +20,7 @@ certificates() {
   # The certificate is not for 127.0.0.2, on which the servers also listen.
   for holder in server client; do
     certificate $holder -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:false \
-      -addext subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1
+      -addext subjectAltName=DNS:localhost,DNS:db.staging.test,IP:127.0.0.1,IP:::1
   done
 }
 
@@ -102,5 +102,8 @@ fill_redis() {
 }
 show_redis() { ask_redis KEYS '*' && ask_redis GET register/k0; }
 
-if [ "$step" = serve ]; then certificates; fi
+case $step in
+  certificates) certificates; exit ;;
+  serve) certificates ;;
+esac
 "${step}_$store"
