@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import abc
 import base64
+import functools
 import json
 import os
 import re
@@ -61,6 +62,11 @@ class Data(abc.ABC):
         return f"{type(error).__name__}: {error}" if str(error) else repr(error)
 
 
+@functools.cache
+def _server() -> Any:
+    return access.http_connection(timeout=SECONDS)
+
+
 def request(method: str, path: str, body: object = None, query: str = "",
             headers: Mapping[str, str] | None = None) -> Any:
     """Exchanges JSON over HTTP. A GET returns None for status 404."""
@@ -69,11 +75,10 @@ def request(method: str, path: str, body: object = None, query: str = "",
         login = base64.b64encode(f"{access.USER}:{access.PASSWORD}".encode())
         sent["Authorization"] = f"Basic {login.decode()}"
     path = "/" + quote(path.lstrip("/"))
-    server = access.http_connection(timeout=SECONDS)
+    server = _server()
     server.request(method, path + query, None if body is None else json.dumps(body), sent)
     reply = server.getresponse()
     text = reply.read().decode(errors="replace")
-    server.close()
     if reply.status == 404 and method == "GET":
         return None
     if reply.status >= 300:

@@ -4,7 +4,7 @@ const {jetstreamManager} = require('@nats-io/jetstream');
 const {Kvm} = require('@nats-io/kv');
 const {nanos} = require('@nats-io/transport-node');
 const {Fail, millisecondsLeft, serve} = require('cleave_client');
-const {BUCKET, STREAM, connect} = require('./connection');
+const {BUCKET, STREAM, connect, given} = require('./connection');
 
 const [servers, type, reads] = process.argv.slice(2);
 const WRONG_REVISION = [10071, 10164];
@@ -39,7 +39,8 @@ const set = (js, manager) => ({
     const info = await manager.consumers.add(STREAM, {
       name: mark, ack_policy: 'none', mem_storage: true, num_replicas: 1,
       inactive_threshold: nanos(3000)});
-    this.servedBy = info.cluster?.leader;
+    // The names of a user's servers mean nothing to Cleave.
+    if (!given('HOST')) this.servedBy = info.cluster?.leader;
     const consumer = js.consumers.getConsumerFromInfo(info);
     for await (const message of await consumer.fetch({max_messages: 1e6})) {
       if (message.info.deliverySequence !== elements.push(message.json())) break;

@@ -4,6 +4,7 @@ The server has a login, TLS from its own authority, a restricted account and a n
 runs in a network of its own, in which the test reads every packet.
 """
 import base64
+import contextlib
 import json
 import os
 import re
@@ -37,6 +38,8 @@ class Contract(unittest.TestCase):
 
     def tearDown(self):
         self.assertIn("77", self.before)
+        with contextlib.suppress(AssertionError):  # A replica may learn of a drop late.
+            until(lambda: STORE.contents() == self.before, seconds=30)
         self.assertEqual(STORE.contents(), self.before)
         self.has_no_secret(self.tap.take(), "the network")
         for file in Path("store").rglob("*"):

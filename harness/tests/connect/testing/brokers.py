@@ -117,18 +117,24 @@ class Nats(Staging):
         serve(port, f"nats-server -c {port}.conf")
 
     def set_up(self):
-        self.start_server(4222, f"""http: 8222
-            accounts {{team: {{jetstream: enabled, users: [
-              {{user: me, password: "{PASSWORD}"}},
-              {{user: reader, password: "{PASSWORD}",
-                permissions: {{publish: {{deny: "$JS.API.STREAM.CREATE.>"}}}}}}]}}}}""")
+        accounts = f"""accounts {{team: {{jetstream: enabled, users: [
+            {{user: me, password: "{PASSWORD}"}},
+            {{user: reader, password: "{PASSWORD}",
+              permissions: {{publish: {{deny: "$JS.API.STREAM.CREATE.>"}}}}}}]}}}}"""
+        for port in 4220, 4221, 4222:
+            self.start_server(port, f"""{accounts}
+                server_name: server{port}
+                http: {port + 4000}
+                cluster {{name: staging, port: {port + 2000},
+                          routes: ["nats://127.0.0.1:6220", "nats://127.0.0.1:6221"]}}""")
         write("fill.js", f"""
             const tls = {{caFile: 'ca.pem', certFile: 'client.pem', keyFile: 'client.key'}};
             require('@nats-io/transport-node').connect({{user: 'me', pass: '{PASSWORD}', tls}})
                 .then(require('@nats-io/jetstream').jetstreamManager)
-                .then(({{streams}}) => streams.add({{name: 'scratch_cleave_77'}}))
+                .then(({{streams}}) => streams.add({{name: 'scratch_cleave_77', num_replicas: 3}}))
                 .then(() => process.exit(0));""")
-        sh("NODE_PATH=$PROGRAMS/../node_modules node fill.js")
+        until(lambda: sh("NODE_PATH=$PROGRAMS/../node_modules node fill.js; echo done"))
+        until(lambda: "77" in self.contents())
 
     def foreign_url(self):
         return self.url().replace("//me:", "//reader:")

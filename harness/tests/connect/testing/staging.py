@@ -28,8 +28,8 @@ def write(name, text):
     Path(name).write_text(textwrap.dedent(text).replace("$PWD", os.getcwd()))
 
 
-def until(holds):
-    end, why = time.monotonic() + 240, None
+def until(holds, seconds=240):
+    end, why = time.monotonic() + seconds, None
     while time.monotonic() < end and all(server.poll() is None for server in SERVERS):
         try:
             if result := holds():
