@@ -239,8 +239,11 @@ std::string WhyVacuous(const std::string& notation) {
 TEST(Vacuous, ACasThatWasNeverAnsweredProvesNothing) {
   const std::string refused = Repeated("p0: c1>2 fail noperm") + "p0: c1>2 info timeout\n";
   EXPECT_EQ(WhyVacuous(Busy(9) + refused), "no cas was answered, of 21 (20 ended with \"noperm\")");
-  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c7>8 saw=1"), "");
-  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c7>8 mismatch"), "");
+  // The client may have compared by itself, so only a success shows that a cas can work.
+  const std::string never = "no cas was ok, although 21 met no mismatch (20 ended with \"noperm\")";
+  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c7>8 saw=1"), never);
+  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c7>8 mismatch"), never);
+  EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c1>2 ok"), "");
 }
 
 TEST(Vacuous, TransactionsThatOnlyReadDoNotStandInForThoseThatWrite) {

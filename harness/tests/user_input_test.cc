@@ -87,6 +87,7 @@ TEST(UserInput, ADescriptionAndAScheduleWithCommentsComeFromPipes) {
 
 TEST(UserInput, RunsOfEveryReleaseStillOpenWhole) {
   DeclareAction("membership");  // A replay does this for the actions that its run names.
+  DeclareAction("move");
   const TemporaryDirectory directory;
   const auto released = std::filesystem::path(__FILE__).parent_path() / "released";
   for (const auto& archive : std::filesystem::directory_iterator(released)) {

@@ -215,7 +215,7 @@ TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeItsHeadlineAndItsIds) {
 }
 
 TEST_F(ReleasedFiles, TheNightsOfAllReleasesOpenInOneTrend) {
-  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("11 nights"));
+  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("12 nights"));
 }
 
 TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
