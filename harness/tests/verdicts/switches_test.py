@@ -1,4 +1,4 @@
-"""switches_test.py BUG FOLDER ADDRESS PEER...: a store for live_test.py, with a switch for each bug.
+"""switches_test.py BUG FOLDER ADDRESS PEER...: a store with a switch for each bug.
 
 All nodes keep their values in one folder outside their disks, so their answers are always right.
 The node with the lowest address among those that hear each other leads, and only it serves.

@@ -109,11 +109,12 @@ def flake8_and_mypy(files: list[Path], build: Path) -> list[Command]:
     # The drivers of stores are not installed, or have no types. --ignore-missing-imports would
     # still fail for those whose types are a package of their own, such as redis.
     mypy = ["env", "MYPYPATH=targets/clients", "mypy", "--strict", "--disable-error-code=import",
-            "--follow-imports=silent", f"--cache-dir={build}/mypy"]
+            "--follow-imports=silent"]
     sources = [file for file in files
                if not file.stem.endswith("_test") and not {"testing", "testdata"} & {*file.parts}]
+    # Several folders have modules of one name, which would replace each other in a common cache.
     return [["flake8", "--max-line-length=100", *map(str, files)],
-            *([*mypy, str(file)] for file in sources)]
+            *([*mypy, f"--cache-dir={build}/mypy/{file.parent}", str(file)] for file in sources)]
 
 
 def eslint(files: list[Path], build: Path) -> list[Command]:
