@@ -88,11 +88,32 @@ class Example:
         self.assertEqual(processes_in(self.store), [])
 
 
-class Pytest(Example, unittest.TestCase):
+class Helper(Example):
+    """`calls` has the name of a test's file, its text, and the text of one call."""
+
+    def test_the_users_folders_are_used_and_each_run_has_a_new_seed(self):
+        light = "raft --nodes 1 --nemesis none --op-timeout 20s --ops"
+        commands = ["suite suite.json --history nights", f"test {light} 99 --store=a --seed 7",
+                    f"test {light} 99 --store b", f"test {light} 1 --store c"]
+        name, text, call = self.calls
+        self.project({
+            "suite.json": json.dumps({"tests": [{"name": "a", "args": f"{light} 99"}]}),
+            name: text % "".join(call % json.dumps(one.split())[1:-1] for one in commands)})
+        done, top = run("sh", "-c", self.command, **self.options), self.options["cwd"]
+        self.assertTrue((top / "nights/latest/junit.xml").exists(), done.stdout + done.stderr)
+        a, b, c = (json.loads((top / store / "latest/test.json").read_text())["options"]["seed"]
+                   for store in "abc")
+        self.assertEqual(a, 7)
+        self.assertNotEqual(b, c)
+        self.assertIn(f"CLEAVE_SEED={c}", done.stdout)
+
+
+class Pytest(Helper, unittest.TestCase):
     folder, needs, only = "pytest", "python3 -c 'import pytest'", "-k %s"
     command = "python3 -m pytest"
     killable = f"exec {command} -k linearizable"
     outcomes = ["1 failed, 1 passed, 1 skipped"]
+    calls = "kv_test.py", "def test_all(cleave):\n%s", "    cleave(%s)\n"
 
     def test_only_a_test_that_fails_after_its_run_keeps_the_report(self):
         self.project({"stale.csv": STALE, "late_test.py": (
@@ -129,11 +150,13 @@ class CTest(Example, unittest.TestCase):
         self.assertEqual(re.findall(r"Passed|(?<=\*)\w+", said), ["Passed", "Failed", "Failed"])
 
 
-class Go(Example, unittest.TestCase):
+class Go(Helper, unittest.TestCase):
     folder, needs, only = "go", "go version", "-run %s"
     command = "go vet ./... && go test -v"
     killable = "go test -c -o kv.test && exec ./kv.test -test.run Linearizable"
     outcomes = ["PASS: TestIsLinearizable", "FAIL: TestSurvivesKills", "SKIP: TestAnOldEtcd"]
+    calls = ("kv_test.go", 'package main\nimport ("testing"; "kv/cleavetest")\n'
+             "func TestAll(t *testing.T) {\n%s}", "cleavetest.Valid(t, %s)\n")
 
     def test_a_pass_is_never_taken_from_the_cache(self):
         self.project({"history.csv": FRESH, "kv_test.go": """package main
@@ -144,7 +167,7 @@ class Go(Example, unittest.TestCase):
         self.assertIn("stale-read", run("go", "test", ".", **self.options).stdout)
 
 
-class JUnit(Example, unittest.TestCase):
+class JUnit(Helper, unittest.TestCase):
     """Debian's launcher stands in for Maven, which would need the network."""
     folder, only = "junit", "# %s"
     needs = "javac -version && test -e /usr/share/java/junit-platform-console.jar"
@@ -158,6 +181,9 @@ class JUnit(Example, unittest.TestCase):
     command = f"{build} && {launcher} -c KvTest"
     killable = f"{build} && exec {launcher} -m KvTest#isLinearizable"
     outcomes = ["1 tests aborted", "1 tests successful", "1 tests failed"]
+    calls = ("src/test/java/KvTest.java",
+             "class KvTest { @org.junit.jupiter.api.Test void all() throws Exception { %s } }",
+             "cleave.Cleave.valid(%s);")
 
 
 class Cargo(unittest.TestCase):

@@ -6,12 +6,13 @@ Put this file beside your top conftest.py, and write there: pytest_plugins = ["p
         cleave("test", "kv.json", "--bin", server, "--nemesis", "kill")
 
 CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1 a
-test fails instead of being skipped.
+test fails instead of being skipped. Each run gets a new seed, unless --seed or CLEAVE_SEED has one.
 """
 from __future__ import annotations
 
 import json
 import os
+import secrets
 import shutil
 import subprocess
 import tempfile
@@ -31,6 +32,17 @@ def _skip(reason: str) -> None:
     if os.environ.get("CLEAVE_NO_SKIP") == "1":
         pytest.fail(reason, pytrace=False)
     pytest.skip(reason)
+
+
+def _has(words: list[str], *options: str) -> bool:
+    return any(word.partition("=")[0] in options for word in words)
+
+
+def _seed_for(command: str, words: list[str]) -> str:
+    """A suite run that may be resumed or merged chooses its own seed."""
+    if command in ("replay", "check") or _has(words, "--seed", "--history", "--output", "--shard"):
+        return ""
+    return os.environ.get("CLEAVE_SEED") or str(secrets.randbelow(10**9))
 
 
 def _output_of(words: list[str]) -> tuple[int, list[bytes]]:
@@ -65,18 +77,24 @@ class Cleave:
         store = os.environ.get("CLEAVE_STORE") or tempfile.gettempdir()
         os.makedirs(store, exist_ok=True)
         folder = tempfile.mkdtemp(prefix="cleave-", dir=store)
-        words = [program, command, "--json", _FOLDER_OPTIONS[command], folder, *arguments]
-        code, lines = _output_of([str(word) for word in words])
+        words = [str(argument) for argument in arguments]
+        seed = _seed_for(command, words)
+        note = f"\n  seed: CLEAVE_SEED={seed}" if seed else ""
+        if seed:
+            words = ["--seed", seed, *words]
+        if not _has(words, _FOLDER_OPTIONS[command], "--history"):
+            words = [_FOLDER_OPTIONS[command], folder, *words]
+        code, lines = _output_of([str(program), command, "--json", *words])
         results: list[dict[str, Any]] = [json.loads(line) for line in lines]
         if not results:
-            pytest.fail(f"cleave ended with {code} and no result", pytrace=False)
+            pytest.fail(f"cleave ended with {code} and no result{note}", pytrace=False)
         # `check` has a result for each path.
         result = next((each for each in results if each["status"] != expect), results[0])
         if result["status"] == "unsupported":
             self.disposable.append(folder)
             _skip(result["message"])
         if result["status"] != expect or (expect == "valid" and code != 0):
-            pytest.fail(f"cleave exited with {code}: {result['message']}", pytrace=False)
+            pytest.fail(f"cleave exited with {code}: {result['message']}{note}", pytrace=False)
         if result.get("left_out", {}).get("impossible"):
             warnings.warn(result["message"], stacklevel=2)
         self.disposable.append(folder)

@@ -5,7 +5,8 @@
 //	}
 //
 // CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with
-// CLEAVE_NO_SKIP=1 a test fails instead of being skipped.
+// CLEAVE_NO_SKIP=1 a test fails instead of being skipped. Each run gets a new seed, unless
+// --seed or CLEAVE_SEED has one.
 package cleavetest
 
 import (
@@ -14,7 +15,10 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"strconv"
+	"strings"
 	"testing"
+	"time"
 )
 
 // Result is what --json prints.
@@ -38,6 +42,29 @@ func skip(t testing.TB, reason string) {
 		t.Fatal(reason)
 	}
 	t.Skip(reason)
+}
+
+func has(words []string, options ...string) bool {
+	for _, word := range words {
+		for _, option := range options {
+			if word == option || strings.HasPrefix(word, option+"=") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// seedFor gives no seed to a suite run that may be resumed or merged, which chooses its own.
+func seedFor(command string, words []string) string {
+	if command == "replay" || command == "check" ||
+		has(words, "--seed", "--history", "--output", "--shard") {
+		return ""
+	}
+	if seed := os.Getenv("CLEAVE_SEED"); seed != "" {
+		return seed
+	}
+	return strconv.FormatInt(time.Now().UnixMicro()%1e9, 10)
 }
 
 // preventCaching keeps `go test` from reusing this result. Go knows only the files that the test's
@@ -91,7 +118,15 @@ func Run(t testing.TB, command string, arguments ...string) Result {
 			os.RemoveAll(folder)
 		}
 	})
-	words := append([]string{command, "--json", folderOptions[command], folder}, arguments...)
+	words := []string{command, "--json"}
+	if !has(arguments, folderOptions[command], "--history") {
+		words = append(words, folderOptions[command], folder)
+	}
+	if seed := seedFor(command, arguments); seed != "" {
+		words = append(words, "--seed", seed)
+		t.Log("seed: CLEAVE_SEED=" + seed)
+	}
+	words = append(words, arguments...)
 	var text bytes.Buffer
 	cleave := exec.Command(program, words...)
 	cleave.Stderr = &text

@@ -3,7 +3,8 @@
 //   Cleave.valid("test", "kv.json", "--nemesis", "kill");
 //
 // CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1
-// a test fails instead of being skipped.
+// a test fails instead of being skipped. Each run gets a new seed, unless --seed or CLEAVE_SEED
+// has one.
 package cleave;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
@@ -48,7 +50,13 @@ public final class Cleave {
     Path folder = Files.createTempDirectory(Files.createDirectories(store), "cleave-");
     List<String> words = new ArrayList<>();
     words.addAll(List.of(variable("CLEAVE_PROGRAM", "cleave"), command, "--json"));
-    words.addAll(List.of(FOLDER_OPTIONS.get(command), folder.toString()));
+    if (!has(arguments, FOLDER_OPTIONS.get(command), "--history")) {
+      words.addAll(List.of(FOLDER_OPTIONS.get(command), folder.toString()));
+    }
+    String seed = seedFor(command, arguments);
+    if (!seed.isEmpty()) {
+      words.addAll(List.of("--seed", seed));
+    }
     Stream.of(arguments).forEach(argument -> words.add(argument.toString()));
     // Surefire speaks to its fork through the standard streams, so Cleave must not inherit them.
     File log = Files.createTempFile(store, "cleave-", ".log").toFile();
@@ -75,7 +83,8 @@ public final class Cleave {
     boolean passed = seen.equals(status) && (!seen.equals("valid") || cleave.waitFor() == 0);
     if (!passed && !seen.equals("unsupported")) {
       System.err.print(new String(Files.readAllBytes(log.toPath()), UTF_8));
-      fail("cleave exited with " + cleave.waitFor() + ": " + message);
+      String note = seed.isEmpty() ? "" : "\n  seed: CLEAVE_SEED=" + seed;
+      fail("cleave exited with " + cleave.waitFor() + ": " + message + note);
     }
     try (Stream<Path> files = Files.walk(folder)) {
       files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
@@ -84,6 +93,21 @@ public final class Cleave {
       System.err.println(message); // It names the faults that this machine cannot inject.
     }
     return passed ? result : skip(message);
+  }
+
+  private static boolean has(Object[] arguments, String... options) {
+    return Stream.of(arguments)
+        .map(argument -> argument.toString().split("=", 2)[0])
+        .anyMatch(List.of(options)::contains);
+  }
+
+  /** A suite run that may be resumed or merged chooses its own seed. */
+  private static String seedFor(String command, Object[] arguments) {
+    if (List.of("replay", "check").contains(command)
+        || has(arguments, "--seed", "--history", "--output", "--shard")) {
+      return "";
+    }
+    return variable("CLEAVE_SEED", String.valueOf(new Random().nextInt(1_000_000_000)));
   }
 
   /** If the JVM dies, Cleave notices that the pipe is closed, and ends by itself. */
