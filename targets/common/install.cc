@@ -197,6 +197,7 @@ int InstallWithMaven(const TargetInfo& target, const MavenRecipe& maven,
     }
     if (RunInstallCommands(target) != 0) return kFailed;
   }
+  maven.ExpireSnapshots(version);
   if (Run(maven.BuildCommand(version), false) != 0) return kFailed;
   if (version == maven.release) target.require_installed();
   std::cerr << "cleave: " << maven.store << " " << version << " is in " << folder << "/bin\n";

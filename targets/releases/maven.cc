@@ -54,6 +54,12 @@ void MavenRecipe::RequireBuilt(const std::string& version) const {
       NameForInstall(store, file) + (version == release ? "" : " --release " + version));
 }
 
+void MavenRecipe::ExpireSnapshots(const std::string& version) const {
+  const std::filesystem::path jars = ReleaseFolder(store, version) / "lib";
+  const std::string names = ContentOfFile(jars / "artifacts") + ContentOfFile(jars / "order");
+  if (names.find("SNAPSHOT") != std::string::npos) std::filesystem::remove(jars / "artifacts");
+}
+
 std::vector<std::string> MavenRecipe::BuildCommand(const std::string& version) const {
   const Placeholders values = {{"release", version}};
   std::vector<std::string> command = {"bash",

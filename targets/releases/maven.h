@@ -23,6 +23,8 @@ struct MavenRecipe {
   bool IsBuilt(const std::string& version) const;
   /// Throws NotInstalled unless it is.
   void RequireBuilt(const std::string& version) const;
+  /// Makes the next build fetch the jars again if one is a snapshot, whose content may change.
+  void ExpireSnapshots(const std::string& version) const;
   /// The command that builds whatever the release lacks.
   std::vector<std::string> BuildCommand(const std::string& version) const;
 };

@@ -61,18 +61,28 @@ class Releases(Case):
             os.environ, XDG_CACHE_HOME=f"{self.folder}/cache", CLEAVE_NO_INSTALL="",
             MAVEN_OPTS=f"-Duser.home={self.folder} -XX:TieredStopAtLevel=1"))
 
-    def publish(self, version):
-        folder = self.folder / "mirror/example/shop" / version
-        folder.mkdir(parents=True)
+    def publish(self, version, repository="mirror", says=None):
+        folder = self.folder / repository / "example/shop" / version
+        folder.mkdir(parents=True, exist_ok=True)
         (folder / f"shop-{version}.pom").write_text(POM % version)
         (folder / "Shop.java").write_text("""public class Shop {
             public static String version() { return "%s"; }
             public static void main(String[] words) throws Exception {
               java.util.concurrent.Executors.newCachedThreadPool();
               Thread.sleep(600_000);
-            }}""" % version)
+            }}""" % (says or version))
         subprocess.run(f"javac Shop.java && jar cf shop-{version}.jar Shop.class", shell=True,
                        cwd=folder, check=True)
+
+    def test_each_install_takes_the_present_jar_of_a_snapshot(self):
+        self.write("Client.java", CLIENT)
+        store = STORE | {"maven": MAVEN | {"release": "1-SNAPSHOT", "training": False}}
+        self.write("store.json", store)
+        for build in "old", "new":
+            self.publish("1-SNAPSHOT", ".m2/repository", build)
+            self.cleave(0, "install", "store.json")
+        self.run_store(0, store, *SHORT)
+        self.assertIn("library new", self.stored("nodes/n1/client.log"))
 
     def test_each_release_has_its_own_jars_sources_and_archive(self):
         self.write("Client.java", CLIENT)
