@@ -16,6 +16,7 @@
 #include "harness/cli/guards.h"
 #include "harness/cli/help_markdown.h"
 #include "harness/cli/result/json_output.h"
+#include "harness/cli/suites/suite_run.h"
 #include "harness/cli/usage/help_format.h"
 #include "harness/cli/usage/jepsen_words.h"
 #include "harness/cli/usage/parse_errors.h"
@@ -117,6 +118,8 @@ int Main(std::vector<std::string> words) {
     return code;
   } catch (const CLI::ParseError& error) {
     BeginJsonOutput(Chosen(app), words);
+    if (app.got_subcommand("suite"))
+      RecordRefusedSuite(words, ExplainParseError(Chosen(app), error));
     throw UsageError(ExplainParseError(Chosen(app), error) + "\n  see: cleave " + PathOf(app) +
                      "--help");
   } catch (const UsageError&) {  // of a command's callback

@@ -95,13 +95,21 @@ class Replays {
   std::string example;  // the report of a run with the recorded failure
   std::set<std::string> fingerprints;
   std::vector<SeenAnomaly> anomalies;  // of all runs
+  std::vector<RunReach> failures, passes;  // see FixComparison::Discount
 
  private:
   ChildTrialOptions OptionsOf(ChildTrialOptions options, const std::string& folder,
                               const Say& say) {
     options.keep_all = true;
-    options.on_result = [this, folder, say](TrialEnd end, const RunAttempt& attempt) {
+    options.on_result = [this, folder, say, wanted = options.wanted](TrialEnd end,
+                                                                     const RunAttempt& attempt) {
       ++ends[end];
+      if (end == TrialEnd::kValid) passes.push_back(ReachOfRun(attempt));
+      const auto repeats = [](const auto& seen, const auto& old) {
+        return RepeatsFailure(old, seen);
+      };
+      const auto seen = std::ranges::find_first_of(attempt.anomalies, wanted, repeats);
+      if (seen != attempt.anomalies.end()) failures.push_back(NeedsOfFailure(attempt, *seen));
       if (end == TrialEnd::kUndecided && !attempt.anomalies.empty()) {
         return say("  " + folder + attempt.directory + ": undecided (" + attempt.anomalies[0].name +
                    " beside other runs, which a repetition alone did not confirm)");
@@ -223,9 +231,11 @@ bool PlayComparison(const Original& original, const Rerun& rerun, Replays& old_b
       const bool brief = original.brief && build->Begun() < comparison->brief_runs;
       ++build->running;
       replays->trials().Start(brief ? *original.brief : original.replay, &pool,
-                              [build, replays](TrialResult) {
+                              [build, comparison, &old_build, &new_build](TrialResult) {
                                 --build->running;
-                                build->ends = replays->ends;
+                                comparison->old_build.ends = old_build.ends;
+                                comparison->new_build.ends = new_build.ends;
+                                comparison->Discount(old_build.failures, new_build.passes);
                               });
     }
   });

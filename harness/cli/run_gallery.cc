@@ -44,6 +44,7 @@ Suite SuiteOfArms(const std::vector<GalleryArm>& arms, const GalleryOptions& opt
     SuiteTest& test =
         suite.tests.emplace_back(arm.what == "finding" ? arm.finding->test : arm.finding->control);
     test.folder = FolderName(arm.finding->name) + "/" + arm.what;
+    test.expectation.only_shows = true;
     test.seeds.clear();
     for (int i = 0; i < options.seeds; ++i)
       test.seeds.push_back(options.seed + static_cast<uint64_t>(i));

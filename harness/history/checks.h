@@ -23,6 +23,7 @@ struct CheckInfo {
     kUnfair = 1 << 8,        // if it is unknown, the run was no fair test
 
     kListsUnread = 1 << 14,  // what it leaves out is the data of nodes or groups
+    kOptional = 1 << 15,     // a target file or an option decides whether a run has it
     // How it is shown.
     kLeads = 1 << 9,          // it explains the results of the checkers, so it stands before them
     kAlwaysShown = 1 << 10,   // a screen has its reason, also if it has passed
@@ -52,7 +53,8 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"recovery", CheckInfo::kRecovery, "did not recover"},
     {"majorities", 0, "stopped serving"},
     {"crashes", 0, "crashed"},
-    {"audit", CheckInfo::kCitesHints | CheckInfo::kListsUnread, "failed the audit of its data"},
+    {"audit", CheckInfo::kCitesHints | CheckInfo::kListsUnread | CheckInfo::kOptional,
+     "failed the audit of its data"},
     {"read-back", CheckInfo::kReadsBack, "lost writes that it had acknowledged"},
     {"whole-values", CheckInfo::kLeads},
     {"durability", CheckInfo::kFigures | CheckInfo::kMeasures | CheckInfo::kAlwaysShown},
@@ -79,15 +81,15 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"online"},
     {"points"},
     {"private-files"},
-    {"replicas"},
+    {"replicas", CheckInfo::kOptional},
     {"requests"},
-    {"rules"},
+    {"rules", CheckInfo::kOptional},
     {"schedule"},
     {"schedule-steps"},
     {"sequences"},
     {"snapshots"},
     {"stops"},
-    {"terms"},
+    {"terms", CheckInfo::kOptional},
     {"unread-nodes"},
     {"workload"},
 };

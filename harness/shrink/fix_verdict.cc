@@ -5,6 +5,8 @@
 #include <cmath>
 
 #include "harness/history/verdict_words.h"
+#include "harness/run/request/test_request.h"
+#include "harness/suite/results/finding_odds.h"
 
 namespace cleave {
 namespace {
@@ -19,15 +21,6 @@ size_t RunsIn(const ReplayEnds& ends) {
   size_t runs = 0;
   for (const auto& [end, count] : ends) runs += end == TrialEnd::kUndecided ? 0 : count;
   return runs;
-}
-
-/// The chance that all failures fall on the old build, if both builds are the same.
-double ChanceOfLuck(size_t failures, size_t old_runs, size_t new_runs) {
-  double chance = 1;
-  for (size_t i = 0; i < failures; ++i) {
-    chance *= static_cast<double>(old_runs - i) / static_cast<double>(old_runs + new_runs - i);
-  }
-  return chance;
 }
 
 std::string ChanceInWords(double chance) {
@@ -89,7 +82,7 @@ std::string FixVerdict::Word() const {
 
 FixVerdict JudgeFix(ReplayEnds old_build, ReplayEnds new_build) {
   const size_t failures = old_build[TrialEnd::kFailed];
-  const double luck = ChanceOfLuck(failures, RunsIn(old_build), RunsIn(new_build));
+  const double luck = ChanceOfSplit(failures, RunsIn(old_build), RunsIn(new_build));
   return JudgeFixBy(luck, std::move(old_build), std::move(new_build));
 }
 
@@ -139,7 +132,36 @@ bool FixComparison::Settled() const {
 }
 
 FixVerdict FixComparison::Verdict() const {
-  return (runs == 0 ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
+  FixVerdict verdict = (runs == 0 ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
+  const bool mostly_unable = unable > new_build.Count(TrialEnd::kValid);
+  if (verdict.answer != FixVerdict::kCannotTell || !mostly_unable) return verdict;
+  return {FixVerdict::kCannotTell,
+          CountOf(unable, "run") + " of the new build could not have shown the failure. Unlike " +
+              "the failed runs, they lacked " + lack};
+}
+
+void FixComparison::Discount(const std::vector<RunReach>& failures,
+                             const std::vector<RunReach>& passes) {
+  unable = 0;
+  if (failures.empty()) return;
+  RunReach needs = failures[0];
+  for (const RunReach& other : failures) needs.KeepCommon(other);
+  // A failed replay ends at once, and sometimes before Cleave has noticed the new leader.
+  const size_t failovers = std::ranges::count_if(
+      failures, [](const RunReach& one) { return one.Has(RunCondition::kFailover); });
+  if (2 * failovers >= failures.size()) needs.conditions.insert({RunCondition::kFailover});
+  // Both builds play the same scenarios, which have different lengths.
+  for (const TestOption& option : TestOptionTable()) {
+    if (option.Is(TestOption::kEachRun)) needs.Waive(option.name);
+  }
+  for (const RunReach& run : passes) {
+    std::string missing = WhatRunLacks(needs, run);
+    if (missing.empty()) continue;
+    lack = std::move(missing);
+    ++unable;
+    --new_build.ends[TrialEnd::kValid];
+    ++new_build.ends[TrialEnd::kUndecided];
+  }
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/shrink/trials.h"
+#include "harness/suite/results/reach.h"
 
 namespace cleave {
 
@@ -53,6 +54,12 @@ struct FixComparison {
   /// The first runs of each build take a brief test, because a longer one may meet another bug.
   /// Next ends that for both builds at the same number, once the old one has mostly missed.
   size_t brief_runs = SIZE_MAX;
+  size_t unable = 0;      // valid runs of the new build that could not have shown the failure
+  std::string lack = {};  // see WhatRunLacks
+
+  /// Counts those runs as undecided. It takes the needs of the old build's failures, and the valid
+  /// runs of the new build, whose `ends` must have just been set.
+  void Discount(const std::vector<RunReach>& failures, const std::vector<RunReach>& passes);
 
   /// The build that should start a run now, or nullptr.
   Build* Next();

@@ -119,6 +119,16 @@ TEST(JudgeFix, ATurnThatOnlyTheOldBuildHasFinishedSettlesNothing) {
   EXPECT_EQ(JudgeFixSoFar(Failing(4, 4), Failing(0, 4)).Word(), "cannot tell");
 }
 
+TEST(JudgeFix, RunsWithoutTheFailoverOfTheFailuresProveNoFix) {
+  const std::vector<RunReach> with(5, RunReach{{{RunCondition::kFailover}}}), without(5);
+  FixComparison comparison{.old_build = {Failing(5, 5)}, .new_build = {Failing(0, 5)}};
+  comparison.Discount(with, with);
+  EXPECT_EQ(comparison.Verdict().Word(), "fixed");
+  comparison.Discount(with, without);
+  EXPECT_EQ(comparison.Verdict().Word(), "cannot tell");
+  EXPECT_THAT(comparison.Verdict().reason, EndsWith("lacked a failover"));
+}
+
 TEST(JudgeFix, OneFailureOfTheNewBuildIsEnough) {
   EXPECT_EQ(JudgeFix(Failing(100, 100), Failing(1, 100)).Word(), "still fails");
   EXPECT_EQ(JudgeFix(Failing(0, 10), {{kOther, 1}, {kValid, 9}}).Word(), "still fails");

@@ -191,6 +191,8 @@ void CleanTexts(const ChildRun& run, const std::string& old_path, RunAttempt* at
   constexpr size_t kLongestSentence = 600;
   clean(*output, SIZE_MAX);
   clean(attempt->reason, kLongestSentence);
+  clean(attempt->other_reason, kLongestSentence);
+  for (auto& option : attempt->reach.options) clean(option.second, kLongestSentence);
   clean(attempt->store_version, kLongestSentence);
   for (SeenAnomaly& seen : attempt->anomalies) {
     clean(seen.sentence, kLongestSentence);
@@ -298,6 +300,11 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   CleanTexts(run, old_path, &attempt, &end.output);
   attempt.directory = run.directory;
   fs::create_directories(directory);
+  if (const auto& failure = run.test->failed_build; failure && attempt.verdict.empty()) {
+    attempt.build_failed = true;
+    attempt.build = failure->build;
+    attempt.reason = run.redact(failure->message);
+  }
   if (!fs::exists(directory / "output.log")) ReplaceFile(directory / "output.log", end.output);
   return attempt;
 }

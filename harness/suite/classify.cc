@@ -1,4 +1,5 @@
-// See classify.h. Invariant: an anomaly that the suite does not account for never ends up green.
+// See classify.h. Invariant: a run is green only if the suite accounts for each of its anomalies,
+// and if it would have been valid without them.
 #include "harness/suite/classify.h"
 
 #include <algorithm>
@@ -97,6 +98,45 @@ void Blame(std::vector<SeenAnomaly> wrong, const Expectation& expectation, Night
   }
 }
 
+constexpr char kCutShortCause[] = "cut short";
+
+struct Shortfall {
+  RunStatus status;
+  std::string cause, sentence;
+};
+
+/// A canary has done its job at its anomaly, unless none of the faults of its row has struck.
+bool MayStopAtAnomaly(const Expectation& expectation, const Omissions& left_out, bool of_search) {
+  // A finished search gets its tickets afterwards, and its later runs have gone on.
+  if (of_search) return true;
+  const bool idle = expectation.names_faults && left_out.struck.empty() && !left_out.idle.empty();
+  return !expectation.LooksBeyondAnomalies() && !idle;
+}
+
+/// Why the attempt would not have been valid, even without its anomalies.
+std::optional<Shortfall> ShortfallOf(const Expectation& expectation, const RunAttempt& attempt,
+                                     const NightRun& run) {
+  using enum RunStatus;
+  if (!RefusedWorkloadOf(run).empty()) return {{kUndecided, "refused workload", attempt.reason}};
+  if (!RefusedChoiceOf(run).empty())
+    return {{kUndecided, "refused values", "The store took no value of this size."}};
+  if (!attempt.error.empty()) return {{kError, attempt.error, attempt.reason}};
+  if (attempt.anomalies.empty()) {
+    if (attempt.verdict == "valid") return std::nullopt;
+    return {{kUndecided, attempt.verdict, attempt.reason}};
+  }
+  if (expectation.only_shows) return std::nullopt;
+  const bool cut = attempt.left_out && attempt.left_out->cut_short;
+  if (cut && MayStopAtAnomaly(expectation, *attempt.left_out, !run.explored.words.empty()))
+    return std::nullopt;
+  if (cut || attempt.interrupted)
+    return {{kUndecided, kCutShortCause, "The run ended early, so it may hide other failures."}};
+  if (attempt.other_verdict.empty()) return std::nullopt;
+  return {{kUndecided, attempt.other_verdict,
+           "The suite allows its " + attempt.anomalies[0].kind +
+               ", but the run would not have passed without that: " + attempt.other_reason}};
+}
+
 void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, NightRun* run) {
   const auto set = [run](RunStatus status, const Patterns& causes, const std::string& sentence) {
     run->status = status;
@@ -116,18 +156,11 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
     return shown || IsOrWasAmong(seen, expectation.allow) ||
            (!affected && IsOrWasAmong(seen, expectation.versions.instead));
   });
-  if (!wrong.empty()) return Blame(std::move(wrong), expectation, run);
-  if (!RefusedWorkloadOf(*run).empty()) {
-    return set(RunStatus::kUndecided, {"refused workload"}, attempt.reason);
-  }
-  if (!RefusedChoiceOf(*run).empty()) {
-    return set(RunStatus::kUndecided, {"refused values"}, "The store took no value of this size.");
-  }
-  if (!attempt.error.empty()) return set(RunStatus::kError, {attempt.error}, attempt.reason);
-  if (attempt.anomalies.empty() && attempt.verdict != "valid") {
-    return set(RunStatus::kUndecided, {attempt.verdict}, attempt.reason);
-  }
-  if (shown || expectation.expect.empty()) return;
+  if (!wrong.empty()) Blame(std::move(wrong), expectation, run);
+  if (run->status == RunStatus::kFailed) return;
+  if (const std::optional<Shortfall> lack = ShortfallOf(expectation, attempt, *run))
+    return set(lack->status, {lack->cause}, lack->sentence);
+  if (run->status == RunStatus::kKnown || shown || expectation.expect.empty()) return;
   const std::string expected =
       expectation.expect[0] == "*" ? "anomaly" : Join(expectation.expect, " or ");
   if (affected) {
@@ -152,7 +185,7 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   NightRun again;
   ClassifyAttempt(expectation, *run->alone, &again);
   // A run is vacuous only if every node has recovered.
-  const bool vacuous = again.status == RunStatus::kUndecided && run->alone->verdict == "vacuous";
+  const bool vacuous = again.status == RunStatus::kUndecided && again.causes[0] == "vacuous";
   if (again.status > RunStatus::kKnown && !vacuous) {
     run->sentence += " Repeated alone, the run did not pass either (" + Join(again.causes) + ").";
     return;
@@ -163,5 +196,9 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
 }
 
 bool NeedsRepeatAlone(const NightRun& run) { return !run.alone && StoodStillOnBusyMachine(run); }
+
+bool NeedsFullLength(const NightRun& run) {
+  return run.status == RunStatus::kUndecided && run.causes.at(0) == kCutShortCause;
+}
 
 }  // namespace cleave

@@ -70,6 +70,29 @@ TEST_F(Classify, ACanaryMustShowItsKindAndNothingForbidden) {
   EXPECT_EQ(Of({}, "unknown"), "undecided unknown");
 }
 
+TEST_F(Classify, ACanaryMayStopOnlyIfItForbidsNothingAndItsFaultsHaveBegun) {
+  expectation_.expect = {"stale-read"};
+  expectation_.names_faults = true;
+  run_.first.left_out = Omissions{.idle = {"kill"}, .cut_short = true};
+  EXPECT_EQ(Of({"stale-read"}), "undecided cut short");
+  run_.first.left_out = Omissions{.struck = {"kill"}, .cut_short = true};
+  EXPECT_EQ(Of({"stale-read"}), "passed");
+  expectation_.never = {"lost"};
+  EXPECT_EQ(Of({"stale-read"}), "undecided cut short");
+}
+
+TEST_F(Classify, ATicketCoversNoConsequenceThatCameBeforeItsFault) {
+  expectation_.known = {{{"id:lost-write-after-kill"}, "T-1"}};
+  for (const std::string fault : {"kill:one", "pause:one"}) {
+    Of({"lost", "stale-read"});
+    run_.first.anomalies = {{"lost", "lost write", ""}, {"stale-read", "stale read", ""}};
+    run_.first.anomalies[0].needs = ParseJson(R"({"faults": ["kill:one", "pause:one"]})");
+    run_.first.anomalies[1].needs = {{"faults", Json::array({fault})}};
+    ClassifyRun(expectation_, &run_);
+    EXPECT_EQ(run_.status, fault == "kill:one" ? RunStatus::kKnown : RunStatus::kFailed);
+  }
+}
+
 TEST_F(Classify, ARunToCompareWithMayShowTheFindingAndNothingElse) {
   expectation_.allow = {"write skew"};
   EXPECT_EQ(Of({}), "passed");

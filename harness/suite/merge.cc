@@ -141,7 +141,7 @@ Night MergeShards(const std::vector<fs::path>& shards, const fs::path& output,
   whole.runs.clear();
   if (earlier != nullptr) whole.past = PastAfter(*earlier);
   const NightDirectory directory(output);
-  if (!IsNight(output)) {
+  if (!HasStarted(output)) {
     directory.Save(whole);  // claims the directory, so that a merge that is killed can be repeated
   } else if (const Night old = ReadNight(output);
              !old.merged || !PlanDifference(old, whole).empty()) {

@@ -5,6 +5,7 @@
 #include <sys/file.h>
 
 #include <fstream>
+#include <iostream>
 #include <set>
 #include <thread>
 
@@ -83,6 +84,34 @@ void ReadRunLines(const fs::path& file, Night* night, std::string* where) {
   if (!in.eof() && fs::exists(file)) ThrowFileError(errno, "cannot read", file);
 }
 
+/// Whether `original` has all that `copy` has. A file that cannot be read differs.
+bool IsCopyOfFolder(const fs::path& copy, const fs::path& original) {
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(copy, error), end; at != end; at.increment(error)) {
+    const fs::path other = original / at->path().lexically_relative(copy);
+    if (at->is_directory(error) && fs::is_directory(other, error)) continue;
+    if (!at->is_regular_file(error) || !fs::is_regular_file(other, error)) return false;
+    std::ifstream one(at->path(), std::ios::binary), two(other, std::ios::binary);
+    using Bytes = std::istreambuf_iterator<char>;
+    if (!one || !two || !std::equal(Bytes(one), Bytes(), Bytes(two), Bytes())) return false;
+  }
+  return !error;
+}
+
+void ClearFolderOfLatest(const fs::path& latest, std::error_code& error) {
+  const fs::path parent = latest.parent_path();
+  const fs::path aside = parent / ("latest-until-" + UtcName(std::chrono::system_clock::now()));
+  fs::rename(latest, aside, error);
+  if (error) return;
+  std::error_code ignored;
+  for (const fs::directory_entry& other : fs::directory_iterator(parent, ignored)) {
+    if (other.path() == aside || other.is_symlink(ignored) || !IsCopyOfFolder(aside, other))
+      continue;
+    fs::remove_all(aside, ignored);
+    return;
+  }
+}
+
 }  // namespace
 
 bool IsNight(const fs::path& directory) {
@@ -105,6 +134,10 @@ Night ReadNight(const fs::path& directory) {
   }
 }
 
+bool HasStarted(const fs::path& directory) {
+  return IsNight(directory) && !ReadNight(directory).tests.empty();
+}
+
 std::string FolderName(const std::string& name) {
   std::string folder = name.substr(0, 100);
   for (char& c : folder) {
@@ -116,15 +149,27 @@ std::string FolderName(const std::string& name) {
   return folder;
 }
 
+void PointLatestTo(const fs::path& directory) {
+  const fs::path latest = directory.parent_path() / "latest";
+  std::error_code error;
+  if (fs::is_directory(fs::symlink_status(latest, error))) {
+    ClearFolderOfLatest(latest, error);
+  } else {
+    fs::remove(latest, error);
+  }
+  if (!error) fs::create_directory_symlink(directory.filename(), latest, error);
+  if (!error || error == std::errc::file_exists) return;  // Another job was quicker.
+  std::cerr << "cleave: warning: cannot point " << latest.string() << " to " << directory.string()
+            << ": " << error.message() << "\n";
+}
+
 fs::path MakeDatedDirectory(const fs::path& parent) {
   fs::create_directories(parent);
   std::string name;
   do {
     name = UtcName(std::chrono::system_clock::now());
   } while (!fs::create_directory(parent / name));
-  std::error_code ignored;
-  fs::remove(parent / "latest", ignored);
-  fs::create_directory_symlink(name, parent / "latest", ignored);
+  PointLatestTo(parent / name);
   return parent / name;
 }
 

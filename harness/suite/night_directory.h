@@ -15,10 +15,15 @@ bool IsNight(const std::filesystem::path& directory);
 /// Ignores a last line that a crash has torn. A later line about a run replaces the earlier one.
 /// Throws UsageError if there is no night, or if it is damaged.
 Night ReadNight(const std::filesystem::path& directory);
+/// Whether it has a night with tests: see HistoryEntry. Throws like ReadNight.
+bool HasStarted(const std::filesystem::path& directory);
 
 /// A name that is safe in a path, in a link and in the artifacts of CI services.
 std::string FolderName(const std::string& name);
 
+/// Points `latest` beside the directory to it, or warns that it cannot. If CI has made a folder of
+/// that link, the folder gets another name, unless it is only a copy.
+void PointLatestTo(const std::filesystem::path& directory);
 /// Makes PARENT/<UTC time>, and points PARENT/latest to it.
 std::filesystem::path MakeDatedDirectory(const std::filesystem::path& parent);
 

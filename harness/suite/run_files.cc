@@ -9,9 +9,11 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
+#include "harness/history/checks.h"
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/record/anomaly_context.h"
+#include "harness/run/record/calm_failure.h"
 #include "harness/run/record/left_data.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
@@ -38,6 +40,14 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     attempt->error = name;
     attempt->reason = check.reason;
   }
+  attempt->interrupted |= name == kInterruptedRun;
+  const bool decided = check.verdict == "valid" || check.verdict == "invalid";
+  if (decided && !check.skipped && CheckNamed(name).Has(CheckInfo::kOptional))
+    attempt->reach.conditions.insert({RunCondition::kCheck, name});
+  if (!decided && attempt->verdict == "invalid" && attempt->other_verdict != "vacuous") {
+    attempt->other_verdict = check.verdict;
+    attempt->other_reason = check.reason;
+  }
   if (name == "stats") {
     const Json& total = At(check.data, "total");
     attempt->p50 = FigureAt(At(At(total, "latency-ms"), "ok"), "p50");
@@ -63,6 +73,8 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     const std::string former = TextAt(cited.detail(), "former-name");
     if (!former.empty() && one.needs.is_object()) one.needs["former-name"] = former;
     one.number = ++number;
+    one.check = name;
+    one.count = check.anomaly_count;
     for (const char* list : {"not", "also-not"}) {
       for (const Json& level : ListAt(check.data, list)) {
         if (level.is_string()) one.broken.push_back(level);
@@ -74,7 +86,8 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
                                           LogTemplate(one.log_line),
                                           DumpJson(At(one.needs, "frames")),
                                           TextAt(one.needs, "ending"),
-                                          TextAt(one.needs, "fate")};
+                                          TextAt(one.needs, "fate"),
+                                          NoFaultPreceded(one.needs) ? "calm" : ""};
     const auto [place, fresh] = seen.try_emplace(key, attempt->anomalies.size());
     if (fresh) attempt->anomalies.push_back(one);
     // The earliest one shows best how little the bug needs.
@@ -139,6 +152,7 @@ RunAttempt AttemptOfResults(const Json& results) {
   RunAttempt attempt;
   const StoredResults stored(results);
   attempt.verdict = stored.verdict;
+  attempt.promise = stored.promise;
   attempt.unchecked = ListAt(results, "unchecked");
   attempt.left_out = OmissionsFromJson(At(results, "left_out"));
   attempt.effort = At(results, "effort");
@@ -160,6 +174,12 @@ RunAttempt ReadAttempt(const fs::path& run) {
   attempt.has_report = fs::exists(run / "report.html");
   attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.build = BuildOfTest(test);
+  if (const std::optional<TestRecord> record = TestRecordFromJson(test)) {
+    RunReach reach = ReachOfTest(*record);
+    reach.conditions.merge(attempt.reach.conditions);
+    attempt.reach = std::move(reach);
+    attempt.never_started = record->error_cause == kSetupFailed;
+  }
   for (const Json& warning : ListAt(At(At(test, "target"), "build"), "warnings")) {
     if (warning.is_string()) attempt.warnings.push_back(warning);
   }

@@ -52,8 +52,7 @@ std::vector<std::string> TakeCutRuns(const Suite& suite, Night* night) {
   }
   std::vector<std::string> folders;
   std::erase_if(night->runs, [&](const NightRun& run) {
-    const bool cut = run.status == RunStatus::kKnown && run.first.left_out &&
-                     run.first.left_out->cut_short && !searches.contains(run.test);
+    const bool cut = NeedsFullLength(run) && !searches.contains(run.test);
     if (cut) folders.push_back(run.first.directory);
     return cut;
   });
@@ -203,8 +202,8 @@ class NightRunner {
     return folders_[run.test] + "/" + std::to_string(run.seed) + (run.repeats ? "-alone" : "");
   }
 
-  std::optional<NightRun> Work(const QueuedRun& queued, NightRun run,
-                               const std::atomic<bool>& stop) const {
+  std::optional<NightRun> Work(const QueuedRun& queued, NightRun run, const std::atomic<bool>& stop,
+                               bool again = false) const {
     const SuiteTest& test = suite_.tests[queued.test];
     if (queued.shrink > 0) {
       ChildRun child = {&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly};
@@ -218,8 +217,8 @@ class NightRunner {
     if (test.search) SetRunAside(files, "-unrecorded-");
     ChildRun child = {&test, run.seed, folder, suite_.redact, run.explored.words};
     // An accepted anomaly must not end its run, or it would hide all that comes after it.
-    run.keeps_going =
-        !test.search && !test.expectation.known.empty() && !test.request.options().keep_going;
+    run.keeps_going = !test.search && !test.request.options().keep_going &&
+                      (again || test.expectation.LooksBeyondAnomalies());
     if (run.keeps_going) child.explored.emplace_back("--keep-going");
     child.order.search_seconds = queued.search_seconds;
     child.order.accepts_failures = queued.search_seconds && !test.expectation.known.empty();
@@ -232,6 +231,10 @@ class NightRunner {
       run.first.jobs = UsualJobs();
     }
     ClassifyRun(test.expectation, &run);
+    if (NeedsFullLength(run) && (stop || (!again && !test.search))) {
+      SetRunAside(files, "-cut-short-");
+      return stop ? std::nullopt : Work(queued, std::move(run), stop, /*again=*/true);
+    }
     if (test.search && !queued.repeats) {
       run.explored.overhead = attempt->seconds;
       test.search->Observe(files, &run.explored);
@@ -250,10 +253,11 @@ class NightRunner {
   }
 
   void Collect(std::list<Job>::iterator ended) {
-    const Job job = std::move(*ended);
+    Job job = std::move(*ended);
     jobs_.erase(ended);
     if (!job.result) return;
-    const NightRun& run = *job.result;
+    NightRun& run = *job.result;
+    if (HasBrokenBuild(night_, run)) run.causes = {"build"};
     const size_t place = job.queued.repeats.value_or(night_.runs.size());
     if (!job.queued.repeats) night_.runs.emplace_back();
     night_.runs[place] = run;
@@ -320,6 +324,7 @@ void ResumeNight(const Suite& suite, Night stored, Night* night) {
                      ". Choose another --output");
   }
   night->started = stored.started;
+  night->past = std::move(stored.past);
   night->runs = std::move(stored.runs);
   std::map<std::string, const Expectation*> expectations;
   for (size_t i = 0; i < suite.tests.size(); ++i)

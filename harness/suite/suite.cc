@@ -43,6 +43,8 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
   night.cleave = CleaveVersion();
   night.started = UtcText(std::chrono::system_clock::now());
   night.seed = seed;
+  night.dismissed = suite.dismissed;
+  night.skipped = suite.skipped;
   std::set<std::string> names;
   for (const SuiteTest& test : suite.tests) {
     std::string name = suite.redact(test.name);

@@ -34,6 +34,19 @@ struct Expectation {
   std::vector<KnownFailure> known;
   std::shared_ptr<const std::vector<KnownBug>> bugs = nullptr;  // of its target
   std::string arguments = {};                                   // of its test, for their signs
+  bool names_faults = false;                                    // its row has --nemesis
+  bool only_shows = false;  // the gallery shows an anomaly, and claims nothing else of that run
+
+  /// Whether a run must go on after an anomaly, because another one would fail it.
+  bool LooksBeyondAnomalies() const {
+    return !known.empty() || (!only_shows && (!never.empty() || !allow.empty()));
+  }
+};
+
+/// A step of a start script has failed.
+struct FailedBuild {
+  TestedBuild build;
+  std::string message;
 };
 
 struct SuiteTest {
@@ -57,6 +70,7 @@ struct SuiteTest {
   bool alone = false;       // it shares a store or machines, so its night has one job
   std::string fault = {};   // see NightTest
   bool agreed = false;      // the user has allowed all that its search may do to other machines
+  std::optional<FailedBuild> failed_build = {};
 };
 
 /// Takes passwords and tokens out of a text.
@@ -66,6 +80,8 @@ struct Suite {
   std::string name;
   std::vector<SuiteTest> tests;
   Redactor redact = [](const std::string& text) { return text; };
+  size_t skipped = 0;  // see Night, also for the next
+  std::vector<Dismissal> dismissed = {};
 };
 
 /// Reads a file in the format of docs/ci.md, and expands matrices and controls. It does not

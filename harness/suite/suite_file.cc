@@ -132,6 +132,17 @@ void ReadKnown(const Json& json, std::vector<SuiteTest>* tests) {
   }
 }
 
+std::vector<Dismissal> ReadDismissed(const Json& list) {
+  std::vector<Dismissal> entries;
+  if (list.is_null()) return entries;
+  for (const Json& entry : list.is_array() ? list : Json::array({list})) {
+    const JsonReader in(entry, "dismissed");
+    in.RequireKeys({"test", "finding", "reason"}, {"test", "finding", "reason"});
+    entries.push_back({in.Text("test"), in.Text("finding"), in.Text("reason")});
+  }
+  return entries;
+}
+
 std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
   const JsonReader in(row);
   in.RequireKeys({"name", "args", "matrix", "seeds", "timeout", "expect", "never", "at_least",
@@ -190,8 +201,9 @@ Suite ReadSuite(const fs::path& file) {
     const JsonReader in(json);
     if (json.contains("client") && !json.contains("tests"))
       in.Fail("this is a target file: run it with `cleave test`, or name it in a suite file");
-    in.RequireKeys({"tests", "version", "name", "seeds", "timeout", "at_least", "known"},
-                   {"tests"});
+    in.RequireKeys(
+        {"tests", "version", "name", "seeds", "timeout", "at_least", "known", "dismissed"},
+        {"tests"});
     Suite suite;
     suite.name = in.Text("name", file.stem());
     SuiteTest defaults;
@@ -199,6 +211,7 @@ Suite ReadSuite(const fs::path& file) {
     ReadDefaults(json, &defaults);
     ReadRows(json.at("tests"), defaults, &suite);
     ReadKnown(json, &suite.tests);
+    suite.dismissed = ReadDismissed(At(json, "dismissed"));
     return suite;
   } catch (const UsageError& error) {
     throw UsageError(file.string() + ": " + error.what());

@@ -106,6 +106,9 @@ Judgement JudgeHistoryOfRun(const RecordedRun& run, const Judges& judges) {
   if (guessed && judgement.results.size() == 1) {
     DoubtIfWronglyGuessed(run.history, judges.options, &judgement.results[0]);
   }
+  if (run.test && run.test->options.keep_going && !judgement.results.empty()) {
+    AddEarlierAnomalies(run.history, judges, &judgement.results[0]);
+  }
   if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
     PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
   }

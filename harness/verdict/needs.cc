@@ -7,6 +7,8 @@
 
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/checks.h"
+#include "harness/history/reading/history_editor.h"
 #include "harness/history/run_course.h"
 #include "harness/run/record/anomaly_context.h"
 #include "harness/verdict/cause_places.h"
@@ -109,6 +111,25 @@ NeedNames RequestsNeeded(const RequestsByScope& scopes, const Anomaly& anomaly) 
   return common.value_or(all);
 }
 
+/// Where each kind of fault first struck before `end`, the latest first.
+std::vector<Position> FirstStrikesBefore(const History& history, Position end) {
+  NeedNames kinds;
+  std::vector<Position> strikes;
+  for (const FaultSpan& span : history.course().faults) {
+    if (span.asked.position >= end || span.refused || span.effective == false) continue;
+    if (kinds.insert(span.fault).second) strikes.insert(strikes.begin(), span.asked.position);
+  }
+  return strikes;
+}
+
+/// A part of a history has no final reads, so it proves no loss and no divergence.
+bool HoldsWhateverFollows(const std::string& checker, const Anomaly& anomaly) {
+  using enum AnomalyInfo::Trait;
+  const AnomalyInfo info = AnomalyNamed(anomaly.name);
+  return CheckNamed(checker).Has(CheckInfo::kPerKey) ||
+         (info.Has(kStale | kPhenomenon | kForeignValue) && !info.Has(kLoss | kMayConverge));
+}
+
 }  // namespace
 
 void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckResult>* results) {
@@ -128,6 +149,27 @@ void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckRes
       AddContext(context, &anomaly.detail["needs"]);
     }
   }
+}
+
+void AddEarlierAnomalies(const History& history, const Judges& judges, CheckResult* result) {
+  const CheckerInfo* const checker = FindChecker(judges.checkers.front());
+  if (checker == nullptr || (judges.own && judges.own->HasOwnCheck())) return;
+  if (result->verdict != Verdict::kInvalid || result->anomalies.empty()) return;
+  const auto end_of = [&](const Anomaly& one) { return TimeOfAnomaly(history, one).second; };
+  const Position listed = end_of(*std::ranges::min_element(result->anomalies, {}, end_of));
+  std::optional<Anomaly> earliest;
+  for (const Position strike : FirstStrikesBefore(history, listed)) {
+    History part = history;
+    HistoryEditor(&part).CutAt(strike);
+    std::vector<Anomaly> found = RunChecker(*checker, part, judges.options).anomalies;
+    std::erase_if(found,
+                  [&](const auto& one) { return !HoldsWhateverFollows(checker->name, one); });
+    if (found.empty()) break;
+    earliest = *std::ranges::min_element(found, {}, end_of);
+  }
+  if (!earliest || end_of(*earliest) >= listed) return;
+  result->anomalies.insert(result->anomalies.begin(), std::move(*earliest));
+  result->anomaly_count = std::max<uint64_t>(result->anomaly_count, result->anomalies.size());
 }
 
 }  // namespace cleave

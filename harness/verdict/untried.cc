@@ -3,9 +3,12 @@
 
 #include <algorithm>
 
+#include "checkers/promise.h"
+#include "checkers/transactions/consistency_models.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
+#include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/faults/storm_steps.h"
 #include "harness/history/run_course.h"
@@ -14,7 +17,9 @@
 #include "harness/run/record/results.h"
 #include "harness/run/record/struck_faults.h"
 #include "harness/run/request/run_place.h"
+#include "nemesis/sequences/sequence_player.h"
 #include "nemesis/storm/storm.h"
+#include "targets/common/tuning/tuning.h"
 
 namespace cleave {
 namespace {
@@ -22,6 +27,22 @@ namespace {
 std::vector<MissingFault> MissingFaultsOfRun(const RecordedRun& run) {
   const Json test = TryParseJson(ContentOfFile(run.directory / "test.json"));
   return MissingFaultsFromJson(At(test, "missing_faults"));
+}
+
+std::set<std::string> RarePathsOfRun(const RecordedRun& run) {
+  std::set<std::string> paths;
+  if (run.target) {
+    for (const std::string& name : EnteredPaths(run.target->paths, run.directory))
+      paths.insert(name);
+  }
+  for (const FaultSpan& fault : run.history.course().faults) {
+    if (CountAt(At(fault.removed, "evidence"), "snapshots") > 0) paths.insert("snapshot");
+  }
+  // A sequence records only the absence of the snapshot for which it has waited.
+  const bool waits = run.test && !run.test->options.sequences.empty();
+  if (waits && run.history.course().Marks({kNoSnapshotEvent}).empty())
+    paths.insert("snapshot-in-sequence");
+  return paths;
 }
 
 }  // namespace
@@ -60,6 +81,12 @@ Omissions OmissionsOfRun(const RecordedRun& run, const TestRecord& test, Verdict
   for (const std::string& word : options.nemesis) {
     const std::string fault = RequestedFault(word).fault;
     if (!omissions.struck.contains(fault)) omissions.idle.insert(fault);
+  }
+  omissions.paths = RarePathsOfRun(run);
+  if (const ConsistencyModel* model = FindConsistencyModel(options.consistency)) {
+    omissions.implied = ImpliedModels({std::string(model->name)});
+    if (ForbidsStaleReads({std::string(model->name)}))
+      omissions.implied.insert({std::string(kEventual), std::string(kConvergent)});
   }
   const RunPhases& phases = run.history.course().phases;
   if (!phases.main || !phases.heal) return omissions;

@@ -33,7 +33,7 @@ ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
   setup.avoid = Alternatives(Join(test.search_options.avoid, ","), ',');
   setup.survives = Alternatives(Join(test.search_options.survives, ","), ',');
   setup.favour_new = test.search_options.favour_new;
-  setup.has_known_failures = !test.expectation.known.empty();
+  setup.has_known_failures = test.expectation.LooksBeyondAnomalies();
   // Other options may make another store of it.
   const uint64_t hash = Random::For(0, suite.redact(Join(test.written, " "))).Below(1'000'000'000);
   setup.memory = store / "explore" /

@@ -8,51 +8,14 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
+#include "harness/suite/history_folder.h"
 #include "harness/suite/night_directory.h"
 #include "harness/suite/pages/trend.h"
 #include "reports/html.h"
 
 namespace cleave {
-namespace {
 
 namespace fs = std::filesystem;
-
-void WarnOfNight(const std::string& error) {
-  static std::set<std::string> told;
-  if (told.insert(error).second)
-    std::cerr << "cleave: warning: leaving out a night: " << error << "\n";
-}
-
-/// The folders that a suite has begun to write.
-std::vector<std::string> NightsIn(const fs::path& history) {
-  std::vector<std::string> folders;
-  std::error_code none;
-  for (const auto& entry : fs::directory_iterator(history, none)) {
-    const auto has = [&](const char* name) { return exists(entry.path() / name, none); };
-    if (!entry.is_symlink(none) &&
-        (has("night.json") || has("night.json.new") || has("runs.jsonl")))
-      folders.push_back(entry.path());
-  }
-  return folders;
-}
-
-std::optional<Night> LastReadableNight(const fs::path& history, const std::string& suite) {
-  std::optional<Night> last;
-  for (const std::string& folder : NightsIn(history)) {
-    try {
-      Night night = ReadNight(folder);
-      // A night without runs has lost nothing, because the one before it has the same past.
-      if ((!suite.empty() && night.suite != suite) || night.shards > 1 || night.runs.empty())
-        continue;
-      if (!last || night.started > last->started) last = std::move(night);
-    } catch (const UsageError& error) {
-      WarnOfNight(error.what());
-    }
-  }
-  return last;
-}
-
-}  // namespace
 
 std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::string& suite) {
   if (!arguments.history.empty()) {
@@ -62,7 +25,7 @@ std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::st
           "--against");
     if (!arguments.shard.empty())
       throw UsageError("--history keeps whole nights, so give it to `cleave suite merge`");
-    return LastReadableNight(arguments.history, suite);
+    return std::nullopt;
   }
   if (arguments.against.empty()) return std::nullopt;
   try {

@@ -1,5 +1,4 @@
-// A folder with one night in each subfolder, as --history keeps it. An earlier night is only a
-// help, so a damaged one gives a warning, and never keeps tonight's tests from running.
+// What --against and --history do at the command line: see harness/suite/history_folder.h.
 #pragma once
 
 #include <filesystem>
@@ -11,8 +10,8 @@
 
 namespace cleave {
 
-/// The night of --against, or the last readable one of this suite in --history. Throws UsageError
-/// if the options contradict each other, or if --against names nothing.
+/// The night of --against. Throws UsageError if that names nothing, or if the options contradict
+/// each other.
 std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::string& suite);
 
 /// Returns the number of nights on the page. Throws UsageError if none can be read.

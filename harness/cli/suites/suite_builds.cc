@@ -49,17 +49,26 @@ void AddCommitsOf(const Checkout& checkout, const fs::path& project, const Teste
   }
 }
 
+std::optional<FailedBuild> FailureOfBuild(const Build& build) {
+  if (build.script == nullptr || !build.script->account().build_failed) return std::nullopt;
+  const Checkout& git = build.checkout;
+  return {{{"", git.commit, Redact(git.subject), git.edited}, build.script->account().error}};
+}
+
 }  // namespace
 
-SuiteBuilds::SuiteBuilds(const Suite& suite) {
-  std::set<std::string> taken;
-  for (const SuiteTest& test : suite.tests) {
+SuiteBuilds::SuiteBuilds(Suite* suite) {
+  std::map<std::string, std::optional<FailedBuild>> taken;
+  for (SuiteTest& test : suite->tests) {
     const TestOptions& given = test.request.options();
     const Json store = {given.target, given.target_flags, given.workload, given.connect};
-    if (!taken.insert(DumpJson(store)).second) continue;
+    const auto [failure, fresh] = taken.try_emplace(DumpJson(store));
+    test.failed_build = failure->second;
+    if (!fresh) continue;
     const Plan plan = PlanOfRequest(test.request);
     try {
-      builds_.emplace(plan.options.target, TakeBuild(plan));
+      const auto build = builds_.emplace(plan.options.target, TakeBuild(plan));
+      test.failed_build = failure->second = FailureOfBuild(*build->second);
     } catch (const std::runtime_error&) {
       if (RelayedInterrupt() != 0) throw;
     }
@@ -69,6 +78,8 @@ SuiteBuilds::SuiteBuilds(const Suite& suite) {
 CommitLog SuiteBuilds::LogCommits(const Night& night) const {
   TestedBuild tested;
   for (const NightRun& run : night.runs) tested.Add(run.first.build);
+  // A broken build has no files of its own.
+  for (const auto& [test, past] : night.past) tested.Add(past.latest.build);
   CommitLog log;
   std::set<std::pair<fs::path, fs::path>> asked;
   for (const auto& [target, build] : builds_) {
@@ -93,6 +104,8 @@ std::string SuiteBuilds::ChangeSinceRun(const Json& test) const {
 
 std::string SuiteBuilds::ChangeSince(const fs::path& directory, const Night& stored,
                                      const Night& planned) const {
+  if (std::ranges::any_of(stored.runs, [](const auto& run) { return run.first.build_failed; }))
+    return "the last build had failed";
   // A run may have finished without its line in the night, so this looks at the folders.
   std::set<std::string> compared;
   std::error_code none;

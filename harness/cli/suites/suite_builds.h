@@ -16,7 +16,8 @@ class SuiteBuilds {
  public:
   /// Takes each build, so a start script runs once, and outside the budget. A test whose build
   /// cannot be taken is left out here, because each of its runs reports that error itself.
-  explicit SuiteBuilds(const Suite& suite);
+  /// Sets SuiteTest::failed_build.
+  explicit SuiteBuilds(Suite* suite);
 
   /// Why the runs in `directory` say nothing about these builds; "" if they do.
   std::string ChangeSince(const std::filesystem::path& directory, const Night& stored,

@@ -122,6 +122,7 @@ void CheckSuiteRows(Suite* suite) {
       }
       test.expectation.bugs = of_target;
       test.expectation.arguments = Join(test.request.Words(), " ");
+      test.expectation.names_faults = test.request.Has(&TestOptions::nemesis);
       AddHiddenSettings(options, &settings);
       SetTimes(options, &test);
       if (test.request.Has(&TestOptions::nemesis) && options.nemesis.size() == 1 &&

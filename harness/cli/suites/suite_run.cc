@@ -7,6 +7,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
+#include "harness/base/user_json.h"
 #include "harness/cli/result/command_result.h"
 #include "harness/cli/suites/explore_rows.h"
 #include "harness/cli/suites/night_history.h"
@@ -15,6 +16,7 @@
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/controller/screen/fit_verdict.h"
+#include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/merge.h"
 #include "harness/suite/results/changes.h"
@@ -28,12 +30,65 @@ namespace {
 
 namespace fs = std::filesystem;
 
+fs::path FileOfSuite(const SuiteArguments& arguments) {
+  const fs::path shipped = TargetsFolder() / arguments.file;
+  return !fs::exists(arguments.file) && fs::exists(shipped) ? shipped : fs::path(arguments.file);
+}
+
+/// Also of a file with mistakes.
+std::string NameOfSuite(const SuiteArguments& arguments) {
+  std::string stem = fs::path(arguments.file).stem();
+  try {
+    const fs::path file = FileOfSuite(arguments);  // A pipe can be read only once.
+    return fs::is_regular_file(file) ? TextAt(ReadUserJson(file), "name", stem) : stem;
+  } catch (const std::exception&) {
+    return stem;
+  }
+}
+
+fs::path UsualFolderOfSuite(const std::string& name, const SuiteArguments& arguments) {
+  return fs::path(arguments.store) / "suites" /
+         (FolderName(name) +
+          (arguments.shard.empty() ? "" : "-shard-" + FolderName(arguments.shard)));
+}
+
+/// `entry` is made if the command has none yet, and if an old `latest` would stand for it.
+void RecordRefusal(const SuiteArguments& arguments, const std::string& why,
+                   std::optional<HistoryEntry>* entry) try {
+  if (arguments.list) return;
+  if (!*entry) {
+    const std::string name = NameOfSuite(arguments);
+    const fs::path usual = UsualFolderOfSuite(name, arguments);
+    const bool has_usual = arguments.output.empty() && IsNight(usual / "latest");
+    if (arguments.history.empty() && !has_usual) return;
+    entry->emplace(arguments.history.empty() ? usual : fs::path(arguments.history), name);
+  }
+  (*entry)->Refuse(Redact(why));
+  WriteTrendOfHistory(arguments);
+} catch (const std::exception& error) {
+  std::cerr << "cleave: warning: `latest` does not show this command: " << error.what() << "\n";
+}
+
+/// The command gets its entry of --history, or nullptr.
+int WithHistoryEntry(const SuiteArguments& arguments,
+                     const std::function<int(HistoryEntry*)>& command) {
+  std::optional<HistoryEntry> entry;
+  if (!arguments.history.empty() && !arguments.list) {
+    entry.emplace(arguments.history, NameOfSuite(arguments));
+    WriteTrendOfHistory(arguments);
+  }
+  try {
+    return command(entry ? &*entry : nullptr);
+  } catch (const std::exception& error) {
+    RecordRefusal(arguments, error.what(), &entry);
+    throw;
+  }
+}
+
 Suite ChosenSuite(const SuiteArguments& arguments) {
   if (arguments.file.empty())
     throw UsageError("the suite file is missing\n  see: cleave suite --help");
-  const fs::path shipped = TargetsFolder() / arguments.file;
-  Suite suite = ReadSuite(
-      !fs::exists(arguments.file) && fs::exists(shipped) ? shipped : fs::path(arguments.file));
+  Suite suite = ReadSuite(FileOfSuite(arguments));
   std::set<std::string> chosen;
   for (const std::string& pattern : arguments.only) {
     bool any = false;
@@ -45,7 +100,8 @@ Suite ChosenSuite(const SuiteArguments& arguments) {
     if (!any) throw UsageError("--only '" + pattern + "' names no test; --list shows them");
   }
   if (!chosen.empty())
-    std::erase_if(suite.tests, [&](const SuiteTest& test) { return !chosen.contains(test.name); });
+    suite.skipped = std::erase_if(
+        suite.tests, [&](const SuiteTest& test) { return !chosen.contains(test.name); });
   constexpr size_t kCheckedAtOnce = 10'000;  // takes about a second
   if (suite.tests.size() > kCheckedAtOnce && !arguments.quiet) {
     std::cerr << "cleave: checking " << CountOf(suite.tests.size(), "test") << "\n";
@@ -100,16 +156,19 @@ bool WaitsToBeResumed(const fs::path& directory, const Suite& suite, const Suite
 }
 
 fs::path DefaultNightDirectory(const Suite& suite, const SuiteBuilds& builds,
-                               const SuiteArguments& arguments) {
-  if (!arguments.history.empty()) return MakeDatedDirectory(arguments.history);
-  const fs::path parent =
-      fs::path(arguments.store) / "suites" /
-      (FolderName(suite.name) +
-       (arguments.shard.empty() ? "" : "-shard-" + FolderName(arguments.shard)));
+                               const SuiteArguments& arguments, HistoryEntry* entry) {
+  const auto waits = [&](const fs::path& night) {
+    return WaitsToBeResumed(night, suite, builds, arguments);
+  };
+  if (entry != nullptr) {
+    if (entry->Resume(waits)) WriteTrendOfHistory(arguments);
+    return entry->path();
+  }
+  const fs::path parent = UsualFolderOfSuite(suite.name, arguments);
   // Another job may point the link to its own night at any moment.
   std::error_code none;
   fs::path latest = fs::canonical(parent / "latest", none);
-  if (!none && WaitsToBeResumed(latest, suite, builds, arguments)) return latest;
+  if (!none && waits(latest)) return latest;
   return MakeDatedDirectory(parent);
 }
 
@@ -184,10 +243,26 @@ Json ResultOfNight(const Suite& suite, const NightDigest& digest, const fs::path
 }  // namespace
 
 int RunSuiteFile(const SuiteArguments& arguments) {
-  return RunSuite(ChosenSuite(arguments), arguments);
+  return WithHistoryEntry(arguments, [&arguments](HistoryEntry* entry) {
+    return RunSuite(ChosenSuite(arguments), arguments, entry);
+  });
 }
 
-int RunSuite(Suite suite, const SuiteArguments& arguments) {
+void RecordRefusedSuite(const std::vector<std::string>& words, const std::string& why) {
+  SuiteArguments arguments;
+  for (size_t i = 1; i < words.size(); ++i) {
+    if (words[i - 1] == "--history") arguments.history = words[i];
+    if (words[i].starts_with("--history="))
+      arguments.history = words[i].substr(words[i].find('=') + 1);
+    if (words[i] == "--list") return;
+  }
+  // The word may be a mistake too, so only a folder that has nights gets another one.
+  if (arguments.history.empty() || NightsIn(arguments.history).empty()) return;
+  std::optional<HistoryEntry> entry;
+  RecordRefusal(arguments, why, &entry);
+}
+
+int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry) {
   NightOptions options;
   options.jobs = arguments.jobs;
   options.add_jobs = arguments.add_jobs && std::ranges::none_of(suite.tests, &SuiteTest::alone);
@@ -197,18 +272,22 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   }
   if (!arguments.budget.empty())
     options.budget = static_cast<double>(ParseDuration(arguments.budget)) / 1e9;
-  const std::optional<Night> earlier = EarlierNight(arguments, suite.name);
-  if (earlier) options.earlier = &*earlier;
+  std::optional<Night> earlier = EarlierNight(arguments, suite.name);
   AddSearches(arguments, &suite);
   Night night = PlanShard(suite, arguments, NewNightSeed(!arguments.shard.empty()));
   if (arguments.list) return ListSuiteRuns(suite, night, arguments.jobs);
   Suite agreed = suite;  // The commands on the page ask again.
   RequireSuiteConsent(&agreed, arguments.yes);
-  const SuiteBuilds builds(suite);
+  const SuiteBuilds builds(&agreed);
   const NightDirectory directory(arguments.output.empty()
-                                     ? DefaultNightDirectory(suite, builds, arguments)
+                                     ? DefaultNightDirectory(suite, builds, arguments, entry)
                                      : fs::path(arguments.output));
-  if (IsNight(directory.path())) {
+  if (entry != nullptr) earlier = entry->earlier();
+  // The name of a suite from a pipe was not known in time.
+  if (entry != nullptr && suite.name != NameOfSuite(arguments))
+    earlier = LastReadableNight(arguments.history, suite.name);
+  if (earlier) options.earlier = &*earlier;
+  if (HasStarted(directory.path())) {
     const Night stored = ReadNight(directory.path());
     Night resumed = PlanShard(suite, arguments, stored.seed);
     ResumeNight(suite, stored, &resumed);
@@ -239,25 +318,26 @@ int RunSuite(Suite suite, const SuiteArguments& arguments) {
   console.Print("");
   PrintEndOfNight(digest, directory.path(), arguments);
   if (digest.not_run > 0 && !night.out_of_budget) {
-    console.Print("  to resume: the same command, with --output " + directory.path().string() +
-                  (arguments.history.empty() ? "\n" : " in place of --history\n"));
+    console.Print("  to resume: the same command" +
+                  (entry != nullptr ? "" : ", with --output " + directory.path().string()) + "\n");
   }
   if (JsonWasAsked()) PrintJsonResult(ResultOfNight(suite, digest, directory.path()));
   return SuiteConsole::Finish(digest.exit_code);
 }
 
 int MergeSuiteShards(const SuiteArguments& arguments) {
-  const std::optional<Night> stored = EarlierNight(arguments, "");
-  const Night* earlier = stored ? &*stored : nullptr;
-  const fs::path output = arguments.output.empty()
-                              ? MakeDatedDirectory(arguments.history.empty() ? "store/suites/merged"
-                                                                             : arguments.history)
-                              : fs::path(arguments.output);
-  const Night night =
-      MergeShards({arguments.shards.begin(), arguments.shards.end()}, output, earlier);
-  const NightDigest digest = DigestNight(night, earlier);
-  PrintEndOfNight(digest, output, arguments);
-  return digest.exit_code;
+  return WithHistoryEntry(arguments, [&arguments](const HistoryEntry* entry) {
+    std::optional<Night> stored = EarlierNight(arguments, "");
+    if (entry != nullptr) stored = entry->earlier();
+    const Night* earlier = stored ? &*stored : nullptr;
+    fs::path output = entry != nullptr ? entry->path() : fs::path(arguments.output);
+    if (output.empty()) output = MakeDatedDirectory("store/suites/merged");
+    const Night night =
+        MergeShards({arguments.shards.begin(), arguments.shards.end()}, output, earlier);
+    const NightDigest digest = DigestNight(night, earlier);
+    PrintEndOfNight(digest, output, arguments);
+    return digest.exit_code;
+  });
 }
 
 }  // namespace cleave

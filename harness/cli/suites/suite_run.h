@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/history_folder.h"
 #include "harness/suite/suite.h"
 
 namespace cleave {
@@ -19,8 +20,11 @@ struct SuiteArguments {
 };
 
 /// These return the exit code. The suite must have passed CheckSuiteRows.
-int RunSuite(Suite suite, const SuiteArguments& arguments);
+int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry = nullptr);
 int RunSuiteFile(const SuiteArguments& arguments);
 int MergeSuiteShards(const SuiteArguments& arguments);
+
+/// Records a command line that cannot be parsed in the folder of its --history, if it has one.
+void RecordRefusedSuite(const std::vector<std::string>& words, const std::string& why);
 
 }  // namespace cleave

@@ -61,8 +61,12 @@ Build BuildOfFile(const Plan& plan, bool dry) {
 }  // namespace
 
 void Build::Require() const {
-  if (script != nullptr && !script->account().error.empty())
-    throw ScriptFailure(script->account().error);
+  constexpr size_t kDigitsOfCommit = 8;
+  if (script == nullptr || script->account().error.empty()) return;
+  const ScriptAccount& account = script->account();
+  if (!account.build_failed || checkout.commit.empty()) throw ScriptFailure(account.error);
+  throw ScriptFailure("commit " + checkout.commit.substr(0, kDigitsOfCommit) +
+                      (checkout.edited ? " with edits: " : ": ") + account.error);
 }
 
 std::vector<std::string> Build::Warnings() const {

@@ -32,11 +32,15 @@ bool MayBeKept(const fs::path& file, const std::string& text) {
   return Redact(text) == text && text.find("PRIVATE KEY-----") == std::string::npos;
 }
 
+/// 1990, in seconds. ZIP, and so a jar or a wheel, has no dates before 1980.
+constexpr time_t kOldestStamp = 631'152'000;
+
 /// The time of access says when a run has last needed the copy. The time of modification follows
 /// from the content, or Python might take the other build's bytecode for that of this source.
 void StampKeptFile(const fs::path& copy, const std::string& hash) {
-  const std::array<timespec, 2> times = {timespec{0, UTIME_NOW},
-                                         timespec{std::stol(hash.substr(0, 7), nullptr, 16), 0}};
+  const std::array<timespec, 2> times = {
+      timespec{0, UTIME_NOW},
+      timespec{kOldestStamp + std::stol(hash.substr(0, 7), nullptr, 16), 0}};
   utimensat(AT_FDCWD, copy.c_str(), times.data(), 0);
 }
 
@@ -104,8 +108,12 @@ void KeepFilesOfRun(const fs::path& run, const CopyFinder& in_memory) {
 fs::path KeptFile(const std::string& hash) {
   const fs::path folder = FolderOfKeptFiles();
   const bool is_hash = hash.find_first_not_of("0123456789abcdef") == std::string::npos;
-  std::error_code none;
-  return !folder.empty() && is_hash && is_regular_file(folder / hash, none) ? folder / hash : "";
+  struct stat copy = {};
+  if (folder.empty() || !is_hash || stat((folder / hash).c_str(), &copy) != 0) return {};
+  if (!S_ISREG(copy.st_mode)) return {};
+  // An older release has made it.
+  if (copy.st_mtime < kOldestStamp) StampKeptFile(folder / hash, hash);
+  return folder / hash;
 }
 
 }  // namespace cleave

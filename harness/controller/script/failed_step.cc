@@ -135,6 +135,27 @@ FailedStep FindFailedStep(const SeenStart& seen, const fs::path& project,
   return StepJudge(seen, project, may_fail).Find();
 }
 
+std::string ProgramThatRejectedCode(const SeenStart& seen, const fs::path& project) {
+  if (!seen.past_ports.empty() || seen.lacked_command) return "";
+  std::string name;
+  bool printed = false;
+  for (int i = 0; i < std::ssize(seen.programs); ++i) {
+    const SeenProgram& program = seen.programs[i];
+    const int status = program.status.value_or(0);
+    if (status == 0 || !WIFEXITED(status)) continue;
+    if (WEXITSTATUS(status) == kCommandNotFound) return "";
+    printed = printed || program.printed;
+    std::set<fs::path> files = OldFilesOpenedBy(seen, i, project);
+    std::error_code none;
+    std::erase_if(files,
+                  [&](const fs::path& file) { return equivalent(file, program.file, none); });
+    if (files.empty()) continue;
+    if (!program.called.empty()) return "";
+    if (name.empty() || program.printed) name = fs::path(program.words[0]).filename();
+  }
+  return printed ? name : "";
+}
+
 std::set<fs::path> OldFilesOpenedBy(const SeenStart& seen, int program, const fs::path& project) {
   const SeenProgram& one = seen.programs[program];
   std::set<fs::path> files;

@@ -17,6 +17,10 @@ struct FailedStep {
 FailedStep FindFailedStep(const SeenStart& seen, const std::filesystem::path& project,
                           const std::vector<std::string>& may_fail);
 
+/// For a script after which no server has listened: the last program that has read files of the
+/// project, has complained and has failed. "" if there is none, or if the network may be the cause.
+std::string ProgramThatRejectedCode(const SeenStart& seen, const std::filesystem::path& project);
+
 /// The files of the project that this program has opened, and that the script has not written.
 std::set<std::filesystem::path> OldFilesOpenedBy(const SeenStart& seen, int program,
                                                  const std::filesystem::path& project);

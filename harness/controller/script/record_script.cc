@@ -187,8 +187,16 @@ void RecordScript(WatchedLines watched, const std::map<std::string, std::string>
     account.secrets.push_back(value);
   }
   account.error = WhyNotStarted(seen, watched);
+  if (const std::string program = ProgramThatRejectedCode(seen, fs::current_path());
+      !program.empty() && !account.error.empty()) {
+    constexpr size_t kShownOutputOfBuild = 1500;
+    account.build_failed = true;
+    account.error = "`" + program + "` failed in the start script, so no server listens. " +
+                    EndOfOutput(seen, kShownOutputOfBuild);
+  }
   const FailedStep failed = FindFailedStep(seen, fs::current_path(), watched.may_fail);
   if (account.error.empty() && failed.is_build) {
+    account.build_failed = true;
     account.error = "the start script went on after `" + failed.program +
                     "` had failed, so a run would test an old build. If that program builds " +
                     "nothing, list it in \"may_fail\" of \"script\". " +

@@ -16,7 +16,7 @@ auto FieldsOfProgram(auto& program) {
 
 auto FieldsOfAccount(auto& account) {
   return std::tie(account.hidden, account.secrets, account.temporary, account.error,
-                  account.warning, account.read, account.emptied);
+                  account.warning, account.read, account.emptied, account.build_failed);
 }
 
 Json ListOfFields(const auto& fields) {

@@ -33,6 +33,7 @@ struct ScriptAccount {
   /// The paths of programs that may lie elsewhere after the next build, by names that stay.
   std::map<std::string, std::string> temporary = {};
   std::string error = {}, warning = {};  // with an error, no run can begin
+  bool build_failed = false;             // the error comes from the project's own files
 };
 
 class ScriptRecord {

@@ -64,6 +64,23 @@ void HistoryEditor::Acknowledge(std::span<const uint32_t> writes) {
   }
 }
 
+void HistoryEditor::CutAt(Position end) {
+  size_t kept = 0;
+  for (; kept < h_.operations_.size() && h_.operations_[kept].call < end; ++kept) {
+    Operation& op = h_.operations_[kept];
+    if (op.ret < end) continue;
+    op.outcome = Outcome::kInfo;
+    op.ret = kNever;
+    op.output = kNoValue;
+    op.mismatch = op.has_observed = op.final = false;
+  }
+  const auto cut = [kept](auto&... rows) { (rows.resize(std::min(kept, rows.size())), ...); };
+  cut(h_.operations_, h_.times_, h_.nodes_, h_.errors_, h_.origins_);
+  std::erase_if(h_.faults_, [end](const FaultEvent& event) { return event.position >= end; });
+  h_.event_count_ = std::min(h_.event_count_, end);
+  h_.ForgetCourse();
+}
+
 void HistoryEditor::SetValues(std::span<const uint32_t> operations, std::span<const ValueId> inputs,
                               std::span<const ValueId> outputs) {
   for (size_t i = 0; i < operations.size(); ++i) {

@@ -39,6 +39,8 @@ class HistoryEditor {
   void OrderByTime();
   /// Moves each invocation up to the previous completion of its process.
   void InvokeEarly();
+  /// Keeps the events before `end`. Operations keep their indices, and the open ones become kInfo.
+  void CutAt(Position end);
 
  private:
   struct Moment {

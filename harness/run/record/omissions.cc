@@ -44,13 +44,16 @@ std::vector<MissingFault> MissingFaultsFromJson(const Json& json) {
 }
 
 Json ToJson(const Omissions& omissions) {
-  return {{"impossible", ToJson(omissions.impossible)},
-          {"idle", omissions.idle},
-          {"untried", omissions.untried},
-          {"struck", omissions.struck},
-          {"cut_short", omissions.cut_short},
-          {"seconds", omissions.seconds},
-          {"planned_seconds", omissions.planned}};
+  Json json = {{"impossible", ToJson(omissions.impossible)},
+               {"idle", omissions.idle},
+               {"untried", omissions.untried},
+               {"struck", omissions.struck},
+               {"cut_short", omissions.cut_short},
+               {"seconds", omissions.seconds},
+               {"planned_seconds", omissions.planned}};
+  if (!omissions.paths.empty()) json["rare_paths"] = omissions.paths;
+  if (!omissions.implied.empty()) json["implied_models"] = omissions.implied;
+  return json;
 }
 
 std::optional<Omissions> OmissionsFromJson(const Json& json) {
@@ -67,6 +70,8 @@ std::optional<Omissions> OmissionsFromJson(const Json& json) {
   read("idle", &omissions.idle);
   read("untried", &omissions.untried);
   read("struck", &omissions.struck);
+  read("rare_paths", &omissions.paths);
+  read("implied_models", &omissions.implied);
   omissions.cut_short = At(json, "cut_short") == true;
   omissions.seconds = seconds("seconds");
   omissions.planned = seconds("planned_seconds");

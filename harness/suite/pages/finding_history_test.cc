@@ -178,8 +178,8 @@ TEST(FindingHistory, TheTrendHasEachFindingWithItsStateAndNamesItInTheGrid) {
   for (const Night& night :
        Played({{'a', {"ppp"}}, {'c', {"ggg"}}, {'e', {"ppp"}}, {'f', {"pfp"}}}))
     trend.push_back(TrendOf(night, ""));
-  const std::string page =
-      std::regex_replace(TrendFindings(trend) + TrendGrid(trend), std::regex("(<[^>]*>)+"), "|");
+  const std::string page = std::regex_replace(
+      TrendFindings(FindingsOfTrend(trend)) + TrendGrid(trend), std::regex("(<[^>]*>)+"), "|");
   EXPECT_THAT(page, AllOf(HasSubstr("|lost|fixed|t0|First seen"),
                           HasSubstr("|Not seen in the first 3 runs since cccccccc..eeeeeeee")));
   EXPECT_THAT(page, HasSubstr("|stale-read|new|t0 1 of 3|"));

@@ -168,7 +168,9 @@ std::string FailingTests(const Night& night, const RunGroup& group,
     const NightRun& run = *test.runs.front();
     html += "<div class=\"failing\">";
     if (!IsSearch(night)) html += "<h4>" + Escape(test.test->name) + "</h4>";
-    if (group.finding.runs.empty() || !IsSearch(night)) {  // A search has them in its banner.
+    if (group.broken_build) {
+      html += "<pre>" + Escape(run.sentence) + "</pre>";
+    } else if (group.finding.runs.empty() || !IsSearch(night)) {  // A search's banner has them.
       html += "<p class=\"why\">" + WithCode(group.Sentence(run)) + " " +
               LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output") + "</p>";
     }
@@ -239,18 +241,21 @@ std::string NightPage(const NightDigest& digest) {
   };
   if (digest.tests.size() > 1) frame.body += kFilterOfTests;
   if (!digest.against.empty()) section("changes", "Changes", ChangeTable(digest));
-  std::map<RunStatus, std::string, std::greater<>> articles;
+  std::map<std::pair<RunStatus, bool>, std::pair<const char*, std::string>, std::greater<>> parts;
   for (size_t i = 0; i < digest.groups.size(); ++i) {
-    articles[digest.groups[i].status] += GroupArticle(*digest.night, digest.groups[i], i);
+    const RunGroup& group = digest.groups[i];
+    auto& [heading, html] = parts[{group.status, group.broken_build}];
+    heading = HeadingOfGroup(group);
+    html += GroupArticle(*digest.night, group, i);
   }
-  for (const auto& [status, html] : articles)
-    section(StatusName(status), StatusHeading(status), html);
+  for (const auto& [kind, part] : parts)
+    section(kind.second ? "build" : StatusName(kind.first), part.first, part.second);
   std::string coverage;
   for (const TestDigest& test : digest.tests) {
     if (test.test->explore.budget > 0) coverage += CoverageHtml(test);
   }
   if (!coverage.empty()) section("coverage", "Coverage", coverage);
-  if (coverage.empty() || digest.tests.size() > 1)
+  if ((coverage.empty() && !digest.tests.empty()) || digest.tests.size() > 1)
     section("tests", "All tests", AllTests(digest.tests));
   frame.footer = "Written by Cleave " + Escape(digest.night->cleave) +
                  " · the night's seed: <code>" + Escape(digest.night->seed) + "</code>";

@@ -159,7 +159,7 @@ TEST(Trend, CountsOnlyRunsWithAVerdictAndSortsTheNights) {
   TrendNight first = TrendOf(SampleNight({"e"}), "");
   first.started = "2025";
   const std::string page = TrendPage({last, first});
-  EXPECT_THAT(page, HasSubstr("last suite run 2 of 4 runs failed."));
+  EXPECT_THAT(page, HasSubstr("last suite run 1 of 4 runs failed, and 1 showed a known failure."));
   EXPECT_THAT(page, HasSubstr("t0: 2 of 4 runs failed, 50 % (15 % to 85 %)"));
   EXPECT_THAT(page, HasSubstr("href=\"last/runs/t0/1/report.html\""));
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 #include <span>
+#include <sstream>
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -44,7 +45,7 @@ std::string Markdown(const std::string& text) {
 }
 
 std::string GroupTitle(const RunGroup& group) {
-  return std::string(StatusHeading(group.status)) + ": " + group.cause + ", " +
+  return HeadingOfGroup(group) + (group.broken_build ? ": " : ": " + group.cause + ", ") +
          CountOf(group.runs, "run") + (group.ticket.empty() ? "" : ", " + group.ticket);
 }
 
@@ -186,6 +187,15 @@ std::string IdsText(const NightDigest& digest) {
 
 static std::string GroupText(const NightDigest& digest, const RunGroup& group) {
   std::string text = "\n" + OneLine(GroupTitle(group)) + "\n";
+  if (group.broken_build) {
+    std::set<std::string> told;
+    for (const TestDigest& test : group.tests) {
+      if (!told.insert(test.runs.front()->first.build.Name()).second) continue;
+      std::istringstream lines(test.runs.front()->sentence);
+      for (std::string line; std::getline(lines, line);) text += "  " + OneLine(line) + "\n";
+    }
+    return text;
+  }
   for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
     const NightRun& run = *test.runs.front();
     text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +

@@ -42,15 +42,13 @@ TrendPoint Quartiles(const TestDigest& test, double RunAttempt::*figure) {
 }
 
 /// `folder` is that of the night's page, and ends with a slash unless it is empty.
-TrendTest TrendOfTest(const TestDigest& test, TestResult result,
-                      const std::optional<std::string>& folder) {
+TrendTest TrendOfTest(const TestDigest& test, const std::optional<std::string>& folder) {
   const RunStatus worst = test.worst();
   const auto run = std::ranges::find_if(
       test.runs, [&](const NightRun* one) { return test.StatusOf(*one) == worst; });
   std::string link = folder ? *folder + "index.html" : "";
   if (folder && run != test.runs.end()) link = *folder + RelativeLink(EvidencePath((*run)->first));
-  return {.result = std::move(result),
-          .words = FailureWords(test),
+  return {.words = FailureWords(test),
           .link = link,
           .points = {FailureRate(test.failures(), test.decided()),
                      Quartiles(test, &RunAttempt::recovery), Quartiles(test, &RunAttempt::p50),
@@ -80,6 +78,18 @@ std::string RateWords(size_t failures, size_t decided) {
   return Grouped(failures) + " of " + CountOf(decided, "run") + " failed";
 }
 
+std::string TrendHeadline(const TrendNight& last, const std::vector<NightFinding>& findings) {
+  std::string text =
+      "In the last suite run " + RateWords(last.failures - last.accepted, last.decided) +
+      (last.accepted > 0 ? ", and " + Grouped(last.accepted) + " showed a known failure." : ".");
+  if (last.verdict == "unknown")
+    text = "The last suite run has no verdict." + (last.runs > 0 ? " " + last.headline : "");
+  const size_t open =
+      std::ranges::count_if(findings, [](const NightFinding& one) { return !one.news.closed(); });
+  if (open == 0) return text;
+  return text + " " + CountOf(open, "finding") + (open == 1 ? " is open." : " are open.");
+}
+
 std::string NightTable(const std::vector<TrendNight>& nights) {
   std::vector<Row> rows;
   for (auto night = nights.rbegin(); night != nights.rend(); ++night) {
@@ -90,20 +100,23 @@ std::string NightTable(const std::vector<TrendNight>& nights) {
                                         : "<a class=\"mark\" href=\"" + Escape(night->link) +
                                               "\">" + Escape(night->label) + "</a>",
                     VerdictBadge(night->verdict),
-                    Grouped(night->failures) + " of " + Grouped(night->decided),
+                    night->runs == 0 ? "no runs"
+                                     : Grouped(night->failures - night->accepted) + " of " +
+                                           Grouped(night->decided),
+                    night->accepted == 0 ? "" : Grouped(night->accepted),
                     night->runs == night->decided ? "" : Grouped(night->runs - night->decided),
                     Escape(Join(builds))});
   }
-  return TableOfKnown({"Night", "Verdict", "Failed", "No verdict", "Build"}, rows,
+  return TableOfKnown({"Night", "Verdict", "Failed", "Accepted", "No verdict", "Build"}, rows,
                       "The newest suite run comes first");
 }
 
 std::string TrendsByTest(const std::vector<TrendNight>& nights) {
   std::map<std::string, TestNight> sums;
   for (const TrendNight& night : nights) {
-    for (const auto& [name, test] : night.tests) {
-      sums[name].failures += test.result.night.failures;
-      sums[name].decided += test.result.night.decided;
+    for (const auto& [name, test] : night.results.tests) {
+      sums[name].failures += test.night.failures;
+      sums[name].decided += test.night.decided;
     }
   }
   std::vector<std::pair<std::string, TestNight>> tests(sums.begin(), sums.end());
@@ -141,17 +154,18 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
   TrendNight trend{night.suite, night.started, StartOf(night), link, digest.verdict()};
   trend.runs = night.runs.size();
   trend.builds = digest.Builds();
-  trend.commits = night.commits;
+  trend.results = digest.results;
+  trend.accepted = digest.Count(RunStatus::kKnown);
+  trend.headline = digest.headline;
   trend.gaps = digest.gaps.lines;
+  trend.gaps.insert(trend.gaps.begin(), night.problems.begin(), night.problems.end());
   trend.past = night.past;
-  std::map<std::string, TestResult> results = ResultsOfTests(digest);
   std::optional<std::string> folder;
   if (!link.empty()) folder = link.substr(0, link.rfind('/') + 1);
   for (const TestDigest& test : digest.tests) {
     trend.failures += test.failures();
     trend.decided += test.decided();
-    trend.tests[test.test->name] =
-        TrendOfTest(test, std::move(results.at(test.test->name)), folder);
+    trend.tests[test.test->name] = TrendOfTest(test, folder);
   }
   return trend;
 }
@@ -160,6 +174,7 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   std::stable_sort(nights.begin(), nights.end(),
                    [](const TrendNight& a, const TrendNight& b) { return a.started < b.started; });
   const TrendNight& last = nights.back();
+  const std::vector<NightFinding> findings = FindingsOfTrend(nights);
   Frame frame;
   frame.title = "Trend of " + last.suite;
   frame.navigation =
@@ -168,11 +183,9 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   for (const std::string& line : last.gaps) gaps += "<p class=\"why\">" + Escape(line) + "</p>";
   frame.body =
       "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
-      Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) +
-      "</p><h1>In the last suite run " + RateWords(last.failures, last.decided) +
-      (last.verdict == "valid" && last.failures > 0 ? ", and each failure is accepted" : "") +
-      ".</h1>" + gaps + "</div>" + TrendFindings(nights) + kFilterOfTests +
-      "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
+      Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) + "</p><h1>" +
+      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" + TrendFindings(findings) +
+      kFilterOfTests + "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
       "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
       "verdict. Times are medians over the runs of a suite run, with bars between the "

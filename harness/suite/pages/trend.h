@@ -16,7 +16,6 @@ namespace cleave {
 TrendPoint FailureRate(size_t failures, size_t runs);
 
 struct TrendTest {
-  TestResult result;
   std::string words;                 // "2 of 3 failed: stale-read"
   std::string link;                  // to the report of its worst run; "" if the night has no pages
   std::array<TrendPoint, 6> points;  // failure rate, recovery time, p50, p99, RTO, RPO
@@ -28,9 +27,11 @@ struct TrendNight {
   size_t runs = 0, failures = 0, decided = 0;
   std::vector<TestedBuild> builds = {};
   std::map<std::string, TrendTest> tests = {};
-  CommitLog commits = {};
+  NightResults results = {};
   std::vector<std::string> gaps = {};  // see NightGaps::lines
   PastOfTests past = {};
+  size_t accepted = 0;  // of `failures`
+  std::string headline = {};
 };
 
 /// `link` is the address of the night's page; "" if it has none.

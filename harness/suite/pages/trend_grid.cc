@@ -20,9 +20,9 @@ struct GridRow {
   bool fails_now = false;
 };
 
-std::string GridCell(const TrendTest& test, const TestedBuild& before) {
+std::string GridCell(const TrendTest& test, const TestResult& result, const TestedBuild& before) {
   constexpr size_t kMostBadges = 3;
-  const TestNight& night = test.result.night;
+  const TestNight& night = result.night;
   const std::vector<std::string> parts = ChangedParts(before, night.build);
   const std::string title = test.words + (parts.empty() ? "" : "\nChanged: " + Join(parts));
   const auto badge = [&](const std::string& style, const std::string& text) {
@@ -32,11 +32,11 @@ std::string GridCell(const TrendTest& test, const TestedBuild& before) {
   };
   std::vector<std::string> badges;
   for (const bool accepted : {false, true}) {
-    for (const auto& [stem, seen] : test.result.findings) {
+    for (const auto& [stem, seen] : result.findings) {
       if (seen.ticket.empty() == accepted || badges.size() == kMostBadges) continue;
-      badges.push_back(badge(
-          accepted ? "known" : "invalid",
-          "✕ " + Shorten(seen.name, 24) + " " + Grouped(seen.runs) + "/" + Grouped(night.decided)));
+      badges.push_back(badge(accepted ? "known" : "invalid",
+                             "✕ " + Shorten(seen.name, 24) + " " + Grouped(seen.runs) + "/" +
+                                 Grouped(std::max(seen.runs, night.decided))));
     }
   }
   if (badges.empty()) {
@@ -55,10 +55,13 @@ std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first
   for (auto& [name, row] : by_name) {
     TestedBuild before;
     for (const TrendNight& night : nights.subspan(first)) {
-      const auto found = night.tests.find(name);
-      row.cells += found == night.tests.end() ? "<td></td>" : GridCell(found->second, before);
-      if (found == night.tests.end() || found->second.result.night.decided == 0) continue;
-      const TestNight& result = found->second.result.night;
+      if (!night.tests.contains(name)) {
+        row.cells += "<td></td>";
+        continue;
+      }
+      row.cells += GridCell(night.tests.at(name), night.results.tests.at(name), before);
+      const TestNight& result = night.results.tests.at(name).night;
+      if (result.decided == 0) continue;
       before = result.build;
       row.failures += result.failures;
       row.decided += result.decided;
@@ -114,26 +117,35 @@ std::string RowHtml(const GridRow& row) {
 
 }  // namespace
 
-std::string TrendFindings(std::span<const TrendNight> nights) {
-  PastOfTests past = nights.front().past;
-  std::vector<NightFinding> latest, fixed;
+std::vector<NightFinding> FindingsOfTrend(std::span<const TrendNight> nights) {
+  PastOfTests past;
+  std::vector<NightFinding> open, closed;
   for (const TrendNight& night : nights) {
-    std::map<std::string, TestResult> results;
-    for (const auto& [name, test] : night.tests) results[name] = test.result;
-    for (const NightFinding& old : latest) {
-      if (old.news.state == FindingState::kFixed) fixed.insert(fixed.begin(), old);
+    // A night also remembers those that have been deleted since.
+    for (const auto& [test, stored] : night.past) {
+      TestPast& own = past.try_emplace(test, stored).first->second;
+      if (stored.latest.start > own.latest.start) own = stored;
+      own.findings.insert(stored.findings.begin(), stored.findings.end());
     }
-    latest = JoinNews(AddNight(results, night.commits, &past));
+    open.clear();
+    for (NightFinding& one : JoinNews(AddNight(night.results, &past)))
+      (one.news.closed() ? closed : open).push_back(std::move(one));
   }
-  latest.insert(latest.end(), fixed.begin(), fixed.end());
-  if (latest.empty()) return "";
+  open.insert(open.end(), closed.rbegin(), closed.rend());
+  return open;
+}
+
+std::string TrendFindings(const std::vector<NightFinding>& findings) {
+  if (findings.empty()) return "";
   std::vector<Row> rows;
-  for (const NightFinding& finding : latest) {
-    if (rows.size() < kMostTrendFindings) rows.push_back(RowOfTrendFinding(finding));
+  for (const NightFinding& finding : findings) {
+    if (rows.size() < kMostTrendFindings || !finding.news.closed())
+      rows.push_back(RowOfTrendFinding(finding));
   }
-  const std::string more = rows.size() == latest.size()
-                               ? ""
-                               : "; " + Grouped(latest.size() - rows.size()) + " more are left out";
+  const std::string more =
+      rows.size() == findings.size()
+          ? ""
+          : "; " + Grouped(findings.size() - rows.size()) + " closed ones are left out";
   return "<section id=\"findings\"><h2>Findings</h2>" +
          Table({"Finding", "State", "Tests", "History"}, rows, "After the last night" + more) +
          "</section>";

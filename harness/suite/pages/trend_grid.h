@@ -9,8 +9,10 @@
 namespace cleave {
 
 // `nights` are in their order.
+/// All that are open after the last night, and then the closed ones, the latest first.
+std::vector<NightFinding> FindingsOfTrend(std::span<const TrendNight> nights);
 /// A section with the latest state of each finding; "" if there was none.
-std::string TrendFindings(std::span<const TrendNight> nights);
+std::string TrendFindings(const std::vector<NightFinding>& findings);
 /// It has only the latest nights.
 std::string TrendGrid(std::span<const TrendNight> nights);
 

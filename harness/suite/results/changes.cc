@@ -6,9 +6,8 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/anomaly_context.h"
+#include "harness/run/record/calm_failure.h"
 
 namespace cleave {
 namespace {
@@ -22,42 +21,54 @@ bool IsClear(const TestDigest& test) {
 std::map<std::string, const SeenAnomaly*> FindingsOfRun(const TestDigest& test,
                                                         const NightRun& run) {
   std::map<std::string, const SeenAnomaly*> findings;
-  if (!test.Fails(run)) return findings;
+  if (test.StatusOf(run) < RunStatus::kVacuous) return findings;
   for (const bool accepted : {false, true}) {
     for (const SearchFinding& one : FindingsOfSearch({&run}, accepted)) {
       const SeenAnomaly& seen = *one.all[0].anomaly;
       findings.emplace(StemOfFinding(run, seen), &seen);
     }
   }
-  if (findings.empty()) findings.emplace(run.causes.at(0), nullptr);
+  if (findings.empty() && test.Fails(run)) findings.emplace(run.causes.at(0), nullptr);
   return findings;
 }
 
-void AddToResult(const TestDigest& test, const NightRun& run, TestResult* result) {
-  const std::optional<Omissions>& left_out = run.first.left_out;
-  WholeRun whole;
-  if (left_out) whole.faults = left_out->struck;
-  for (const SeenAnomaly& seen : run.first.anomalies) whole.shows.insert(seen.kind);
+SeenFinding FindingInRun(const TestDigest& test, const NightRun& run, const std::string& stem,
+                         const SeenAnomaly* anomaly) {
+  if (anomaly == nullptr) return {stem, 1, {}, run.ticket};
+  const SeenAnomaly& speaker = SpeakerOf(run, *anomaly);
+  RunReach needs = NeedsOfFailure(run.first, speaker, test.test->arguments);
+  // A search draws the load anew for each run.
+  for (const std::string& word : run.explored.words) {
+    if (word.starts_with("--") && word != "--workload") needs.Waive(word.substr(2));
+  }
+  return {speaker.kind, 1, std::move(needs), anomaly->ticket, speaker.count, speaker.count};
+}
+
+void AddToResult(const TestDigest& test, const NightRun& run, bool judged, TestResult* result) {
+  const RunAttempt& attempt = run.first;
+  WholeRun whole = {ReachOfRun(attempt, test.test->arguments)};
+  for (const SeenAnomaly& seen : attempt.anomalies) {
+    result->shown.insert(StemOfFinding(run, seen));
+    whole.shows.insert(seen.kind);
+    if (seen.needs.is_null() || NoFaultPreceded(seen.needs)) whole.shows_calmly.insert(seen.kind);
+  }
   for (const auto& [stem, anomaly] : FindingsOfRun(test, run)) {
     whole.shows.insert(stem);
-    SeenFinding own = {stem, 1, {}, run.ticket};
-    if (anomaly != nullptr) {
-      const SeenAnomaly& speaker = SpeakerOf(run, *anomaly);
-      own = {speaker.kind, 1, {}, anomaly->ticket};
-      for (const std::string& fault : NamesOrNone(ContextOf(speaker.needs).faults))
-        own.faults.insert(RequestedFault(fault).fault);
-    }
+    whole.shows_calmly.insert(stem);
+    const SeenFinding own = FindingInRun(test, run, stem, anomaly);
     const auto [place, fresh] = result->findings.try_emplace(stem, own);
     if (fresh) continue;
     SeenFinding& sum = place->second;
     ++sum.runs;
-    std::erase_if(sum.faults,
-                  [&own](const std::string& fault) { return !own.faults.contains(fault); });
+    sum.needs.KeepCommon(own.needs);
+    sum.fewest_in_run = std::min(sum.fewest_in_run, own.fewest_in_run);
+    sum.most_in_run = std::max(sum.most_in_run, own.most_in_run);
     if (own.ticket.empty()) sum.ticket.clear();
   }
-  const bool cut = test.Fails(run) && (!left_out || left_out->cut_short);
+  const bool unfinished = !attempt.left_out || attempt.left_out->cut_short ||
+                          !attempt.error.empty() || !attempt.other_verdict.empty();
   const bool decided = run.status != RunStatus::kError && run.status != RunStatus::kUndecided;
-  if (decided && !cut && (IsClear(test) || test.failures() > 0)) ++result->whole_runs[whole];
+  if (judged && decided && !(test.Fails(run) && unfinished)) ++result->whole_runs[whole];
 }
 
 /// A test's options, each with its values: "--rate 100".
@@ -124,47 +135,47 @@ std::string FailureWords(const TestDigest& test) {
          (causes.empty() ? "" : ": " + Join({causes.begin(), causes.end()}));
 }
 
-std::map<std::string, TestResult> ResultsOfTests(const NightDigest& digest) {
-  std::map<std::string, TestResult> results;
+static NightResults ResultsOfTests(const NightDigest& digest) {
+  const Night& night = *digest.night;
+  const bool partial = night.skipped > 0 || night.shards > 1 || night.tests.empty();
+  NightResults results = {{}, night.commits, night.dismissed, partial};
   for (const TestDigest& test : digest.tests) {
     const bool judged = test.failures() > 0 || IsClear(test);
-    TestResult& result = results[test.test->name];
+    TestResult& result = results.tests[test.test->name];
     result.night = {StartOf(*digest.night), test.Build(), test.failures(),
                     judged ? test.decided() : 0};
     result.arguments = test.test->arguments;
-    for (const NightRun* run : test.runs) AddToResult(test, *run, &result);
+    for (const NightRun* run : test.runs) AddToResult(test, *run, judged, &result);
   }
   return results;
 }
 
 PastOfTests PastAfter(const Night& night) {
-  const std::map<std::string, TestResult> results = ResultsOfTests(DigestNight(night));
   PastOfTests past = night.past;
-  AddNight(results, night.commits, &past);
+  AddNight(DigestNight(night).results, &past);
   return past;
 }
 
 void AddFindings(const Night* earlier, NightDigest* digest) {
-  std::map<std::string, TestResult> results = ResultsOfTests(*digest);
+  const NightResults& results = digest->results = ResultsOfTests(*digest);
   const PastOfTests before = earlier != nullptr ? PastAfter(*earlier) : PastOfTests();
   std::map<std::string, std::pair<TestDigest, TestDigest>> pairs;
   if (earlier != nullptr) {
     for (const TestDigest& test : DigestNight(*earlier).tests) {
       pairs[test.test->name].first = test;
-      results.try_emplace(test.test->name);
     }
   }
   PastOfTests past = before;
-  std::vector<FindingNews> all = AddNight(results, digest->night->commits, &past);
+  std::vector<FindingNews> all = AddNight(results, &past);
   digest->findings = JoinNews(all);
   if (earlier == nullptr) return;
   for (const TestDigest& test : digest->tests) pairs[test.test->name].second = test;
   std::ranges::stable_sort(all, {}, &FindingNews::state);
   for (const FindingNews& news : all) {
-    const auto& [old, now] = pairs.at(news.test);
+    const auto& [old, now] = pairs[news.test];
     const std::string builds = DifferenceOfBuilds(
         before.contains(news.test) ? before.at(news.test).latest.build : TestedBuild(),
-        results.at(news.test).night.build);
+        now.Build());
     digest->changes.push_back({StateName(news.state), news.test, FailureWords(old),
                                FailureWords(now), DifferencesOf(old, now, builds),
                                WithReplaced(news.history, '\n', ' '), news.name});

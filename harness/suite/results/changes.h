@@ -1,7 +1,6 @@
 // Compares a night with the nights before it.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -11,13 +10,11 @@ namespace cleave {
 
 /// "2 of 3 failed: stale-read".
 std::string FailureWords(const TestDigest& test);
-/// The results of all tests of the digest, which needs only its night and its tests.
-std::map<std::string, TestResult> ResultsOfTests(const NightDigest& digest);
 
 /// What the next night knows of each test: the past of this night, and its own results.
 PastOfTests PastAfter(const Night& night);
 
-/// Sets the digest's `findings`, and with an earlier night its `changes`.
+/// Sets the digest's `results` and `findings`, and with an earlier night its `changes`.
 void AddFindings(const Night* earlier, NightDigest* digest);
 
 /// A run of tonight that shows the finding; the anomaly is nullptr if the run has none.

@@ -84,7 +84,7 @@ RunGroup GroupOfFinding(const TestDigest& test, const SearchFinding& finding) {
   return group;
 }
 
-std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
+std::vector<RunGroup> GroupRuns(const Night& night, const std::vector<TestDigest>& tests) {
   std::map<std::tuple<RunStatus, std::string, std::string>, size_t> places;
   std::vector<RunGroup> groups;
   for (const TestDigest& test : tests) {
@@ -104,13 +104,16 @@ std::vector<RunGroup> GroupRuns(const std::vector<TestDigest>& tests) {
       std::string cause = run->causes.at(0);
       if (!found.empty()) cause += " " + StemOfFinding(*run, *found[0].sightings[0].anomaly);
       if (run->ticket.starts_with(std::string("--known ") + kIdMark)) cause.clear();
+      const bool broken = HasBrokenBuild(night, *run);
+      if (broken) cause = "build";
       const auto [place, fresh] = places.try_emplace({status, cause, run->ticket}, groups.size());
-      if (fresh) groups.push_back({status, run->causes[0], run->ticket, {}, 0});
+      if (fresh) groups.push_back({status, broken ? cause : run->causes[0], run->ticket, {}, 0});
       RunGroup& group = groups[place->second];
       if (fresh || group.tests.back().test != test.test) {
         group.tests.push_back({test.test, {}, {}, test.too_rare, false, test.faults_of_ids});
       }
       group.tests.back().runs.push_back(run);
+      group.broken_build = broken;
       ++group.runs;
       group.severity = std::min(group.severity, SeverityOf(run->causes[0]));
     }
@@ -136,7 +139,14 @@ std::string NightHeadline(const NightDigest& digest) {
     if (count > 0)
       parts.push_back((parts.empty() ? CountOf(count, "run") : Grouped(count)) + phrase);
   };
-  for (const auto& [status, phrase] : kPhrases) add(digest.Count(status), phrase);
+  if (digest.night->tests.empty()) return "The suite has not started.";
+  for (const auto& [status, phrase] : kPhrases) {
+    size_t broken = 0;
+    for (const RunGroup& group : digest.groups)
+      broken += group.status == status && group.broken_build ? group.runs : 0;
+    add(broken, " could not start with this build");
+    add(digest.Count(status) - broken, phrase);
+  }
   const bool whole = digest.night->problems.empty();
   add(digest.not_run,
       whole && digest.night->out_of_budget ? " did not fit into the budget" : " did not finish");
@@ -164,8 +174,9 @@ RunStatus TestDigest::StatusOf(const NightRun& run) const {
   if (!RefusedChoiceOf(run).empty()) {
     return decided() > 0 ? RunStatus::kVacuous : RunStatus::kError;
   }
-  if (searched && run.status == RunStatus::kUndecided && run.first.verdict == "vacuous")
-    return RunStatus::kVacuous;
+  const bool vacuous =
+      run.first.verdict == "vacuous" || (run.first.other_verdict == "vacuous" && !run.alone);
+  if (searched && run.status == RunStatus::kUndecided && vacuous) return RunStatus::kVacuous;
   return run.status == RunStatus::kMissed && too_rare ? RunStatus::kFailed : run.status;
 }
 
@@ -299,7 +310,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
   NightDigest digest;
   digest.night = &night;
   digest.tests = DigestTests(night);
-  digest.groups = GroupRuns(digest.tests);
+  digest.groups = GroupRuns(night, digest.tests);
   for (const TestDigest& test : digest.tests) {
     for (const NightRun* run : test.runs) ++digest.counts[test.StatusOf(*run)];
     digest.faultless |= MissedAllFaults(test);
@@ -337,11 +348,20 @@ std::string NotShrunkWords(const RunGroup& group) {
          " shrink this finding. In the search's folder, run: " + CommandLine(words);
 }
 
-const char* StatusHeading(RunStatus status) {
+bool HasBrokenBuild(const Night& night, const NightRun& run) {
+  if (run.status != RunStatus::kError) return false;
+  const auto past = night.past.find(run.test);
+  return run.first.build_failed ||
+         (run.first.never_started && past != night.past.end() &&
+          !ChangedParts(past->second.latest.build, run.first.build).empty());
+}
+
+const char* HeadingOfGroup(const RunGroup& group) {
+  if (group.broken_build) return "Broken builds";
   constexpr std::array kHeadings = {
       "Passed",    "Not in this version",       "Missed",  "Vacuous", "Known failures",
       "Undecided", "Errors of the environment", "Failures"};
-  return kHeadings.at(static_cast<size_t>(status));
+  return kHeadings.at(static_cast<size_t>(group.status));
 }
 
 std::string StartOf(const Night& night) {

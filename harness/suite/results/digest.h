@@ -40,6 +40,7 @@ struct RunGroup {
   size_t runs = 0;
   SearchFinding finding = {};
   Severity severity = Severity::kCrash;
+  bool broken_build = false;  // see HasBrokenBuild
 
   /// What one of its runs shows of it: one anomaly for each of the findings whose ids it prints.
   std::vector<Sighting> Shown(const NightRun& run) const;
@@ -61,7 +62,7 @@ struct RunGroup {
 
 /// A finding that a test has shown tonight, or that was still open after the earlier night.
 struct TestChange {
-  std::string change;  // "new", "fixed", "still failing", "not seen" or "not judged"
+  std::string change;  // see StateName
   std::string test;
   std::string before, now;  // "2 of 3 failed: stale-read"
   std::string differences;  // "arguments: --rate 100 → --rate 200"; "": it is the same test
@@ -85,6 +86,7 @@ struct NightDigest {
   std::string against;  // when the earlier night started; "" without one
   std::vector<TestChange> changes;
   std::vector<NightFinding> findings;
+  NightResults results;
 
   size_t Count(RunStatus status) const;
   std::vector<TestedBuild> Builds() const;
@@ -107,8 +109,11 @@ std::string KnownText(const Night& night, const NightTest& test,
 /// Says that a finding of a search was not shrunk, and how to do that; "" for other groups.
 std::string NotShrunkWords(const RunGroup& group);
 
-/// The heading of all groups with this status: "Known failures".
-const char* StatusHeading(RunStatus status);
+/// The heading of all such groups: "Known failures".
+const char* HeadingOfGroup(const RunGroup& group);
+/// Whether the start script could not build the store, or the store has not started since its files
+/// changed.
+bool HasBrokenBuild(const Night& night, const NightRun& run);
 /// "2026-11-20 20:56 UTC".
 std::string StartOf(const Night& night);
 

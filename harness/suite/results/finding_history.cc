@@ -4,84 +4,36 @@
 #include <algorithm>
 #include <array>
 #include <tuple>
+#include <utility>
 
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "harness/suite/results/finding_words.h"
 
 namespace cleave {
 namespace {
 
-constexpr double kMostLuckOfNights = 0.1 + 1e-9;
-constexpr size_t kRunsToForgetFailure = 100;
+/// Tonight's runs that lack a finding.
+struct CleanRuns {
+  size_t able = 0, unable = 0;  // to show it
+};
 
-/// A run that stopped early, lacked the finding's faults, or shows it as the consequence of another
-/// finding says nothing about it.
-size_t RunsWithout(const std::string& stem, const FindingPast& finding, const TestResult& result) {
-  size_t runs = 0;
+/// A run that shows it as the consequence of another finding says nothing about it.
+CleanRuns RunsWithout(const std::string& stem, const FindingPast& finding,
+                      const TestResult& result) {
+  CleanRuns runs;
   for (const auto& [run, count] : result.whole_runs) {
-    const bool had_faults = !run.faults || std::ranges::includes(*run.faults, finding.faults);
-    if (had_faults && !run.shows.contains(stem) && !run.shows.contains(finding.name)) runs += count;
+    const auto& shows = finding.needs.Has(RunCondition::kFault) ? run.shows : run.shows_calmly;
+    if (shows.contains(stem) || shows.contains(finding.name)) continue;
+    (WhatRunLacks(finding.needs, run.reach).empty() ? runs.able : runs.unable) += count;
   }
   return runs;
 }
 
-std::string RateOfFinding(const FindingPast& finding) {
-  return Grouped(finding.seen.failures) + " of " + CountOf(finding.seen.decided, "run");
-}
-
-std::string OriginWords(const FindingPast& finding) {
-  const BuildRange& range = finding.began;
-  const std::string on = "First seen on " + finding.seen.start;
-  const std::string earlier = finding.earlier.empty() ? "" : " " + finding.earlier;
-  if (finding.runs_before == 0) {
-    const std::string build = finding.seen.build.Title();
-    return on + (build.empty() ? "" : ", with build " + build) + "." + earlier;
-  }
-  std::string text = on + (range.Words().empty() ? "" : ", in " + range.Words()) + ", after " +
-                     CountOf(finding.runs_before, "run") + " without it." + earlier;
-  if (range.from.empty() || range.to.empty()) return text;
-  text += " " + range.ChangeWords();
-  const bool rare = finding.seen.failures < finding.seen.decided &&
-                    ChanceOfSplit(finding.seen.failures, finding.seen.decided,
-                                  finding.runs_before) > kMostLuckOfNights;
-  if (rare) return text + " It does not show in every run, so it may be older.";
-  return text + (range.Changed() ? "" : " So it may be older.");
-}
-
-std::string FlakyWords(const FindingPast& finding) {
-  return finding.flaky ? " It is flaky: one build has both passed and failed." : "";
-}
-
-/// Of a finding that has not shown tonight.
-std::string AbsenceWords(const FindingPast& finding, FindingState state, const TestResult& result) {
-  const std::string rate = RateOfFinding(finding), range = finding.ended.Words();
-  std::string text;
-  if (state == FindingState::kNotJudged) {
-    const auto shows_it = [&](const auto& run) { return run.first.shows.contains(finding.name); };
-    text = std::ranges::any_of(result.whole_runs, shows_it)
-               ? "Tonight it showed only beside another finding, which may have caused it."
-               : "No run of tonight went to its end with the faults that precede it.";
-    text += " It had shown in " + rate + ".";
-  } else if (finding.runs_after > 0) {
-    const std::string runs = CountOf(finding.runs_after, "run") +
-                             (range.empty() ? " since the build changed" : " since " + range);
-    const bool alone = ChanceOfSplit(finding.seen.failures, finding.seen.decided,
-                                     finding.runs_after) <= kMostLuckOfNights;
-    // A trend repeats this sentence on later nights, when there have been more runs.
-    text =
-        state == FindingState::kFixed
-            ? "Not seen in the first " + runs + ", against " + rate + " before." +
-                  (alone ? "" : " The store's other tests have stopped showing it too.")
-            : "Not seen in " + runs + ", which is too few to tell: it had shown in " + rate + ".";
-    // A rare failure may have ended with any later commit.
-    if (finding.seen.failures == finding.seen.decided) text += " " + finding.ended.ChangeWords();
-  } else if (finding.last_build.parts.empty() || result.night.build.parts.empty()) {
-    text = "The builds are not known, so this may be luck: it has shown in " + rate + ".";
-  } else {
-    text =
-        "No tested file has changed, so it is probably still there: it has shown in " + rate + ".";
-  }
-  return text + FlakyWords(finding);
+/// Tonight's build may have the bug, so the clean runs before it prove nothing.
+void EndAbsence(FindingPast* finding) {
+  finding->seen.decided += std::exchange(finding->runs_after, 0);
+  finding->ended = {};
 }
 
 class TestHistory {
@@ -89,35 +41,48 @@ class TestHistory {
   TestHistory(const TestResult& result, const CommitLog& log, TestPast* past)
       : result_(result), now_(result.night), log_(log), past_(*past) {}
 
-  FindingState AddSighting(const std::string& stem, const SeenFinding& seen) const {
-    const bool open = past_.findings.contains(stem) && !past_.findings.at(stem).fixed;
-    FindingPast& finding = past_.findings[stem];
+  /// Sets the state. The history gets a line if the finding has become much more frequent.
+  void AddSighting(const SeenFinding& seen, FindingNews* news) const {
+    const bool open = past_.findings.contains(news->stem) && past_.findings.at(news->stem).open();
+    FindingPast& finding = past_.findings[news->stem];
     // A test that was green by its ticket is new as soon as the ticket no longer covers it.
     const bool turned_red = open && finding.accepted && seen.ticket.empty();
+    news->state = open && !turned_red ? FindingState::kStillFailing : FindingState::kNew;
     const bool passed_before = !open || finding.runs_after > 0;
     if (!open) finding = FirstSighting(seen, finding);
     if (passed_before && (open || finding.runs_before > 0) && RepeatsTest(past_.whole.build))
       finding.flaky = true;
-    std::erase_if(finding.faults, [&](const auto& fault) { return !seen.faults.contains(fault); });
+    LoosenNeeds(seen.needs, &finding);
+    const CleanRuns clean = RunsWithout(news->stem, finding, result_);
+    if (open && !seen.ticket.empty()) news->history = JumpWords(finding, seen, clean.able);
+    news->more_frequent = !news->history.empty();
+    ++finding.nights;
     finding.seen.failures += seen.runs;
-    finding.seen.decided += seen.runs + RunsWithout(stem, finding, result_) + finding.runs_after;
-    finding.runs_after = 0;
-    finding.ended = {};
-    finding.last_build = now_.build;
+    finding.seen.decided += seen.runs + clean.able;
+    finding.passed_over += clean.unable;
+    finding.most_in_run = std::max(finding.most_in_run, seen.most_in_run);
     finding.accepted = !seen.ticket.empty();
-    return open && !turned_red ? FindingState::kStillFailing : FindingState::kNew;
+    finding.last_build = now_.build;
+    EndAbsence(&finding);
   }
 
   FindingState AddAbsence(const std::string& stem, FindingPast* finding) const {
-    const size_t runs = RunsWithout(stem, *finding, result_);
-    if (runs == 0) return FindingState::kNotJudged;
+    if (result_.shown.contains(stem)) {
+      finding->last_build = now_.build;
+      EndAbsence(finding);
+      return FindingState::kNotJudged;
+    }
+    const CleanRuns clean = RunsWithout(stem, *finding, result_);
+    finding->passed_over += clean.unable;
+    if (clean.able == 0) return FindingState::kNotJudged;
     const BuildRange range = RangeBetween(finding->last_build, now_.build, log_);
     if (range.Changed() || finding->fixed) {
       if (finding->runs_after == 0) finding->ended = range;
-      finding->runs_after += runs;
+      finding->runs_after += clean.able;
     } else {
-      finding->seen.decided += runs;
+      finding->seen.decided += clean.able;
       finding->flaky = finding->flaky || RepeatsTest(finding->last_build);
+      EndAbsence(finding);  // The project may have gone back to the old build.
     }
     return FindingState::kNotSeen;
   }
@@ -128,12 +93,17 @@ class TestHistory {
     past_.arguments = result_.arguments;
     past_.failed_since = {};
     if (result_.whole_runs.empty()) return;
-    past_.whole = {now_.start, now_.build, 0, past_.whole.decided};
+    if (RangeBetween(past_.whole.build, now_.build, log_).Changed()) past_.runs_of_build = {};
     past_.whole_faults.clear();
     for (const auto& [run, count] : result_.whole_runs) {
-      past_.whole.decided += count;
-      if (run.faults) past_.whole_faults.insert(run.faults->begin(), run.faults->end());
+      past_.all_runs.Add(run.reach, count);
+      past_.runs_of_build.Add(run.reach, count);
+      past_.last_run.options = run.reach.options;
+      for (const RunCondition& one : run.reach.conditions) {
+        if (one.kind == RunCondition::kFault) past_.whole_faults.insert(one.name);
+      }
     }
+    past_.whole = {now_.start, now_.build, 0, past_.all_runs.runs};
   }
 
  private:
@@ -141,26 +111,66 @@ class TestHistory {
     return IsSameBuild(build, now_.build) && past_.arguments == result_.arguments;
   }
 
-  /// `old` is empty, unless such a finding was fixed before.
+  /// Counting too many old runs only delays a fix.
+  static void LoosenNeeds(const RunReach& needs, FindingPast* finding) {
+    const RunReach old = finding->needs;
+    finding->needs.KeepCommon(needs);
+    if (finding->needs.conditions == old.conditions && finding->needs.options == old.options)
+      return;
+    finding->seen.decided += std::exchange(finding->passed_over, 0);
+    finding->runs_older += std::exchange(finding->older_passed_over, 0);
+  }
+
+  std::string JumpWords(const FindingPast& finding, const SeenFinding& seen, size_t clean) const {
+    constexpr uint64_t kManyTimes = 10;
+    const BuildRange range = RangeBetween(past_.latest.build, now_.build, log_);
+    std::string figures;
+    if (RateHasJumped(finding, seen.runs, seen.runs + clean)) {
+      figures = Grouped(seen.runs) + " of " + CountOf(seen.runs + clean, "run") + ", against " +
+                Grouped(finding.seen.failures) + " of " +
+                Grouped(OldRunsOf(finding) + finding.runs_after);
+    } else if (finding.most_in_run > 0 && seen.fewest_in_run >= kManyTimes * finding.most_in_run) {
+      figures = "at least " + Grouped(seen.fewest_in_run) +
+                " anomalies in a run, against at most " + Grouped(finding.most_in_run);
+    }
+    if (figures.empty() || !range.Changed()) return "";
+    return "\nIt has become much more frequent: " + figures +
+           " before. So its ticket may hide another bug. " + range.ChangeWords();
+  }
+
+  /// `old` is empty, unless such a finding was closed before.
   FindingPast FirstSighting(const SeenFinding& seen, const FindingPast& old) const {
-    FindingPast finding = {.name = seen.name, .faults = seen.faults};
+    FindingPast finding = {.name = seen.name, .needs = seen.needs, .dismissals = old.dismissals};
     finding.seen = {now_.start, now_.build};
-    const TestNight& before = past_.failed_since;
-    const bool had_faults =
-        past_.whole_faults.empty() || std::ranges::includes(past_.whole_faults, seen.faults);
-    if (!before.start.empty()) {
+    if (const TestNight& before = past_.failed_since; !before.start.empty()) {
       finding.earlier =
           "The test had already failed on " + before.start +
           (before.build.Name().empty() ? "" : ", with build " + before.build.Title()) +
           ", perhaps in another way.";
-    } else if (!had_faults) {
-      finding.earlier = "The night before it lacked the faults that precede it.";
-    } else {
-      finding.runs_before = old.fixed ? old.runs_after : past_.whole.decided;
-      finding.began = RangeBetween(past_.whole.build, now_.build, log_);
-      if (old.fixed) finding.earlier = "It had also shown on " + old.seen.start + ".";
+      return finding;
     }
+    CountEarlierRuns(old.open() ? past_.all_runs.runs : old.runs_after, &finding);
+    if (!old.open()) finding.earlier = "It had also shown on " + old.seen.start + ".";
     return finding;
+  }
+
+  void CountEarlierRuns(size_t clean, FindingPast* finding) const {
+    finding->runs_older = std::min(clean, past_.all_runs.With(finding->needs));
+    finding->older_passed_over = clean - finding->runs_older;
+    const size_t last = std::min(clean, past_.runs_of_build.With(finding->needs));
+    const bool was_easier = past_.arguments != result_.arguments &&
+                            !WhatOptionsLack(finding->needs, past_.last_run).empty();
+    if (last == 0 || was_easier) {
+      if (clean > 0)
+        finding->earlier = "The runs before it were an easier test, so it may be older.";
+      return;
+    }
+    finding->runs_before = finding->runs_older;
+    finding->runs_just_before = last;
+    finding->began = RangeBetween(past_.whole.build, now_.build, log_);
+    if (finding->began.Changed()) return;
+    finding->seen.decided = last;
+    finding->runs_older -= last;
   }
 
   const TestResult& result_;
@@ -172,92 +182,125 @@ class TestHistory {
 /// Gives tests of one target and one build the same number.
 class StoreNumbers {
  public:
-  size_t Of(const TestResult& result) {
-    const auto target = [](const TestResult& one) {
-      return one.arguments.substr(0, one.arguments.find(' '));
-    };
-    const auto same = std::ranges::find_if(stores_, [&](const TestResult* other) {
-      return target(*other) == target(result) &&
-             ChangedParts(other->night.build, result.night.build).empty();
+  size_t Of(const std::string& arguments, const TestedBuild& build) {
+    const std::string target = arguments.substr(0, arguments.find(' '));
+    const auto same = std::ranges::find_if(stores_, [&](const auto& other) {
+      return other.first == target && ChangedParts(other.second, build).empty();
     });
     if (same != stores_.end()) return same - stores_.begin();
-    stores_.push_back(&result);
+    stores_.emplace_back(target, build);
     return stores_.size() - 1;
   }
 
  private:
-  std::vector<const TestResult*> stores_;
+  std::vector<std::pair<std::string, TestedBuild>> stores_;
 };
 
-/// All tests of a store weigh in, because each is an independent trial of the same fix.
+/// The tests of a store weigh in together if the finding needs the same faults in them. Otherwise
+/// it may be two bugs.
 void DecideFixes(PastOfTests* past, std::vector<FindingNews>* all) {
-  std::map<std::pair<size_t, std::string>, double> luck;
+  struct Evidence {
+    double luck = 1;
+    size_t nights = 0;
+    bool shown = false;
+  };
+  std::map<std::tuple<size_t, std::string, std::set<RunCondition>>, Evidence> evidence;
+  const auto evidence_of = [&](const FindingNews& news, const FindingPast& finding) -> Evidence& {
+    std::set<RunCondition> faults = finding.needs.conditions;
+    std::erase_if(faults, [](const RunCondition& one) { return one.kind != RunCondition::kFault; });
+    return evidence[{news.store, news.stem, faults}];
+  };
   std::set<std::pair<size_t, std::string>> shown;
   for (const FindingNews& news : *all) {
-    const FindingPast& finding = past->at(news.test).findings.at(news.stem);
-    luck.try_emplace({news.store, news.stem}, 1).first->second *=
-        ChanceOfSplit(finding.seen.failures, finding.seen.decided, finding.runs_after);
     if (news.runs > 0) shown.emplace(news.store, news.stem);
+    const FindingPast& finding = past->at(news.test).findings.at(news.stem);
+    Evidence& sum = evidence_of(news, finding);
+    sum.shown |= news.runs > 0;
+    if (news.state != FindingState::kNotSeen) continue;
+    sum.luck *= LuckOfAbsence(finding);
+    sum.nights = std::max(sum.nights, finding.nights);
   }
   for (FindingNews& news : *all) {
+    if (news.state != FindingState::kNotSeen) continue;
     FindingPast& finding = past->at(news.test).findings.at(news.stem);
-    if (news.state != FindingState::kNotSeen || finding.runs_after == 0) continue;
-    const std::pair key(news.store, news.stem);
-    finding.fixed = !shown.contains(key) && luck.at(key) <= kMostLuckOfNights;
+    const Evidence& sum = evidence_of(news, finding);
+    if (sum.shown) {
+      ++finding.nights;
+      finding.last_build = past->at(news.test).latest.build;
+      EndAbsence(&finding);
+    }
+    news.shown_elsewhere = shown.contains({news.store, news.stem});
+    finding.fixed =
+        !news.shown_elsewhere && finding.runs_after > 0 && sum.luck <= MostLuckAfter(sum.nights);
     if (finding.fixed) news.state = FindingState::kFixed;
+  }
+}
+
+/// A new test takes the past of one that has left the suite, if their arguments are the same.
+void FollowRenamedTests(const NightResults& night, PastOfTests* past) {
+  std::multimap<std::string, std::string> gone;  // by their arguments
+  for (const auto& [name, own] : *past) {
+    if (!night.partial && !night.tests.contains(name)) gone.emplace(own.arguments, name);
+  }
+  for (const auto& [name, result] : night.tests) {
+    const auto old = gone.lower_bound(result.arguments);
+    if (past->contains(name) || old == gone.end() || old->first != result.arguments) continue;
+    past->emplace(name, std::move(past->extract(old->second).mapped()));
+    gone.erase(old);
+  }
+}
+
+void ApplyDismissals(const NightResults& night, FindingPast* finding, FindingNews* news) {
+  for (const Dismissal& entry : night.dismissed) {
+    const bool names_it = entry.finding == news->stem || entry.finding == news->name;
+    if (entry.test != news->test || !names_it || news->runs > 0 || news->closed()) continue;
+    if (!finding->dismissals.insert(entry.reason).second) continue;
+    finding->dismissed = true;
+    news->state = FindingState::kDismissed;
+    news->history = "\nThe suite dismisses it: " + entry.reason;
   }
 }
 
 }  // namespace
 
 const char* StateName(FindingState state) {
-  constexpr std::array kNames = {"new", "fixed", "still failing", "not seen", "not judged"};
+  constexpr std::array kNames = {"new",      "fixed",      "still failing",
+                                 "not seen", "not judged", "dismissed"};
   return kNames.at(static_cast<size_t>(state));
 }
 
-double ChanceOfSplit(size_t failures, size_t first_runs, size_t other_runs) {
-  double chance = 1;
-  for (size_t i = 0; i < std::min(failures, first_runs); ++i) {
-    chance *=
-        static_cast<double>(first_runs - i) / static_cast<double>(first_runs + other_runs - i);
-  }
-  return chance;
-}
-
-std::vector<FindingNews> AddNight(const std::map<std::string, TestResult>& results,
-                                  const CommitLog& log, PastOfTests* past) {
+std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past) {
+  FollowRenamedTests(night, past);
+  for (const auto& [test, result] : night.tests) past->try_emplace(test);
   std::vector<FindingNews> all;
   StoreNumbers stores;
-  for (const auto& [test, result] : results) {
-    TestPast& own = (*past)[test];
-    const TestHistory history(result, log, &own);
+  const TestResult absent;
+  for (auto& [test, own] : *past) {
+    const bool ran = night.tests.contains(test);
+    const TestResult& result = ran ? night.tests.at(test) : absent;
+    const size_t store = ran ? stores.Of(result.arguments, result.night.build)
+                             : stores.Of(own.arguments, own.latest.build);
+    const TestHistory history(result, night.commits, &own);
     for (auto& [stem, finding] : own.findings) {
       if (result.findings.contains(stem)) continue;
       const FindingState state = history.AddAbsence(stem, &finding);
-      if (!finding.fixed)
-        all.push_back({test, stem, finding.name, state, "", "", stores.Of(result)});
+      if (finding.open()) all.push_back({test, stem, finding.name, state, "", "", store});
     }
     for (const auto& [stem, seen] : result.findings) {
-      all.push_back({test, stem, seen.name, history.AddSighting(stem, seen), "", "",
-                     stores.Of(result), seen.runs, result.night.decided, seen.ticket});
+      all.push_back({test, stem, seen.name, FindingState::kNew, "", "", store, seen.runs,
+                     std::max(seen.runs, result.night.decided), seen.ticket});
+      history.AddSighting(seen, &all.back());
     }
     history.EndNight();
   }
   DecideFixes(past, &all);
   for (FindingNews& news : all) {
-    std::map<std::string, FindingPast>& findings = past->at(news.test).findings;
-    const FindingPast& finding = findings.at(news.stem);
+    FindingPast& finding = past->at(news.test).findings.at(news.stem);
+    ApplyDismissals(night, &finding, &news);
+    const TestResult* result =
+        night.tests.contains(news.test) ? &night.tests.at(news.test) : nullptr;
     news.since = finding.seen.start;
-    news.history = OriginWords(finding);
-    if (news.runs == 0) {
-      news.history += "\n" + AbsenceWords(finding, news.state, results.at(news.test));
-    } else if (finding.seen.failures > news.runs || finding.flaky) {
-      news.history +=
-          " It has shown in " + RateOfFinding(finding) + " so far." + FlakyWords(finding);
-    }
-    const size_t runs = finding.seen.decided + finding.runs_after;
-    if (news.runs == 0 && runs > kRunsToForgetFailure * finding.seen.failures && !finding.fixed)
-      findings.erase(news.stem);
+    news.history.insert(0, HistoryOfFinding(news, finding, result, night.partial));
   }
   return all;
 }
@@ -269,29 +312,27 @@ std::string NightFinding::Title(bool compared) const {
   std::vector<std::string> states;
   if (compared) states.emplace_back(StateName(news.state));
   if (!news.ticket.empty()) states.push_back("accepted by " + news.ticket);
+  if (news.more_frequent) states.emplace_back("much more frequent");
   return news.name + (states.empty() ? "" : ": " + Join(states)) + " (" + Join(named) + ")";
 }
 
 std::vector<NightFinding> JoinNews(std::vector<FindingNews> news) {
   // A finding that one test had shown before is not new because another one shows it too.
   std::ranges::stable_sort(news, {}, [](const FindingNews& one) {
-    return std::tuple(one.runs == 0, !one.ticket.empty(),
+    return std::tuple(one.runs == 0, !one.ticket.empty(), !one.more_frequent,
                       one.runs == 0 ? one.state : FindingState(), one.since);
   });
-  std::map<std::tuple<size_t, std::string, std::string>, size_t> places;
+  // Tests in which it has not shown are joined only by their state, so no fix hides an open one.
+  std::map<std::tuple<size_t, std::string, std::string, FindingState>, size_t> places;
   std::vector<NightFinding> findings;
   for (const FindingNews& one : news) {
-    const auto shown = places.lower_bound({one.store, one.stem, ""});
-    const bool joins = one.runs == 0 && shown != places.end() &&
-                       std::get<0>(shown->first) == one.store &&
-                       std::get<1>(shown->first) == one.stem;
+    const bool fails_elsewhere = places.contains({one.store, one.stem, "", FindingState::kNew});
+    if (one.state == FindingState::kNotSeen && fails_elsewhere) continue;
+    const FindingState state = one.runs > 0 ? FindingState::kNew : one.state;
     const size_t place =
-        joins
-            ? shown->second
-            : places.try_emplace({one.store, one.stem, one.ticket}, findings.size()).first->second;
+        places.try_emplace({one.store, one.stem, one.ticket, state}, findings.size()).first->second;
     if (place == findings.size()) findings.push_back({one});
     NightFinding& finding = findings[place];
-    if (one.runs == 0 && finding.news.runs > 0) continue;
     if (finding.tests.size() == 1) finding.news.history.insert(0, "In " + finding.news.test + ": ");
     finding.tests.push_back(
         one.test + (one.runs == 0 ? "" : " " + Grouped(one.runs) + " of " + Grouped(one.decided)));

@@ -3,26 +3,27 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "harness/suite/results/test_past.h"
+#include "harness/suite/results/finding_odds.h"
 
 namespace cleave {
 
 struct SeenFinding {
   std::string name = {};
   size_t runs = 0;
-  std::set<std::string> faults = {};  // that came before it in all of them
-  std::string ticket = {};            // "" unless all of it is accepted
+  RunReach needs = {};
+  std::string ticket = {};                      // "" unless all of it is accepted
+  uint64_t fewest_in_run = 0, most_in_run = 0;  // see SeenAnomaly::count
 };
 
-/// A run that went to its end.
+/// A run whose checks have all come to a verdict.
 struct WholeRun {
+  RunReach reach = {};
   std::set<std::string> shows = {};  // the stems of its findings, and the kinds of its anomalies
-  std::optional<std::set<std::string>> faults = {};  // that took effect; not set: not recorded
+  std::set<std::string> shows_calmly = {};  // the stems, and the kinds that no fault preceded
   auto operator<=>(const WholeRun&) const = default;
 };
 
@@ -32,11 +33,12 @@ struct TestResult {
   std::string arguments = {};
   std::map<std::string, SeenFinding> findings = {};  // by their stems
   std::map<WholeRun, size_t> whole_runs = {};        // each with its number
+  std::set<std::string> shown = {};  // the stems of all anomalies, also of the expected ones
 };
 
 /// In the order in which a reader wants them.
-enum class FindingState : uint8_t { kNew, kFixed, kStillFailing, kNotSeen, kNotJudged };
-/// "new", "fixed", "still failing", "not seen" or "not judged".
+enum class FindingState : uint8_t { kNew, kFixed, kStillFailing, kNotSeen, kNotJudged, kDismissed };
+/// "new", "fixed", "still failing", "not seen", "not judged" or "dismissed".
 const char* StateName(FindingState state);
 
 /// What a night has shown of one finding of one test.
@@ -48,13 +50,24 @@ struct FindingNews {
   size_t store = 0;              // tests of one target and one build have the same number
   size_t runs = 0, decided = 0;  // tonight
   std::string ticket = {};
+  bool more_frequent = false;    // than on the build before
+  bool shown_elsewhere = false;  // by another test of its store
+
+  bool closed() const { return state == FindingState::kFixed || state == FindingState::kDismissed; }
 };
 
 using PastOfTests = std::map<std::string, TestPast>;
 
-/// Nights come in their order. Returns the findings that showed, and those that were still open.
-std::vector<FindingNews> AddNight(const std::map<std::string, TestResult>& results,
-                                  const CommitLog& log, PastOfTests* past);
+/// All that the history needs of one night.
+struct NightResults {
+  std::map<std::string, TestResult> tests = {};
+  CommitLog commits = {};
+  std::vector<Dismissal> dismissed = {};
+  bool partial = false;  // the suite has further tests
+};
+
+/// Nights come in their order. Returns the findings that showed, and all that were still open.
+std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past);
 
 /// One finding in all tests of its store. The news of the test that knows most speaks for it.
 struct NightFinding {
@@ -67,8 +80,5 @@ struct NightFinding {
 
 /// Those that make the night red come first.
 std::vector<NightFinding> JoinNews(std::vector<FindingNews> news);
-
-/// The chance that all failures fall on the first runs if nothing differs: Fisher's exact test.
-double ChanceOfSplit(size_t failures, size_t first_runs, size_t other_runs);
 
 }  // namespace cleave

@@ -9,6 +9,7 @@
 #include "harness/history/verdict.h"
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/record/anomaly_context.h"
+#include "harness/run/record/calm_failure.h"
 
 namespace cleave {
 namespace {
@@ -75,6 +76,23 @@ bool ShowsMissingWrite(const SeenAnomaly& seen) {
   return AnomalyNamed(WithFormerName(seen).kind).Has(AnomalyInfo::kLoss);
 }
 
+/// What the store does without any fault is no consequence of what it does after one.
+bool ComesTooEarlyFor(const SeenAnomaly& seen, const SeenAnomaly& cause) {
+  return NoFaultPreceded(seen.needs) && !NamesOrNone(ContextOf(cause.needs).faults).empty();
+}
+
+/// Those of the faults that had struck by then. A fault without its shape stands for every shape.
+IdWords FaultsThatPrecede(const SeenAnomaly& seen, IdWords faults) {
+  const AnomalyContext::Names before = ContextOf(seen.needs).faults;
+  std::erase_if(faults, [&before](const std::string& fault) {
+    const auto is_it = [&](const auto& one) {
+      return one == fault || one.starts_with(fault + ":");
+    };
+    return before && std::ranges::none_of(*before, is_it);
+  });
+  return faults;
+}
+
 /// Whether `seen` is what one must expect of a store that shows `cause`.
 bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   using enum AnomalyInfo::Trait;
@@ -83,7 +101,7 @@ bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   // has traced the anomaly to its cause.
   const std::string follows = ContextOf(seen.needs).follows;
   if (!follows.empty()) return cause.kind == follows;
-  if (RankOfFamily(cause) == std::size(kFamilyIds)) return false;
+  if (RankOfFamily(cause) == std::size(kFamilyIds) || ComesTooEarlyFor(seen, cause)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
   const AnomalyInfo kind = AnomalyNamed(seen.kind);
   // One loss takes writes that were seen, and others that were not.
@@ -128,6 +146,7 @@ struct FindingName {
       stem = AsId(cycle ? std::string(AnomalyNamed(speaker.name).shape)
                         : speaker.kind + " " + LogTemplate(speaker.log_line));
       faults = common.value_or(NamesOrNone(context.near));
+      if (seen.needs != speaker.needs) faults = FaultsThatPrecede(seen, faults);
       requests = ShrunkRequests(run, speaker);
       const IdWords got = NamesOrNone(context.requests);
       if (requests.empty() && got.size() <= kMostRequestsInId) requests = got;
@@ -230,7 +249,9 @@ std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
     return AsId(speaker.kind + " " + LogTemplate(speaker.log_line));
   }
   // A lost write also makes reads stale, and transactions inconsistent.
-  for (const SeenAnomaly& other : run.first.anomalies) rank = std::min(rank, RankOfFamily(other));
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    if (!ComesTooEarlyFor(seen, other)) rank = std::min(rank, RankOfFamily(other));
+  }
   return kFamilyIds[rank];
 }
 
@@ -278,7 +299,7 @@ bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnoma
   for (const std::string& fault : IdWords(faults))
     faults.push_back(fault.substr(0, fault.find(':')));
   SkipNames(kByRequests, NamesOrNone(ContextOf(name.speaker.needs).requests), &rest);
-  SkipNames(kAfterFaults, faults, &rest);
+  SkipNames(kAfterFaults, FaultsThatPrecede(seen, faults), &rest);
   return rest.empty();
 }
 

@@ -51,6 +51,22 @@ void AttemptMembers(auto& attempt, const auto& visit) {
   visit("recovery_ms", attempt.recovery);
 }
 
+/// Older releases lack these, so they are written only if they are set.
+void LaterAttemptMembers(auto& attempt, const auto& visit) {
+  visit("promise", attempt.promise);
+  visit("other_verdict", attempt.other_verdict);
+  visit("other_reason", attempt.other_reason);
+  visit("interrupted", attempt.interrupted);
+  visit("never_started", attempt.never_started);
+  visit("build_failed", attempt.build_failed);
+}
+
+void DismissalMembers(auto& entry, const auto& visit) {
+  visit("test", entry.test);
+  visit("finding", entry.finding);
+  visit("reason", entry.reason);
+}
+
 void RunMembers(auto& run, const auto& visit) {
   visit("test", run.test);
   visit("seed", run.seed);
@@ -112,7 +128,12 @@ void NightMembers(auto& night, const auto& visit) {
 void AddAttempt(const RunAttempt& attempt, Json& json) {
   AttemptMembers(attempt, Into(json));
   json["ok"] = attempt.ok;
-  if (!attempt.build.parts.empty()) json["build"] = ToJson(attempt.build);
+  LaterAttemptMembers(attempt, [&json]<class Value>(const char* name, const Value& value) {
+    if (value != Value()) json[name] = value;
+  });
+  if (!attempt.reach.conditions.empty()) json["reach"] = ToJson(attempt.reach);
+  if (!attempt.build.parts.empty() || !attempt.build.commit.empty())
+    json["build"] = ToJson(attempt.build);
   if (attempt.rto >= 0) json["rto_ms"] = attempt.rto;
   if (attempt.rpo >= 0) json["rpo_writes"] = attempt.rpo;
   if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
@@ -128,6 +149,8 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
     if (!seen.bug.id.empty()) BugMembers(seen.bug, Into(anomalies.back()["bug"]));
     if (!seen.bug.by_design.empty()) anomalies.back()["bug"]["by_design"] = seen.bug.by_design;
     if (!seen.needs.is_null()) anomalies.back()["needs"] = seen.needs;
+    if (!seen.check.empty()) anomalies.back()["check"] = seen.check;
+    if (seen.count > 0) anomalies.back()["count"] = seen.count;
     if (seen.number > 0) anomalies.back()["number"] = seen.number;
     if (!seen.features.empty()) anomalies.back()["needed-features"] = seen.features;
   }
@@ -136,6 +159,10 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
 RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
   AttemptMembers(attempt, OutOf(json));
+  LaterAttemptMembers(attempt, [&json](const char* name, auto& value) {
+    if (json.contains(name)) json.at(name).get_to(value);
+  });
+  attempt.reach = RunReachFromJson(At(json, "reach"));
   if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
   if (json.contains("build")) attempt.build = TestedBuildFromJson(json.at("build"));
   attempt.rto = json.value("rto_ms", -1.0);
@@ -150,6 +177,8 @@ RunAttempt AttemptFromJson(const Json& json) {
     attempt.anomalies.back().log_line = seen.value("log_line", "");
     attempt.anomalies.back().needs = seen.value("needs", Json());
     attempt.anomalies.back().number = seen.value("number", size_t{0});
+    attempt.anomalies.back().check = TextAt(seen, "check");
+    attempt.anomalies.back().count = CountAt(seen, "count");
     attempt.anomalies.back().ticket = seen.value("ticket", "");
     if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
     attempt.anomalies.back().bug.by_design = TextAt(At(seen, "bug"), "by_design");
@@ -211,6 +240,14 @@ Json ToJson(const Night& night) {
     if (!test.explore.shrinks) tests.back()["explore"]["shrinks"] = false;
     if (night.past.contains(test.name)) tests.back()["past"] = ToJson(night.past.at(test.name));
   }
+  std::set<std::string_view> tonight;
+  for (const NightTest& test : night.tests) tonight.insert(test.name);
+  for (const auto& [name, past] : night.past) {
+    if (!tonight.contains(name)) json["past_of_other_tests"][name] = ToJson(past);
+  }
+  if (night.skipped > 0) json["skipped"] = night.skipped;
+  for (const Dismissal& entry : night.dismissed)
+    DismissalMembers(entry, Into(json["dismissed"].emplace_back()));
   if (!night.commits.empty()) json["commits"] = ToJson(night.commits);
   return json;
 }
@@ -238,6 +275,11 @@ Night NightFromJson(const Json& json) {
     throw std::runtime_error("there is no such shard");
   }
   night.commits = CommitLogFromJson(At(json, "commits"));
+  for (const auto& one : At(json, "past_of_other_tests").items())
+    night.past[one.key()] = TestPastFromJson(one.value());
+  if (json.contains("skipped")) json.at("skipped").get_to(night.skipped);
+  for (const Json& entry : ListAt(json, "dismissed"))
+    DismissalMembers(night.dismissed.emplace_back(), OutOf(entry));
   for (const Json& test : json.at("tests")) {
     TestMembers(night.tests.emplace_back(), OutOf(test));
     if (test.contains("past"))

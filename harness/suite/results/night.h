@@ -35,6 +35,8 @@ struct SeenAnomaly {
   Json needs = nullptr;          // see judge/needs.h; null for the runs of older releases
   size_t number = 0;  // among the anomalies of results.json, from 1; 0: the night did not store it
   std::vector<std::string> broken = {};  // the levels that its check has refuted; not stored either
+  std::string check = {};                // that has found it
+  uint64_t count = 0;                    // of all anomalies of that check; 0: unknown
 };
 
 /// The "needed-features" of an anomaly in a night, or of its detail in results.json. Files of
@@ -62,6 +64,12 @@ struct RunAttempt {
   std::string missing = {};        // as in test.json
   Json effort = nullptr;           // as in results.json
   std::optional<Omissions> left_out = {};
+  std::string promise = {};
+  RunReach reach = {};  // only what no other member says: see ReachOfRun
+  /// Of an invalid run: "unknown" or "vacuous" if one of its other checks says so, and why.
+  std::string other_verdict = {}, other_reason = {};
+  bool interrupted = false;
+  bool never_started = false, build_failed = false;  // the store; a step of its start script
 };
 
 /// What a run means for the night, from best to worst.
@@ -144,6 +152,8 @@ struct Night {
   std::vector<std::string> problems;  // of the night as a whole, such as a missing shard
   std::map<std::string, TestPast> past = {};  // of each test, from the night of --against
   CommitLog commits = {};
+  size_t skipped = 0;  // how many tests --only has left out
+  std::vector<Dismissal> dismissed = {};
 };
 
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.

@@ -165,6 +165,26 @@ std::vector<std::string> UnusedEntries(const NightDigest& digest) {
   return {entries.begin(), entries.end()};
 }
 
+/// One line for each build that could not start, with the commits since the last verdict.
+std::set<std::string> BrokenBuildLines(const Night& night) {
+  std::map<std::string, std::string> by_build;
+  for (const NightRun& run : night.runs) {
+    const TestedBuild& build = run.first.build;
+    if (!HasBrokenBuild(night, run) || build.Name().empty()) continue;
+    std::string line = (build.commit.empty() ? "Build " : "Commit ") + build.Title() +
+                       (run.first.build_failed ? " does not build or start." : " does not start.");
+    if (const auto past = night.past.find(run.test); past != night.past.end()) {
+      const BuildRange range = RangeBetween(past->second.latest.build, build, night.commits);
+      if (range.Changed())
+        line += " It last worked with " + range.from + ". " + range.ChangeWords();
+    }
+    by_build.emplace(build.Name(), line);
+  }
+  std::set<std::string> lines;
+  for (const auto& [name, line] : by_build) lines.insert(line);
+  return lines;
+}
+
 }  // namespace
 
 bool NightGaps::LacksRequired() const {
@@ -176,6 +196,11 @@ NightGaps GapsOfNight(const NightDigest& digest) {
   GapCollector collector;
   for (const TestDigest& test : digest.tests) collector.Add(test);
   NightGaps gaps = collector.Finish(digest.tests.size() > 1);
+  const Night& night = *digest.night;
+  for (const std::string& line : BrokenBuildLines(night))
+    gaps.lines.insert(gaps.lines.begin(), line);
+  if (night.skipped > 0 && !night.past.empty())
+    gaps.lines.push_back("Not run: " + CountOf(night.skipped, "test") + ", because of --only.");
   std::vector<std::string> entries = gaps.unused_entries = UnusedEntries(digest);
   if (entries.empty()) return gaps;
   if (entries.size() > kMostEntries) {

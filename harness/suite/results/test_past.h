@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/suite/results/build_range.h"
+#include "harness/suite/results/reach.h"
 
 namespace cleave {
 
@@ -17,10 +18,26 @@ struct TestNight {
   size_t failures = 0, decided = 0;
 };
 
-/// A run counts as one without the finding only if it could have shown it: see RunsWithout.
+/// Counts runs by each of their conditions, so that its size does not grow with their number.
+struct ReachTally {
+  size_t runs = 0;
+  size_t unknown = 0;  // those of them that an older release has counted
+  std::map<RunCondition, size_t> by_condition = {};
+
+  void Add(const RunReach& reach, size_t count);
+  /// At most so many had all of these conditions.
+  size_t With(const RunReach& needs) const;
+};
+
+/// An entry of a suite's "dismissed".
+struct Dismissal {
+  std::string test, finding, reason;
+};
+
+/// A run counts as one without the finding only if it could have shown it: see reach.h.
 struct FindingPast {
-  std::string name = {};              // "lost write"
-  std::set<std::string> faults = {};  // that came before it in every run
+  std::string name = {};  // "lost write"
+  RunReach needs = {};
   bool accepted = false;              // when it was last seen
 
   /// The night of its first sighting, with all runs since then on builds that have shown it.
@@ -34,6 +51,17 @@ struct FindingPast {
   size_t runs_after = 0;  // without it, on builds that differ from `last_build`
   BuildRange ended = {};  // to the first of those
   bool fixed = false;
+  bool dismissed = false;
+  std::set<std::string> dismissals = {};  // their reasons; each closes the finding only once
+
+  size_t nights = 0;             // that have shown it
+  size_t runs_older = 0;         // those of `runs_before` that `seen` does not count
+  size_t runs_just_before = 0;   // those of them on the last build
+  size_t passed_over = 0;        // runs that lacked its needs; they count if the needs become fewer
+  size_t older_passed_over = 0;  // the same for `runs_older`
+  uint64_t most_in_run = 0;      // see SeenAnomaly::count
+
+  bool open() const { return !fixed && !dismissed; }
 };
 
 struct TestPast {
@@ -45,6 +73,8 @@ struct TestPast {
   std::map<std::string, FindingPast> findings = {};  // by the stems of their ids
   /// Earlier releases kept only since when the whole test had failed. The next night takes this.
   TestNight failed_since = {};
+  ReachTally all_runs = {}, runs_of_build = {};  // that went to their end; the build of `whole`
+  RunReach last_run = {};                        // only its options
 };
 
 Json ToJson(const TestPast& past);

@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import sys
+import zipfile
 from pathlib import Path
 from unittest import mock
 
@@ -284,6 +285,9 @@ class Fixes(BuildCase):
         self.run_kv(1)
         kept = {copy.read_text() for copy in (self.folder / "cache/cleave/builds").iterdir()}
         self.assertEqual(kept, {program.read_text(), CLIENT})
+        with zipfile.ZipFile(self.folder / "old.zip", "w") as packed:  # It refuses early dates.
+            for copy in (self.folder / "cache/cleave/builds").iterdir():
+                packed.write(copy)
 
 
 class SuiteBuilds(BuildCase):
@@ -421,6 +425,62 @@ class SuiteBuilds(BuildCase):
             self.build("bin", kind)
             self.suite(0, "--shard", f"{shard}/2", "--seed", "1", "--output", shard)
         self.assertIn("Shard 2/2 tested another build", self.cleave(255, "suite", "merge", 1, 2))
+
+
+class EarnedNights(BuildCase):
+    def night(self, code, *rows, options=(), **keys):
+        self.write("nightly.json", {"tests": rows, **keys})
+        return self.cleave(code, "suite", "nightly.json", "--history", "nights", *options)
+
+    def row(self, *words, **keys):
+        return {"name": "kv", "args": ["kv.json", "--bin", "bin", *CALM, *words], **keys}
+
+    def latest(self, name):
+        return (self.folder / "nights/latest" / name).read_text()
+
+    def test_a_finding_stays_open_until_it_is_dismissed(self):
+        self.build("bin", "broken")
+        self.night(1, self.row())
+        self.build("bin", "fixed")
+        self.assertIn("lacked so strong a consistency model",
+                      self.night(0, self.row("--consistency", "sequential")))
+        other = self.row(name="other")
+        self.assertIn("not judged: kv", self.night(0, self.row(), other, options=["--only", "o*"]))
+        self.night(0, other)
+        entries = [json.loads(one["history"].split('"dismissed": ')[1])
+                   for one in json.loads(self.latest("summary.json"))["changes"]]
+        self.assertIn("dismissed: kv", self.night(0, other, dismissed=entries))
+
+    def test_latest_shows_a_resumed_night_and_commands_that_cannot_start(self):
+        self.build("bin", "fixed")
+        self.night(0, self.row(seeds=2))
+        self.write("nights/latest/runs.jsonl", self.latest("runs.jsonl").splitlines(True)[0])
+        self.assertIn("1 run finished, 1 left", self.night(0, self.row(seeds=2)))
+        self.night(254, self.row("--wrokload", "set"))
+        self.assertRegex(self.latest("junit.xml"), '(?s)errors="1".*--wrokload')
+        self.night(254, self.row(), options=["--jbos"])
+        self.assertIn("--jbos", (self.folder / "nights/trend.html").read_text())
+
+    def test_no_ticket_and_no_expectation_excuses_an_idle_fault(self):
+        self.build("bin", "broken")
+        idle = ["kv.json", "--bin", "bin", *CALM[2:], "--nemesis", "pause", "--nemesis-interval",
+                "100h"]
+        self.assertIn("2 runs stayed undecided", self.night(
+            2, self.row(args=idle, known={"anomaly": "*", "ticket": "A"}),
+            self.row(args=idle, name="canary", expect="invalid", never="crashed")))
+
+    def test_a_commit_that_does_not_compile_is_named_once(self):
+        self.write("kv.py", "def broken(:\n")
+        self.write("kv.json", {
+            "name": "kv", "nodes": 1, "localhost": True, "ports": {"port": [7000]},
+            "private_files": True, "script": {"run": f"{sys.executable} -m py_compile kv.py"},
+            "ready": "tcp://{ip}:{port}", "offers": {"register": ["read", "write"]},
+            "client": ["cat"]})
+        SuiteBuilds.git(self)
+        said = self.night(255, *({"name": name, "args": ["kv.json", *CALM]} for name in "ab"))
+        self.assertRegex(said, r"Commit \w{8} \(Begin\) does not build")
+        self.assertNotRegex(said, "environment|internet")
+        self.assertEqual(said.count("SyntaxError"), 1)
 
 
 if __name__ == "__main__":

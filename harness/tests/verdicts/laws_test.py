@@ -68,6 +68,16 @@ class Pinned(unittest.TestCase):
         self.assertEqual((story["steps"][0]["kind"], story["steps"][0]["nodes"]), ("fault", ["n2"]))
         self.assertEqual(story["headline"], "No read found the write.")
 
+    def test_an_anomaly_before_the_first_fault_is_listed_however_many_follow(self):
+        run = Run(keep_going=True).works()
+        for key in range(40):
+            run.write("n1", key, 1)
+        run.stale_read("n1").fault("kill", ["n1"])
+        for key in range(40):
+            run.read("n1", key, None)
+        found = anomalies(judge(CLEAVE, {0: run.works().end()})[0])
+        self.assertIn([], [one["detail"]["needs"]["faults"] for one in found])
+
     def test_each_check_passes_in_one_run_and_fails_in_another(self):
         table = (ROOT / "harness/verdict/run_checks.cc").read_text()
         checks = set(re.findall(r'^    \{(?:\.name = )?"([a-z-]+)"', table, re.MULTILINE))

@@ -80,7 +80,7 @@ TEST_F(SuiteEndToEnd, ASecondNightOfShardsNamesWhatIsNewAndFixed) {
     "$c" suite merge shards/* --output all --against out)",
                                    1);
   EXPECT_THAT(output, HasSubstr("new: b ("));
-  EXPECT_THAT(output, HasSubstr("not seen: a ("));
+  EXPECT_THAT(output, HasSubstr("not judged: a ("));
   EXPECT_THAT(Shell(R"(rm -r shards; "$c" trend out all ./all)"), HasSubstr("2 nights"));
   Shell(R"(set -ex; cd all/runs; test -d b/*/nodes/n1/data; test ! -d a/*/nodes/n1/data
     test ! -e a/*/history.jsonl; grep -q 'href="history.jsonl.gz"' a/*/report.html

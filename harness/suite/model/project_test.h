@@ -1,0 +1,117 @@
+// A model of a project that knows the truth: its bugs, its commits, its suite, and what each run
+// has really done. It makes the records of runs, which the suite's own code then judges.
+#pragma once
+
+#include <algorithm>
+
+#include "harness/base/random.h"
+#include "harness/suite/classify.h"
+
+namespace cleave {
+
+struct ModelBug {
+  std::string stem;
+  double rate = 1;  // among the runs that meet its trigger
+  int since = 0;    // the guilty commit; 0: the store does not have it
+};
+
+struct ModelRow {
+  std::string name;
+  int load = 100;       // its --rate, which tells the rows apart
+  bool weak = false;    // it promises only eventual consistency
+  bool ticket = false;  // for writes that a kill loses
+};
+
+/// What has really happened in one night.
+struct ModelTruth {
+  std::set<std::pair<std::string, std::string>> shown = {};  // tests with the stems of their bugs
+  bool unaccepted = false, unfinished = false;
+};
+
+enum class ModelMishap : uint8_t { kNone, kIdleFault, kDeadline };
+
+struct ModelProject {
+  /// A failover triggers the loss. The stale read needs no fault, but a strong promise.
+  ModelBug loss = {"lost-write"}, stale = {"stale-read"};
+  double failovers = 1;  // the share of kills that depose the leader
+  int commit = 1;
+  size_t seeds = 3;
+  std::vector<ModelRow> rows = {{"a"}};
+  std::vector<Dismissal> dismissed = {};
+  Random random{1};
+
+  void Toggle(ModelBug* bug) {
+    ++commit;
+    bug->since = bug->since == 0 ? commit : 0;
+  }
+  const ModelBug& Bug(const std::string& stem) const { return stem == loss.stem ? loss : stale; }
+  static std::string HashOf(int commit) { return std::to_string(10'000'000 + commit); }
+
+  Night Plan() const {
+    Night night;
+    night.suite = "model";
+    night.dismissed = dismissed;
+    for (const ModelRow& row : rows) {
+      NightTest& test = night.tests.emplace_back();
+      test.name = row.name;
+      test.arguments = "kv.json --rate " + std::to_string(row.load);
+      for (size_t seed = 0; seed < seeds; ++seed) test.seeds.push_back(seed);
+    }
+    return night;
+  }
+
+  /// Adds the runs that the night lacks, until it has `most`.
+  ModelTruth Run(Night* night, ModelMishap mishap = {}, size_t most = SIZE_MAX) {
+    ModelTruth truth = {.unfinished = night->tests.empty() || mishap != ModelMishap::kNone};
+    const size_t planned = night->tests.size() * seeds;
+    for (size_t i = night->runs.size(); i < std::min(most, planned); ++i) {
+      const ModelRow& row = *std::ranges::find(rows, night->tests[i / seeds].name, &ModelRow::name);
+      NightRun& run = night->runs.emplace_back();
+      run.test = row.name;
+      run.seed = i % seeds;
+      run.first = Attempt(row, mishap, &truth);
+      Expectation expectation;
+      if (row.ticket) expectation.known = {{{"id:lost-write-after-kill"}, "T-1"}};
+      ClassifyRun(expectation, &run);
+    }
+    truth.unfinished |= night->runs.size() < planned;
+    return truth;
+  }
+
+  RunAttempt Attempt(const ModelRow& row, ModelMishap mishap, ModelTruth* truth) {
+    RunAttempt run;
+    run.directory = "runs/" + row.name;
+    run.build = {"f", HashOf(commit), "", false, {{"kv.py", {HashOf(commit)}}}};
+    run.reach = {{{RunCondition::kStore, "kv"}}};
+    run.promise = row.weak ? "eventual" : "linearizable";
+    run.left_out = Omissions{.struck = {"kill"}, .implied = {"eventual", run.promise}};
+    const bool failover = random.Chance(failovers);
+    if (failover) run.effort = {{"leader-changes", 1}};
+    const auto add = [&run](const char* name, const char* kind, const Json& faults) {
+      run.anomalies.push_back({name, kind, ""});
+      run.anomalies.back().needs = {{"faults", faults}, {"near", faults}};
+    };
+    const bool is_stale = stale.since > 0 && !row.weak && random.Chance(stale.rate);
+    if (is_stale) {
+      add("stale-read", "stale read", Json::array());
+      truth->shown.emplace(row.name, stale.stem);
+      truth->unaccepted = true;
+    }
+    // Without a ticket, a run ends at its first anomaly.
+    if ((row.ticket || !is_stale) && loss.since > 0 && failover && random.Chance(loss.rate)) {
+      add("lost", "lost write", Json::array({"kill"}));
+      if (!row.weak) add("stale-read", "stale read", Json::array({"kill"}));
+      truth->shown.emplace(row.name, loss.stem);
+      truth->unaccepted |= !row.ticket;
+    }
+    run.left_out->cut_short = !row.ticket && !run.anomalies.empty();
+    run.verdict = run.anomalies.empty() ? "valid" : "invalid";
+    std::string& rest = run.anomalies.empty() ? run.verdict : run.other_verdict;
+    if (mishap != ModelMishap::kNone)
+      rest = mishap == ModelMishap::kIdleFault ? "vacuous" : "unknown";
+    if (mishap == ModelMishap::kDeadline) run.error = "timeout";
+    return run;
+  }
+};
+
+}  // namespace cleave

@@ -1,0 +1,73 @@
+// Decides whether a run could have shown a bug. Only such runs count towards "fixed", in the
+// history of a suite and in `replay --compare`.
+//
+// One type says both what a run has reached, and what a bug needs. The needs of a bug are all that
+// its failed runs had in common, so they can only become fewer.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/base/json.h"
+
+namespace cleave {
+
+struct RunAttempt;
+struct SeenAnomaly;
+struct TestRecord;
+
+struct RunCondition {
+  enum Kind : uint8_t {
+    kEnd,  // the run did not stop at an anomaly
+    kStore,
+    kPromise,
+    kArguments,  // those that choose the checks; the runs of older releases have recorded no more
+    kCheck,
+    kFunction,
+    kFault,
+    kSelector,  // a word of --nemesis
+    kFailover,
+    kRarePath,
+  };
+  Kind kind = kEnd;
+  std::string name = {};
+
+  /// "a failover", "the fault kill"
+  std::string Words() const;
+  /// "fault=kill". The reader throws std::runtime_error.
+  std::string Key() const;
+  static RunCondition OfKey(const std::string& key);
+  auto operator<=>(const RunCondition&) const = default;
+};
+
+struct RunReach {
+  std::set<RunCondition> conditions = {};
+  /// The options of the load, the faults and the verdict that differ from their defaults.
+  std::map<std::string, std::string> options = {};
+  int64_t slowest = 0;  // of needs: the nanoseconds of the longest failed run; 0: unknown
+
+  bool Has(RunCondition::Kind kind) const;
+  /// Needs then take any value of this option.
+  void Waive(const std::string& option);
+  /// Takes the needs of a further failed run.
+  void KeepCommon(const RunReach& other);
+  auto operator<=>(const RunReach&) const = default;
+};
+
+/// The part that a run has from its test.json.
+RunReach ReachOfTest(const TestRecord& test);
+/// `arguments` are those of its row in a suite.
+RunReach ReachOfRun(const RunAttempt& run, const std::string& arguments = "");
+RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
+                        const std::string& arguments = "");
+
+/// "a failover", or "--rate 100"; "" if the run could have shown a bug with these needs.
+std::string WhatRunLacks(const RunReach& needs, const RunReach& run);
+/// The same for the options alone.
+std::string WhatOptionsLack(const RunReach& needs, const RunReach& run);
+
+Json ToJson(const RunReach& reach);
+RunReach RunReachFromJson(const Json& json);
+
+}  // namespace cleave
