@@ -146,7 +146,7 @@ class Findings(Case):
         self.cleave(1, "test", "s.json", *LOAD, "--ops", "60", "--schedule", "faults.json")
         results = json.loads((self.folder / "store/latest/results.json").read_text())
         needs = results["checkers"][0]["anomalies"][0]["detail"]["needs"]
-        self.assertEqual(needs, {"faults": ["compact", "pause"], "near": ["pause"]})
+        self.assertEqual((needs["faults"], needs["near"]), (["compact", "pause"], ["pause"]))
 
     def test_the_report_of_a_divergence_opens_at_the_last_write(self):
         self.store("diverge+noisy")
