@@ -8,6 +8,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/standstill.h"
 #include "harness/run/record/summary_record.h"
+#include "harness/run/request/run_place.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/standstills.h"
 #include "workloads/own/api/requests_again.h"
@@ -167,6 +168,11 @@ std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
     own.reason = "did not recover: no node served within the recovery time";
     own.anomalies.insert(own.anomalies.begin(), *standstill);
     ++own.anomaly_count;
+    if (!IsLocal(facts.test.options)) {
+      const auto all = [](const CheckResult&, const Anomaly&) { return true; };
+      ApplyDoubt({"the network between Cleave and the store may have been down", all}, history,
+                 &own);
+    }
   }
   if (result && !result->anomalies.empty())
     NameFaultThatEndedService(history, &result->anomalies[0]);

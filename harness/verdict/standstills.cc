@@ -41,13 +41,14 @@ class CalmOfRun {
 };
 
 Anomaly AnomalyOfStandstill(int64_t since, FaultMoment overdue) {
-  return {.name = "did-not-recover",
-          .explanation =
-              "No node served for " + Duration(overdue.time - since) + " from " + Duration(since) +
-              " on, although no fault was in force.\nAll servers ran, and the clients kept "
-              "asking. If the store is only slow, raise --recovery-time.",
-          .operations = {},
-          .detail = {{"event", overdue.position}, {"time", overdue.time}}};
+  return {
+      .name = "did-not-recover",
+      .explanation =
+          "No node served for " + Duration(overdue.time - since) + " from " + Duration(since) +
+          " on, although no fault was in force.\nNo server was seen to end, and the clients kept "
+          "asking. If the store is only slow, raise --recovery-time.",
+      .operations = {},
+      .detail = {{"event", overdue.position}, {"time", overdue.time}}};
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "harness/controller/parts/parts.h"
 #include "harness/run/record/standstill.h"
+#include "harness/run/request/run_place.h"
 #include "nemesis/package.h"
 
 namespace cleave {
@@ -58,7 +59,8 @@ class StandstillWatch : public RunPart {
 }  // namespace
 
 void SetUpStandstillWatch(const LiveRun& run) {
-  if (run.plan.options.recovery_time == 0) return;
+  // Elsewhere the way to the store may be down, so only the judge looks, and raises a doubt.
+  if (run.plan.options.recovery_time == 0 || !IsLocal(run.plan.options)) return;
   run.setup.parts.push_back(std::make_shared<StandstillWatch>(run));
 }
 

@@ -166,6 +166,7 @@ def small_runs():
         "never-converged": ends_with([1, 1, None], sound(consistency="eventual"), 11),
         "stuck": stuck(),
         "stood-still": sound().fault("kill", NODES).fails(14).fault("kill", NODES).works().end(),
+        "out-of-reach": sound(running=True).fails(14).works().end(),
         "may-stay-down": sound().fails(14).mark("may-stay-down").works().end(),
         "not-healed": sound().end().record(recovery={
             "waited": SECOND, "missing": {"n2": "503"}, "excuses": ["pause was not healed"]}),
