@@ -106,7 +106,7 @@ EXITS_WITH_0 = {"cut-off output", "nonsense", "no effect", "plausible"}
 BELIEVED_CELLS = {("audit.dump", "plausible")}
 WITHOUT_A_ROW = {
     # If one of these fails, the store does not start, and the run has no verdict.
-    "settings", "check", "install", "start", "setup", "up", "after_start",
+    "settings", "check", "install", "start", "setup", "up", "after_start", "connect.data",
     # No verdict depends on these.
     "version", "console", "cleanup",
     # described/transports_test.py spoils the responses to requests, also those of commands.
