@@ -7,7 +7,7 @@ import textwrap
 from pathlib import Path
 
 from described_test import CLEAVE, HERE
-from private_files_test import FEW, HAS_FUSE, LOSS, Project, store
+from private_files_test import CALM, FEW, HAS_FUSE, LOSS, Project, store
 from watching_test import CURL, KV
 
 from scripted_test import run_and_report
@@ -366,7 +366,9 @@ class Stores(Scripted):
                          client=["--client", "postgres://postgres@localhost:5441/postgres"])
         self.assertEqual(file["data_paths"], ["/tmp/.s.PGSQL.#", "/tmp/.s.PGSQL.#.lock", "primary",
                                               "standby"])
-        self.cleave(0, "test", "kv.json", "--workload", "append", *FEW)
+        # The standby refuses at once, so without a rate its clients could use up all operations.
+        load = ["--workload", "append", *CALM, "--ops", "150", "--rate", "30"]
+        self.cleave(0, "test", "kv.json", *load)
         self.assertIn("is now a synchronous standby", self.stored("nodes/n1/server.log"))
         # The client meets the standby first, which refuses serializable transactions.
         after_standby = ('[ {id} = 1 ] || exit 0; '
@@ -374,7 +376,7 @@ class Stores(Scripted):
         self.write("cluster.sh", (self.folder / "cluster.sh").read_text().replace(
             "-p 5442", "-p 5442 -c log_statement=all"))
         self.run_store(0, file | {"up": file["ready"], "ready": ["sh", "-c", after_standby],
-                                  "probe_timeout": "10s"}, "--workload", "append", *FEW)
+                                  "probe_timeout": "10s"}, *load)
 
 
 if __name__ == "__main__":
