@@ -28,6 +28,13 @@ PLACE, PREFIX, RUN_PREFIX = map(_given, ("PLACE", "PREFIX", "RUN_PREFIX"))
 OPTIONS: dict[str, str] = json.loads(_given("OPTIONS") or "{}")
 
 
+def node_at(server: str) -> str | None:
+    """The `served_by` of HOST:PORT. A user's nodes may share a host, or be missing from the URL."""
+    if not HOST:
+        return server.rpartition(":")[0]
+    return f"n{HOSTS.index(server) + 1}" if server in HOSTS else None
+
+
 def path_of(name: str) -> str:
     """Finds a file that the user's settings name. A command has another home and directory."""
     if name.startswith("~/"):

@@ -7,7 +7,7 @@ import functools
 import sys
 from typing import Any
 
-from cleave_access import SERVER
+from cleave_access import SERVER, node_at
 from cleave_client import Fail, serve
 from connection import COLLECTION, DATABASE, DIRECT, connect
 from pymongo.errors import PyMongoError
@@ -36,8 +36,7 @@ class Client:
         if not primary or not server(primary).admin.command("hello")["isWritablePrimary"]:
             raise Fail("temporarily-unavailable", "no primary")
         self.server, self.data = server(primary), server(primary)[DATABASE][COLLECTION]
-        if not SERVER:  # A user's members may share a host, or be missing from the URL.
-            self.served_by = primary.split(":")[0]
+        self.served_by = node_at(primary)
 
     def close(self) -> None:
         """After faults, a pooled connection can refuse all sessions. So the pool goes too."""

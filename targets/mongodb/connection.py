@@ -14,6 +14,8 @@ def connect(servers: list[str], **own: Any) -> Any:
     """The driver reads a URL, so that each option and the default of authSource are its own."""
     given = {**access.OPTIONS, "tls": "true" if TLS else "", "authMechanism": access.MECHANISM,
              "tlsCAFile": access.CACERT, "tlsCertificateKeyFile": access.CERT}
+    if own.get("directConnection"):  # The driver would report any failure as a wrong name of a set.
+        given.pop("replicaSet", None)
     query = urlencode({name: value for name, value in given.items() if value})
     if access.USER:
         own.update(username=access.USER, password=access.PASSWORD or None)

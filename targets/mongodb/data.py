@@ -13,6 +13,9 @@ class Collections(Data):
     def __init__(self) -> None:
         self.node = connect([access.SERVER], directConnection=True, serverSelectionTimeoutMS=9000)
         self.hello = self.node.admin.command("hello")
+        name = self.hello.get("setName")
+        if access.OPTIONS.get("replicaSet", name) != name:
+            raise Refusal(f"the server is not in the replica set {access.OPTIONS['replicaSet']}")
         servers = [access.SERVER] if DIRECT else access.HOSTS
         self.database = connect(servers, w="majority", timeoutMS=SECONDS * 1000)[DATABASE]
 

@@ -9,7 +9,7 @@ import json
 import sys
 from typing import Any
 
-from cleave_access import HOST, RUN_PREFIX
+from cleave_access import HOST, RUN_PREFIX, node_at
 from cleave_client import Fail, serve
 from connection import MOST_REDIRECTIONS, Server, address_in
 from wire import Command, ServerError, tag_of
@@ -49,8 +49,7 @@ class Client:
         address, asking = HOME, False
         for _ in range(MOST_REDIRECTIONS):
             answers = self.server(address).send([("ASKING",)] * asking + list(commands))[asking:]
-            if not HOST:  # A user's nodes may share a host, or be missing from the URL.
-                self.served_by = address[0]
+            self.served_by = node_at(f"{address[0]}:{address[1]}")
             errors = [answer for answer in answers if isinstance(answer, ServerError)]
             if not errors:
                 return answers[-1]

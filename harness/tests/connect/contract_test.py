@@ -64,9 +64,11 @@ class Contract(unittest.TestCase):
             said = self.cleave(0, "test", STORE.url(), "--workload", workload, *SHORT)
             self.assertRegex(said, "log in as .* over verified TLS")
 
-    def test_the_settings_that_users_already_have_give_valid_runs(self):
+    def test_the_settings_that_users_already_have_are_honoured(self):
         for url, variables in STORE.usual_settings():
             self.cleave(0, "test", url, *SHORT, **variables)
+        for url, code, pattern in STORE.own_cases():
+            self.assertRegex(self.cleave(code, "test", url, *SHORT), pattern)
 
     def test_a_fault_reaches_the_clients_through_tls(self):
         delay = {"nodes": ["n1"], "percent": 100, "ms": 20}

@@ -182,9 +182,14 @@ class Mongodb(Staging):
         yield ("mongodb://localhost:7001,localhost:7002/scratch?replicaSet=rs0&tlsCAFile=ca.pem"
                "&authMechanism=MONGODB-X509&tlsCertificateKeyFile=client.both"), {}
 
+    def own_cases(self):
+        yield self.url(host="db.staging.test:7001,db.staging.test"), 0, "on 1 of 2 nodes"
+        yield self.url(authority="other-ca.pem") + "&replicaSet=rs0", 255, self.bad_certificate
+        yield self.url() + "&replicaSet=other", 255, "not in the replica set other"
+
 
 class MongodbRouter(Mongodb):
-    writer, usual_settings = 7002, Staging.usual_settings
+    writer, usual_settings, own_cases = 7002, Staging.usual_settings, Staging.own_cases
 
     def start_servers(self):
         self.start_members([7001], "--configsvr")

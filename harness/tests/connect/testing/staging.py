@@ -77,6 +77,10 @@ class Staging:
         """Yields URLs, each with its variables."""
         yield self.url(secret="-").replace(":-@", "@"), {"CLEAVE_PASSWORD": self.secret}
 
+    def own_cases(self):
+        """Yields URLs, each with its exit code and a pattern of the output."""
+        return ()
+
     def inspect_run(self):
         """Asserts what only this store promises of a live run's data."""
 
