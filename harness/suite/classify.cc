@@ -149,6 +149,11 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   const bool shown = std::any_of(wrong.begin(), wrong.end(), [&](const SeenAnomaly& seen) {
     return IsOrWasAmong(seen, expectation.expect);
   });
+  run->beside_expected.clear();
+  for (const SeenAnomaly& seen : wrong) {
+    const bool named = IsOrWasAmong(seen, expectation.expect) || IsAmong(seen, expectation.never);
+    if (shown && !named && !expectation.only_shows) run->beside_expected.insert(seen.kind);
+  }
   const bool affected = IsAffected(expectation.versions, attempt.store_version);
   std::erase_if(wrong, [&](const SeenAnomaly& seen) {
     if (IsAmong(seen, expectation.never)) return false;

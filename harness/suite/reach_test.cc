@@ -49,6 +49,26 @@ TEST(Reach, ABugNeedsItsWorkloadItsCheckAndItsSnapshot) {
   EXPECT_EQ(WhatRunLacks(NeedsOfFailure(failed, seen), ReachOfRun(set)), "the check audit");
 }
 
+TEST(Reach, ABugNeedsItsRulesAndAWorkloadFileWithWhichItHasShown) {
+  const auto attempt = [](const char* hash, const std::vector<std::string>& rules) {
+    TestRecord test;
+    test.target_description["facts"][0]["always"] = rules;
+    Json files;
+    files["workload"]["/shop/orders.py"] = hash;
+    RunAttempt run;
+    run.reach = ReachOfTest(test, files);
+    return run;
+  };
+  SeenAnomaly seen;
+  seen.check = "rules";
+  RunReach needs = NeedsOfFailure(attempt("1", {"a < b"}), seen);
+  needs.KeepCommon(NeedsOfFailure(attempt("2", {"a < b"}), seen));
+  EXPECT_EQ(WhatRunLacks(needs, ReachOfRun(attempt("2", {"a < b", "b < c"}))), "");
+  EXPECT_EQ(WhatRunLacks(needs, ReachOfRun(attempt("1", {"a <= b"}))), R"(the rule "a < b")");
+  EXPECT_EQ(WhatRunLacks(needs, ReachOfRun(attempt("3", {"a < b"}))),
+            "the same content of orders.py");
+}
+
 TEST(Reach, TheFailureOfAnOlderReleaseNeedsTheSameArgumentsForItsChecks) {
   const RunReach needs = NeedsOfFailure({}, {}, "kv.json --rate 5");
   EXPECT_EQ(WhatRunLacks(needs, ReachOfRun({}, "kv.json --rate 9")), "");

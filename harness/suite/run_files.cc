@@ -175,7 +175,7 @@ RunAttempt ReadAttempt(const fs::path& run) {
   attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.build = BuildOfTest(test);
   if (const std::optional<TestRecord> record = TestRecordFromJson(test)) {
-    RunReach reach = ReachOfTest(*record);
+    RunReach reach = ReachOfTest(*record, At(test, "test_files"));
     reach.conditions.merge(attempt.reach.conditions);
     attempt.reach = std::move(reach);
     attempt.never_started = record->error_cause == kSetupFailed;

@@ -4,11 +4,13 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/folders.h"
 #include "harness/base/git.h"
 #include "harness/base/json_at.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/build/build.h"
+#include "harness/controller/build/file_hash.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/suite/run_files.h"
@@ -53,6 +55,20 @@ std::optional<FailedBuild> FailureOfBuild(const Build& build) {
   if (build.script == nullptr || !build.script->account().build_failed) return std::nullopt;
   const Checkout& git = build.checkout;
   return {{{"", git.commit, Redact(git.subject), git.edited}, build.script->account().error}};
+}
+
+/// Searches and shrinking make files of their own, which lie in the night or are gone. A row whose
+/// file is gone has already been refused.
+std::string ChangeOfTestFiles(const Json& test, const fs::path& night) {
+  for (const Json& files : At(test, "test_files")) {
+    for (const auto& file : files.items()) {
+      if (LiesIn(file.key(), night.native())) continue;
+      const std::string hash = Sha256OfFile(file.key());
+      if (!hash.empty() && !hash.starts_with(TextAt(files, file.key())))
+        return file.key() + " has changed";
+    }
+  }
+  return "";
 }
 
 }  // namespace
@@ -109,12 +125,14 @@ std::string SuiteBuilds::ChangeSince(const fs::path& directory, const Night& sto
   // A run may have finished without its line in the night, so this looks at the folders.
   std::set<std::string> compared;
   std::error_code none;
+  const fs::path real = weakly_canonical(directory, none);
   for (const char* folder : {"runs", "running"}) {
     for (fs::recursive_directory_iterator run(directory / folder, none), end; run != end;
          run.increment(none)) {
       if (run->is_symlink(none) || !fs::exists(run->path() / "test.json", none)) continue;
       run.disable_recursion_pending();
       const Json test = TryParseJson(ReadFileEnd(run->path() / "test.json"));
+      if (std::string change = ChangeOfTestFiles(test, real); !change.empty()) return change;
       const Json& build = At(At(test, "target"), "build");
       if (build.is_null() || !compared.insert(DumpJson(build)).second) continue;
       if (std::string change = ChangeSinceRun(test); !change.empty()) return change;

@@ -96,6 +96,10 @@ std::string Build::ChangeSince(const Json& recorded) const {
         return one.key() + " has changed";
     }
   }
+  for (const auto& link : At(recorded, "links").items()) {
+    if (std::error_code gone; link.value() != fs::canonical(link.key(), gone).string())
+      return "the link " + link.key() + " has changed";
+  }
   const std::string commit = TextAt(At(recorded, "git"), "commit");
   if (!commit.empty() && !checkout.commit.empty() && commit != checkout.commit)
     return "the project has another commit";

@@ -30,9 +30,12 @@ FrozenProject::FrozenProject(const fs::path& target_file, const Json& descriptio
   for (const fs::path& file : project.of_packages) Add(file, File::kOnlyWatched, file);
   Index();
   std::set<fs::path> folders;
+  std::vector<fs::path> entries = project.links;
   for (const auto& [path, file] : files()) {
-    if (file.IsOnlyWatched()) continue;
-    for (fs::path above = fs::path(path).parent_path(); folders.insert(above).second;) {
+    if (!file.IsOnlyWatched()) entries.emplace_back(path);
+  }
+  for (const fs::path& path : entries) {
+    for (fs::path above = path.parent_path(); folders.insert(above).second;) {
       above = above.parent_path();
     }
   }

@@ -76,6 +76,7 @@ ProjectFiles ListProject(const fs::path& target_file, const Json& description,
         const bool foreign = name.starts_with('.') || path == cache.native() || HoldsResults(path);
         if (package || !foreign) open.emplace_back(path, package);
       }
+      if (S_ISLNK(file.st_mode) && !of_package) project.links.emplace_back(path);
       if (!S_ISREG(file.st_mode) || path == target_file.native()) continue;
       const fs::path whole = path;
       if (project.named.contains(whole)) continue;

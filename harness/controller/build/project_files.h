@@ -8,12 +8,12 @@
 
 namespace cleave {
 
-/// No file is in two lists, and none is a link or the target file. The top of the project comes
-/// first.
+/// No file is in two lists, and none is the target file. The top of the project comes first.
 struct ProjectFiles {
   CodeFiles named;  // by the target file's commands, or by a script that these name
   std::vector<std::filesystem::path> code, plain;
   std::vector<std::filesystem::path> of_packages;  // code that npm or pip has installed
+  std::vector<std::filesystem::path> links = {};
 };
 
 /// Leaves out hidden folders, Cleave's results, and files without code above `most_plain` bytes.

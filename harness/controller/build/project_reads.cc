@@ -18,6 +18,14 @@ ProjectReads::ProjectReads(const Build& build, const fs::path& top) : build_(bui
     if (file.kind == FileArchive::File::kFolder && LiesIn(std::string(name), real))
       folders_.emplace_back(name);
   }
+  for (const fs::path& folder : folders_) {
+    std::error_code gone;
+    for (fs::directory_iterator at(folder, gone), end; at != end; at.increment(gone)) {
+      if (!at->is_symlink(gone)) continue;
+      const std::string target = canonical(at->path(), gone);
+      if (!gone) (LiesIn(target, real) ? inner_links_ : outer_links_)[at->path()] = target;
+    }
+  }
   if (build.script != nullptr) {
     opened_.insert(build.script->account().read.begin(), build.script->account().read.end());
     for (const std::string& file : build.script->account().emptied)
@@ -54,6 +62,17 @@ const std::set<fs::path>& ProjectReads::Opened() {
     }
   }
   return opened_;
+}
+
+std::map<std::string, std::string> ProjectReads::Links() {
+  std::map<std::string, std::string> links = outer_links_;
+  const std::set<fs::path>& opened = Opened();
+  for (const auto& [link, target] : inner_links_) {
+    const auto first = opened.lower_bound(target);
+    const bool used = first != opened.end() && (*first == target || LiesIn(*first, target));
+    if (used || opened.contains(link)) links[link] = target;
+  }
+  return links;
 }
 
 std::set<std::string> ProjectReads::Lacked() {

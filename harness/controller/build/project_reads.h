@@ -22,6 +22,9 @@ class ProjectReads {
   std::set<std::string> Lacked();
   /// False if it may have missed a file.
   bool complete() const { return watch_.complete(); }
+  /// The symbolic links that the run may have followed, each with its real path. No watch hears of
+  /// a link, so these are all that lead to an opened file, or out of the project.
+  std::map<std::string, std::string> Links();
 
  private:
   const Build& build_;
@@ -31,6 +34,7 @@ class ProjectReads {
   std::set<std::filesystem::path> opened_;
   std::set<std::filesystem::path> emptied_folders_;  // watched only for Lacked
   std::set<std::string> lacked_;
+  std::map<std::string, std::string> inner_links_, outer_links_;
 };
 
 }  // namespace cleave

@@ -10,6 +10,7 @@
 // names the code that was not frozen and has changed, or a file of the start script that Cleave
 // could not keep. "git" has the "commit" of that folder or of
 // --bin, its "subject", and whether tracked files were "edited". A suite shows the "warnings".
+// "links" are the symbolic links that the run may have followed.
 //
 // It also ends a run that uses nothing from --bin.
 #include <fcntl.h>
@@ -178,6 +179,7 @@ class BuildWatch : public RecordPart {
       build[kReadFilesKey] = Json::object();
       for (const auto& [path, hash] : reads_->Hashes(began_))
         build[kReadFilesKey][Redact(path)] = hash;
+      for (const auto& [link, real] : reads_->Links()) build["links"][Redact(link)] = Redact(real);
       if (!reads_->complete() || project_->LacksCode()) build[kReadFilesGapKey] = true;
     }
     for (const std::string& warning : build_.Warnings()) build["warnings"] += Redact(warning);

@@ -3,6 +3,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/suite/model/project_test.h"
+#include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/trend_grid.h"
 
 namespace cleave {
@@ -24,8 +25,12 @@ enum class ProjectEvent : char {
   kOnly = 'o',
   kKilled = 'k',
   kCannotStart = 'n',
+  kEditSchedule = 'f',
+  kEditTarget = 'b',
+  kSlowStore = 's',
+  kOldShards = 'h',  // the night merges runs of the first commit
 };
-constexpr std::string_view kProjectEvents = "LScearxwtdmokn";
+constexpr std::string_view kProjectEvents = "LScearxwtdmoknfbsh";
 
 bool IsLongModel() { return EnvironmentVariable("CLEAVE_NIGHTLY") == "1"; }
 
@@ -56,6 +61,9 @@ class ModelNights {
     if (event == kStale) project.Toggle(&project.stale);
     if (event == kSlowElections) project.failovers = 1 - project.failovers;
     if (event == kWeaken) rows[0].weak = !rows[0].weak;
+    if (event == kEditSchedule) rows[0].gentle = !rows[0].gentle;
+    if (event == kEditTarget) project.blind = !project.blind;
+    if (event == kSlowStore) project.slow = !project.slow;
     if (event == kTicket) rows[0].ticket = !rows[0].ticket;
     if (event == kRemove) rows.erase(rows.begin());
     if (event == kAdd || rows.empty()) rows.push_back({fresh, 100 + project.commit});
@@ -69,8 +77,20 @@ class ModelNights {
     rows[0].name = fresh;
   }
 
+  /// The next night inherits from the one that began last, so this one leaves no past.
+  void MergeOldShards() {
+    ModelProject old = {.rows = project.rows};
+    Night night = old.Plan();
+    night.started = "1000";
+    old.Run(&night);
+    PastOfTests past = past_;
+    for (const FindingNews& news : AddNight(TrendOf(night, "").results, &past))
+      EXPECT_EQ(news.state, FindingState::kNotJudged) << played;
+  }
+
   void PlayNight(ProjectEvent event) {
     using enum ProjectEvent;
+    if (event == kOldShards) return MergeOldShards();
     Night night = project.Plan();
     night.started = std::to_string(1000 + played.size());
     if (event == kOnly) {
@@ -126,21 +146,23 @@ class ModelNights {
   PastOfTests past_;
 };
 
-void PlayAllEvents(const ModelNights& before, int depth) {
-  for (const char event : kProjectEvents) {
+void PlayAllEvents(const ModelNights& before, std::string_view events, int depth) {
+  for (const char event : events) {
     if (testing::Test::HasFailure()) return;
     ModelNights nights = before;
     nights.Play({&event, 1});
     EXPECT_FALSE(nights.wrong_fix) << nights.played;
     EXPECT_FALSE(nights.wrong_range) << nights.played;
-    if (depth > 1) PlayAllEvents(nights, depth - 1);
+    if (depth > 1) PlayAllEvents(nights, events, depth - 1);
   }
 }
 
 TEST(ProjectModel, NoSequenceOfEventsEarnsAFalseClaim) {
   ModelNights nights;
   nights.Play("c");
-  PlayAllEvents(nights, IsLongModel() ? 4 : 3);
+  // All events together would take twice as long. The seeded sequences mix the two groups.
+  for (const char* events : {"LStcfbsh", "LScearxwtdmokn"})
+    PlayAllEvents(nights, events, IsLongModel() ? 4 : 3);
 }
 
 TEST(ProjectModel, AfterAnyEventsASoundProjectIsGreenAndItsBugsAreFixed) {
@@ -155,7 +177,8 @@ TEST(ProjectModel, AfterAnyEventsASoundProjectIsGreenAndItsBugsAreFixed) {
     project.loss.since = project.stale.since = 0;
     project.failovers = 1;
     project.seeds = 30;
-    for (ModelRow& row : project.rows) row.weak = false;
+    project.slow = project.blind = false;
+    for (ModelRow& row : project.rows) row.weak = row.gentle = false;
     nights.through_files = false;
     const auto has_its_row = [&](const auto& one) {
       return std::ranges::count(project.rows, one.first.first, &ModelRow::name) > 0;
@@ -165,6 +188,24 @@ TEST(ProjectModel, AfterAnyEventsASoundProjectIsGreenAndItsBugsAreFixed) {
     nights.Play(std::string(nights.open.size(), 'd'));
     EXPECT_TRUE(nights.open.empty()) << nights.played;
     EXPECT_FALSE(nights.wrong_fix || nights.wrong_range) << nights.played;
+  }
+}
+
+TEST(ProjectModel, EveryOutputNamesABugThatHidesBehindACanary) {
+  for (const bool loses : {false, true}) {
+    ModelProject project;
+    project.rows[0].canary = true;
+    project.Toggle(loses ? &project.loss : &project.stale);
+    Night night = project.Plan();
+    project.Run(&night);
+    for (NightRun& run : night.runs) run = NightRunFromJson(ToJson(run));
+    const NightDigest digest = DigestNight(night);
+    EXPECT_EQ(digest.exit_code, 0);
+    for (const std::string& text :
+         {NightPage(digest), NightJUnit(digest), NightMarkdown(digest), NightText(digest)}) {
+      EXPECT_EQ(text.find("beside the expected anomaly") != std::string::npos, loses) << text;
+      EXPECT_EQ(text.find("anomaly: lost write.") != std::string::npos, loses) << text;
+    }
   }
 }
 

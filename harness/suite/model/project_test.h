@@ -20,6 +20,8 @@ struct ModelRow {
   int load = 100;       // its --rate, which tells the rows apart
   bool weak = false;    // it promises only eventual consistency
   bool ticket = false;  // for writes that a kill loses
+  bool gentle = false;  // its schedule file has been edited, and no longer triggers the loss
+  bool canary = false;  // it expects the stale read
 };
 
 /// What has really happened in one night.
@@ -34,11 +36,13 @@ struct ModelProject {
   /// A failover triggers the loss. The stale read needs no fault, but a strong promise.
   ModelBug loss = {"lost-write"}, stale = {"stale-read"};
   double failovers = 1;  // the share of kills that depose the leader
+  bool slow = false;     // a run has too few operations for either bug
+  bool blind = false;    // the target file forbids overwrites, which both bugs need
   int commit = 1;
   size_t seeds = 3;
   std::vector<ModelRow> rows = {{"a"}};
   std::vector<Dismissal> dismissed = {};
-  Random random{1};
+  Random random{1}, noise{2};
 
   void Toggle(ModelBug* bug) {
     ++commit;
@@ -72,6 +76,7 @@ struct ModelProject {
       run.first = Attempt(row, mishap, &truth);
       Expectation expectation;
       if (row.ticket) expectation.known = {{{"id:lost-write-after-kill"}, "T-1"}};
+      if (row.canary) expectation.expect = {"stale read"};
       ClassifyRun(expectation, &run);
     }
     truth.unfinished |= night->runs.size() < planned;
@@ -83,6 +88,11 @@ struct ModelProject {
     run.directory = "runs/" + row.name;
     run.build = {"f", HashOf(commit), "", false, {{"kv.py", {HashOf(commit)}}}};
     run.reach = {{{RunCondition::kStore, "kv"}}};
+    run.reach.files["schedule"]["faults.json"] = {row.gentle ? "gentle" : "hard"};
+    run.reach.files["target"]["kv.json"] = {blind ? "blind" : HashOf(commit)};
+    if (blind) run.unchecked.push_back({{"subject", "overwrites"}});
+    run.ok = (slow ? 300 : 900) + noise.Below(200);
+    const bool able = !slow && !blind;
     run.promise = row.weak ? "eventual" : "linearizable";
     run.left_out = Omissions{.struck = {"kill"}, .implied = {"eventual", run.promise}};
     const bool failover = random.Chance(failovers);
@@ -91,14 +101,15 @@ struct ModelProject {
       run.anomalies.push_back({name, kind, ""});
       run.anomalies.back().needs = {{"faults", faults}, {"near", faults}};
     };
-    const bool is_stale = stale.since > 0 && !row.weak && random.Chance(stale.rate);
+    const bool is_stale = able && stale.since > 0 && !row.weak && random.Chance(stale.rate);
     if (is_stale) {
       add("stale-read", "stale read", Json::array());
       truth->shown.emplace(row.name, stale.stem);
       truth->unaccepted = true;
     }
+    const bool may_lose = able && !row.gentle && loss.since > 0 && failover;
     // Without a ticket, a run ends at its first anomaly.
-    if ((row.ticket || !is_stale) && loss.since > 0 && failover && random.Chance(loss.rate)) {
+    if ((row.ticket || !is_stale) && may_lose && random.Chance(loss.rate)) {
       add("lost", "lost write", Json::array({"kill"}));
       if (!row.weak) add("stale-read", "stale read", Json::array({"kill"}));
       truth->shown.emplace(row.name, loss.stem);

@@ -141,7 +141,8 @@ TEST(FindingHistory, ARareFindingIsNotBlamedOnTheNextCommit) {
 }
 
 TEST(FindingHistory, AnUnknownBuildIsNeverFixed) {
-  const std::vector<Night> nights = {SampleNight({"ffff"}), Played({{'a', {"pppp"}}})[0]};
+  std::vector<Night> nights = {SampleNight({"ffff"}), Played({{'a', {"pppp"}}})[0]};
+  nights[0].started = "2026-10-31T01:17:00.000Z";
   EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("The builds are not known")));
 }
 

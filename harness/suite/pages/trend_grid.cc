@@ -123,6 +123,9 @@ std::vector<NightFinding> FindingsOfTrend(std::span<const TrendNight> nights) {
   for (const TrendNight& night : nights) {
     // A night also remembers those that have been deleted since.
     for (const auto& [test, stored] : night.past) {
+      // Shards that were merged late remember nights that are still to come here.
+      const auto is_later = [&](const auto& one) { return one.second.last_shown > night.started; };
+      if (&night != &nights.back() && std::ranges::any_of(stored.findings, is_later)) continue;
       TestPast& own = past.try_emplace(test, stored).first->second;
       if (stored.latest.start > own.latest.start) own = stored;
       own.findings.insert(stored.findings.begin(), stored.findings.end());

@@ -89,7 +89,9 @@ std::string DifferenceOfBuilds(const TestedBuild& before, const TestedBuild& now
   const std::string names = before.Name() + " → " + now.Name();
   if (parts.empty()) {
     const bool committed = renamed && !before.commit.empty() && !now.commit.empty();
-    return committed ? "commit: " + names + ", but no file that the test is known to use" : "";
+    if (!committed) return "";
+    // A broken build has no files to compare.
+    return "commit: " + names + (now.parts.empty() ? "" : ", but no known file of the build");
   }
   if (const size_t all = parts.size(); all > kMostNamed) {
     parts.resize(kMostNamed);
@@ -144,6 +146,7 @@ static NightResults ResultsOfTests(const NightDigest& digest) {
     TestResult& result = results.tests[test.test->name];
     result.night = {StartOf(*digest.night), test.Build(), test.failures(),
                     judged ? test.decided() : 0};
+    result.started = night.started;
     result.arguments = test.test->arguments;
     for (const NightRun* run : test.runs) AddToResult(test, *run, judged, &result);
   }

@@ -62,16 +62,15 @@ class TestHistory {
     finding.passed_over += clean.unable;
     finding.most_in_run = std::max(finding.most_in_run, seen.most_in_run);
     finding.accepted = !seen.ticket.empty();
-    finding.last_build = now_.build;
-    EndAbsence(&finding);
+    NoteShown(&finding);
   }
 
   FindingState AddAbsence(const std::string& stem, FindingPast* finding) const {
     if (result_.shown.contains(stem)) {
-      finding->last_build = now_.build;
-      EndAbsence(finding);
+      NoteShown(finding);
       return FindingState::kNotJudged;
     }
+    if (result_.Precedes(*finding)) return FindingState::kNotJudged;
     const CleanRuns clean = RunsWithout(stem, *finding, result_);
     finding->passed_over += clean.unable;
     if (clean.able == 0) return FindingState::kNotJudged;
@@ -95,10 +94,11 @@ class TestHistory {
     if (result_.whole_runs.empty()) return;
     if (RangeBetween(past_.whole.build, now_.build, log_).Changed()) past_.runs_of_build = {};
     past_.whole_faults.clear();
+    past_.last_run = {};
     for (const auto& [run, count] : result_.whole_runs) {
       past_.all_runs.Add(run.reach, count);
       past_.runs_of_build.Add(run.reach, count);
-      past_.last_run.options = run.reach.options;
+      if (run.reach.operations >= past_.last_run.operations) past_.last_run = run.reach;
       for (const RunCondition& one : run.reach.conditions) {
         if (one.kind == RunCondition::kFault) past_.whole_faults.insert(one.name);
       }
@@ -107,16 +107,23 @@ class TestHistory {
   }
 
  private:
+  void NoteShown(FindingPast* finding) const {
+    if (result_.Precedes(*finding)) return;
+    finding->last_shown = result_.started;
+    finding->last_build = now_.build;
+    EndAbsence(finding);
+  }
+
   bool RepeatsTest(const TestedBuild& build) const {
     return IsSameBuild(build, now_.build) && past_.arguments == result_.arguments;
   }
 
   /// Counting too many old runs only delays a fix.
   static void LoosenNeeds(const RunReach& needs, FindingPast* finding) {
-    const RunReach old = finding->needs;
+    RunReach old = finding->needs;
     finding->needs.KeepCommon(needs);
-    if (finding->needs.conditions == old.conditions && finding->needs.options == old.options)
-      return;
+    old.slowest = finding->needs.slowest;  // It only grows, which lets no further run count.
+    if (finding->needs == old) return;
     finding->seen.decided += std::exchange(finding->passed_over, 0);
     finding->runs_older += std::exchange(finding->older_passed_over, 0);
   }
@@ -154,13 +161,22 @@ class TestHistory {
     return finding;
   }
 
+  /// The tallies answer for the conditions. The last night's busiest run answers for the rest.
+  bool WasEasier(const RunReach& needs) const {
+    RunReach last = past_.last_run;
+    last.conditions = needs.conditions;
+    if (past_.arguments == result_.arguments) last.options = needs.options;
+    // Older releases have recorded neither.
+    if (last.operations == 0) last.operations = needs.operations;
+    if (last.files.empty()) last.files = needs.files;
+    return !WhatRunLacks(needs, last).empty();
+  }
+
   void CountEarlierRuns(size_t clean, FindingPast* finding) const {
     finding->runs_older = std::min(clean, past_.all_runs.With(finding->needs));
     finding->older_passed_over = clean - finding->runs_older;
     const size_t last = std::min(clean, past_.runs_of_build.With(finding->needs));
-    const bool was_easier = past_.arguments != result_.arguments &&
-                            !WhatOptionsLack(finding->needs, past_.last_run).empty();
-    if (last == 0 || was_easier) {
+    if (last == 0 || WasEasier(finding->needs)) {
       if (clean > 0)
         finding->earlier = "The runs before it were an easier test, so it may be older.";
       return;

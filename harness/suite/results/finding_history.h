@@ -34,6 +34,12 @@ struct TestResult {
   std::map<std::string, SeenFinding> findings = {};  // by their stems
   std::map<WholeRun, size_t> whole_runs = {};        // each with its number
   std::set<std::string> shown = {};  // the stems of all anomalies, also of the expected ones
+  std::string started = {};          // see Night
+
+  /// Old shards may be merged late, and --against may name a later night.
+  bool Precedes(const FindingPast& finding) const {
+    return !started.empty() && (started < finding.last_shown || night.start < finding.seen.start);
+  }
 };
 
 /// In the order in which a reader wants them.
@@ -66,7 +72,7 @@ struct NightResults {
   bool partial = false;  // the suite has further tests
 };
 
-/// Nights come in their order. Returns the findings that showed, and all that were still open.
+/// Returns the findings that showed, and all that were still open.
 std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past);
 
 /// One finding in all tests of its store. The news of the test that knows most speaks for it.

@@ -70,6 +70,7 @@ std::string WhyNotJudged(const FindingNews& news, const FindingPast& finding,
   if (result == nullptr && partial) return "Its test did not run tonight." + rate;
   if (result == nullptr) return "Its test is no longer in the suite." + rate + HowToDismiss(news);
   if (result->shown.contains(news.stem)) return "It still shows, but has failed no run." + rate;
+  if (result->Precedes(finding)) return "These runs began before it last showed." + rate;
   if (result->whole_runs.empty())
     return "Too few runs of tonight went to their end with a verdict." + rate;
   std::set<std::string> lacks;

@@ -257,6 +257,7 @@ Json ToJson(const NightRun& run) {
   RunMembers(run, Into(json));
   AddAttempt(run.first, json);
   if (!run.known.empty()) json["known"] = run.known;
+  if (!run.beside_expected.empty()) json["beside_expected"] = run.beside_expected;
   if (run.keeps_going) json["keep_going"] = true;
   if (run.alone) AddAttempt(*run.alone, json["alone"]);
   if (run.explored.spent > 0) ExploredMembers(run.explored, Into(json["explored"]));
@@ -307,6 +308,7 @@ NightRun NightRunFromJson(const Json& json) {
   }
   run.first = AttemptFromJson(json);
   if (json.contains("known")) json.at("known").get_to(run.known);
+  if (json.contains("beside_expected")) json.at("beside_expected").get_to(run.beside_expected);
   run.keeps_going = At(json, "keep_going") == true;
   if (json.contains("alone")) run.alone = AttemptFromJson(json.at("alone"));
   if (!json.contains("explored")) return run;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -123,6 +124,8 @@ struct NightRun {
   std::vector<std::string> known =
       {};                    // those of NightTest::known that accept one of its anomalies
   bool keeps_going = false;  // the suite has added --keep-going
+  /// The kinds of the anomalies that pass only because the expected one came with them.
+  std::set<std::string> beside_expected = {};
 };
 
 struct NightTest {

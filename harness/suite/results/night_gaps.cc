@@ -39,6 +39,7 @@ class GapCollector {
     const std::string& name = test.test->name;
     std::ranges::copy(test.test->explore.impossible, std::inserter(missing_, missing_.end()));
     for (const NightRun* run : test.runs) {
+      for (const std::string& kind : run->beside_expected) beside_expected_[kind].insert(name);
       if (!run->alone && StoodStillOnBusyMachine(*run)) unrepeated_.push_back(run);
       const std::optional<Omissions>& own = run->first.left_out;
       if (!own) continue;
@@ -72,6 +73,7 @@ class GapCollector {
 
     gaps_.lines = WordsOfMissing(sum.impossible);
     if (gaps_.LacksRequired()) gaps_.lines.emplace_back("With CLEAVE_NO_SKIP=1, that is no pass.");
+    if (!beside_expected_.empty()) gaps_.lines.push_back(BesideExpectedWords());
     if (sum.cut_short) gaps_.lines.push_back(CutShortWords());
     if (!unrepeated_.empty()) gaps_.lines.push_back(UnrepeatedWords());
     AddLine("Never took effect: ", idle_);
@@ -107,6 +109,15 @@ class GapCollector {
     if (!several_tests_) return "";
     return " in " + (tests.size() > kMostNamed ? CountOf(tests.size(), "test")
                                                : Join({tests.begin(), tests.end()}));
+  }
+
+  /// Any of them may be another bug, so none is left out.
+  std::string BesideExpectedWords() const {
+    std::vector<std::string> parts;
+    parts.reserve(beside_expected_.size());
+    for (const auto& [kind, tests] : beside_expected_) parts.push_back(kind + InTests(tests));
+    return "Found beside the expected anomaly: " + Join(parts, "; ") +
+           R"(. If that is another bug, add it to the row's "never".)";
   }
 
   std::string UnrepeatedWords() const {
@@ -147,7 +158,7 @@ class GapCollector {
   std::vector<const NightRun*> unrepeated_;
   std::set<MissingFault> missing_;
   std::optional<std::vector<std::string>> untried_;
-  std::map<std::string, GapNames> idle_, unchecked_;  // each with its tests
+  std::map<std::string, GapNames> idle_, unchecked_, beside_expected_;  // each with its tests
   GapNames cut_tests_;
   size_t cut_runs_ = 0;
   bool several_tests_ = false;

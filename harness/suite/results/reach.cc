@@ -8,6 +8,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/record/test_record.h"
@@ -30,7 +31,8 @@ constexpr std::pair<std::string_view, const char*> kKindsOfConditions[] = {
     {"fault", "the fault "},
     {"selector", "--nemesis "},
     {"failover", "a failover"},
-    {"path", "the rare path "}};
+    {"path", "the rare path "},
+    {"rule", "the rule "}};
 
 enum class Harder : uint8_t { kUnknown, kIfMore, kIfLess, kIfOn, kIfOff, kNever };
 
@@ -120,6 +122,42 @@ std::string ArgumentsOfChecks(const std::string& arguments) {
   return Join({chosen.begin(), chosen.end()});
 }
 
+/// Roles and variants have facts of their own, so the rules may lie at any depth.
+void AddRulesToReach(const Json& description, RunReach* reach) {
+  if (!description.is_structured()) return;
+  for (const Json& rule : ListAt(description, "always"))
+    reach->conditions.insert({RunCondition::kRule, DumpJson(rule)});
+  for (const Json& part : description) AddRulesToReach(part, reach);
+}
+
+/// A file of this option with whose content no run has failed; "" if there is none.
+std::string EditedFileOf(const std::string& option, const RunReach& needs, const RunReach& run) {
+  if (!needs.files.contains(option)) return "";
+  const auto own = run.files.find(option);
+  for (const auto& [name, hashes] : needs.files.at(option)) {
+    if (own == run.files.end() || !own->second.contains(name) ||
+        !std::ranges::includes(hashes, own->second.at(name)))
+      return name;
+  }
+  return "";
+}
+
+std::string WhatFilesLack(const RunReach& needs, const RunReach& run) {
+  if (needs.files == run.files) return "";
+  for (const TestOption& option : TestOptionTable()) {
+    const std::string edited = EditedFileOf(option.name, needs, run);
+    if (edited.empty()) continue;
+    if (HarderBy(option) != Harder::kNever) return "the same content of " + edited;
+    // The target file also starts the store, so its edit may be the fix. Without an edit the gaps
+    // prove nothing: they vary by chance, and a failed run may end before it notes one.
+    for (const std::string& subject : run.unchecked) {
+      if (!needs.unchecked.contains(subject))
+        return "the check of " + subject + ", since " + edited + " has changed";
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string RunCondition::Words() const {
@@ -144,7 +182,10 @@ bool RunReach::Has(RunCondition::Kind kind) const {
   return first != conditions.end() && first->kind == kind;
 }
 
-void RunReach::Waive(const std::string& option) { options[option] = kAnyValue; }
+void RunReach::Waive(const std::string& option) {
+  options[option] = kAnyValue;
+  files.erase(option);
+}
 
 void RunReach::KeepCommon(const RunReach& other) {
   if (Has(RunCondition::kStore) != other.Has(RunCondition::kStore)) {
@@ -159,10 +200,25 @@ void RunReach::KeepCommon(const RunReach& other) {
     options[option->name] = IsAsHard(*option, own, its) ? its : kAnyValue;
   }
   slowest = std::max(slowest, other.slowest);
+  operations = std::min(operations, other.operations);
+  unchecked.insert(other.unchecked.begin(), other.unchecked.end());
+  std::erase_if(files, [&](const auto& one) { return !other.files.contains(one.first); });
+  for (auto& [option, own] : files) {
+    const auto& its = other.files.at(option);
+    std::erase_if(own, [&its](const auto& one) { return !its.contains(one.first); });
+    for (auto& [name, hashes] : own) hashes.insert(its.at(name).begin(), its.at(name).end());
+  }
 }
 
-RunReach ReachOfTest(const TestRecord& test) {
+RunReach ReachOfTest(const TestRecord& test, const Json& files) {
   RunReach reach = {{{RunCondition::kStore, test.target}}};
+  AddRulesToReach(test.target_description, &reach);
+  for (const auto& option : files.items()) {
+    for (const auto& file : option.value().items()) {
+      const std::string name = std::filesystem::path(file.key()).filename();
+      reach.files[option.key()][name].insert(TextAt(option.value(), file.key()));
+    }
+  }
   for (const auto& name : test.functions) reach.conditions.insert({RunCondition::kFunction, name});
   for (const auto& word : test.options.nemesis)
     reach.conditions.insert({RunCondition::kSelector, word});
@@ -178,11 +234,15 @@ RunReach ReachOfTest(const TestRecord& test) {
 RunReach ReachOfRun(const RunAttempt& run, const std::string& arguments) {
   using enum RunCondition::Kind;
   RunReach reach = run.reach;
+  reach.operations = run.ok;
+  for (const Json& gap : run.unchecked) reach.unchecked.insert(UncheckedFromJson(gap).subject);
   std::set<RunCondition>& had = reach.conditions;
   had.insert({kArguments, ArgumentsOfChecks(arguments)});
   if (EffortFromJson(run.effort).value_or(RunEffort()).leader_changes > 0) had.insert({kFailover});
   if (run.left_out ? !run.left_out->cut_short : run.anomalies.empty()) had.insert({kEnd});
   if (!run.left_out) return reach;
+  // The conditions say which faults a bug needs.
+  for (const std::string& fault : run.left_out->idle) reach.unchecked.erase(SubjectOfFault(fault));
   for (const std::string& fault : run.left_out->struck) had.insert({kFault, fault});
   for (const std::string& path : run.left_out->paths) had.insert({kRarePath, path});
   for (const std::string& model : run.left_out->implied) had.insert({kPromise, model});
@@ -200,9 +260,13 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
   std::erase_if(needs.conditions, [&](const RunCondition& one) {
     if (one.kind == kArguments) return run.reach.Has(kStore);
     if (one.kind == kCheck) return one.name != seen.check;
+    if (one.kind == kRule) return seen.check != "rules";
     if (one.kind == kSelector) return !faults.contains(RequestedFault(one.name).fault);
     return one.kind == kFault || (one.kind == kFailover && faults.empty());
   });
+  // The margin is for noise, and for the cost of a fix. A run that went on after its anomaly has
+  // done more than the bug needs.
+  needs.operations = needs.Has(kEnd) ? run.ok / 2 : run.ok * 3 / 4;
   needs.conditions.insert({kEnd});
   for (const std::string& fault : faults) needs.conditions.insert({kFault, fault});
   for (const TestOption& option : TestOptionTable()) {
@@ -212,7 +276,7 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
   return needs;
 }
 
-std::string WhatOptionsLack(const RunReach& needs, const RunReach& run) {
+static std::string WhatOptionsLack(const RunReach& needs, const RunReach& run) {
   if (!needs.Has(RunCondition::kStore)) return "";
   for (const TestOption* option : OptionsOfEither(needs, run)) {
     const std::string needed = ValueInReach(needs, *option), value = ValueInReach(run, *option);
@@ -227,13 +291,19 @@ std::string WhatRunLacks(const RunReach& needs, const RunReach& run) {
   for (const RunCondition& one : needs.conditions) {
     if (!run.conditions.contains(one)) return one.Words();
   }
-  return WhatOptionsLack(needs, run);
+  if (std::string lack = WhatOptionsLack(needs, run); !lack.empty()) return lack;
+  if (std::string lack = WhatFilesLack(needs, run); !lack.empty()) return lack;
+  if (run.operations >= needs.operations) return "";
+  return "at least " + CountOf(needs.operations, "successful operation");
 }
 
 Json ToJson(const RunReach& reach) {
   Json json = {{"conditions", Json::array()}, {"options", reach.options}};
   for (const RunCondition& one : reach.conditions) json["conditions"].push_back(one.Key());
   if (reach.slowest > 0) json["slowest"] = reach.slowest;
+  if (reach.operations > 0) json["operations"] = reach.operations;
+  if (!reach.files.empty()) json["files"] = reach.files;
+  if (!reach.unchecked.empty()) json["unchecked"] = reach.unchecked;
   return json;
 }
 
@@ -242,6 +312,9 @@ RunReach RunReachFromJson(const Json& json) {
   for (const Json& key : ListAt(json, "conditions"))
     reach.conditions.insert(RunCondition::OfKey(key.get<std::string>()));
   if (json.contains("options")) json.at("options").get_to(reach.options);
+  reach.operations = CountAt(json, "operations");
+  if (json.contains("files")) json.at("files").get_to(reach.files);
+  if (json.contains("unchecked")) json.at("unchecked").get_to(reach.unchecked);
   return reach;
 }
 

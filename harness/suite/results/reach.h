@@ -29,6 +29,7 @@ struct RunCondition {
     kSelector,  // a word of --nemesis
     kFailover,
     kRarePath,
+    kRule,  // of "always" in the target file
   };
   Kind kind = kEnd;
   std::string name = {};
@@ -45,7 +46,12 @@ struct RunReach {
   std::set<RunCondition> conditions = {};
   /// The options of the load, the faults and the verdict that differ from their defaults.
   std::map<std::string, std::string> options = {};
-  int64_t slowest = 0;  // of needs: the nanoseconds of the longest failed run; 0: unknown
+  int64_t slowest = 0;      // of needs: the nanoseconds of the longest failed run; 0: unknown
+  uint64_t operations = 0;  // that succeeded; of needs: the fewest that will do
+  /// The hashes of the files that define the test, by option and by name. Needs have every content
+  /// with which a run has failed.
+  std::map<std::string, std::map<std::string, std::set<std::string>>> files = {};
+  std::set<std::string> unchecked = {};  // the subjects; of needs: those of any failed run
 
   bool Has(RunCondition::Kind kind) const;
   /// Needs then take any value of this option.
@@ -55,8 +61,8 @@ struct RunReach {
   auto operator<=>(const RunReach&) const = default;
 };
 
-/// The part that a run has from its test.json.
-RunReach ReachOfTest(const TestRecord& test);
+/// The part that a run has from its test.json. `files` are the "test_files" there.
+RunReach ReachOfTest(const TestRecord& test, const Json& files = {});
 /// `arguments` are those of its row in a suite.
 RunReach ReachOfRun(const RunAttempt& run, const std::string& arguments = "");
 RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
@@ -64,8 +70,6 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
 
 /// "a failover", or "--rate 100"; "" if the run could have shown a bug with these needs.
 std::string WhatRunLacks(const RunReach& needs, const RunReach& run);
-/// The same for the options alone.
-std::string WhatOptionsLack(const RunReach& needs, const RunReach& run);
 
 Json ToJson(const RunReach& reach);
 RunReach RunReachFromJson(const Json& json);

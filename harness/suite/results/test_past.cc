@@ -97,6 +97,7 @@ Json ToJson(const TestPast& past) {
     const auto write = [&stored](const char* name, const auto& value) { stored[name] = value; };
     FindingMembers(finding, write);
     LaterFindingMembers(finding, write);
+    stored["last_shown"] = finding.last_shown;
     stored["needs"] = ToJson(finding.needs);
     stored["faults"] = Json::array();
     for (const RunCondition& one : finding.needs.conditions) {
@@ -140,6 +141,7 @@ TestPast TestPastFromJson(const Json& json) {
     } else {
       CompleteOlderFinding(stored, past.arguments, &finding);
     }
+    finding.last_shown = TextAt(stored, "last_shown");
     finding.seen = TestNightFromJson(stored.at("seen"));
     finding.last_build = TestedBuildFromJson(stored.at("last_build"));
     finding.began = BuildRangeFromJson(stored.at("began"));

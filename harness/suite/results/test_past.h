@@ -60,6 +60,7 @@ struct FindingPast {
   size_t passed_over = 0;        // runs that lacked its needs; they count if the needs become fewer
   size_t older_passed_over = 0;  // the same for `runs_older`
   uint64_t most_in_run = 0;      // see SeenAnomaly::count
+  std::string last_shown = {};   // Night::started; "": an older release has stored it
 
   bool open() const { return !fixed && !dismissed; }
 };
@@ -74,7 +75,7 @@ struct TestPast {
   /// Earlier releases kept only since when the whole test had failed. The next night takes this.
   TestNight failed_since = {};
   ReachTally all_runs = {}, runs_of_build = {};  // that went to their end; the build of `whole`
-  RunReach last_run = {};                        // only its options
+  RunReach last_run = {};                        // the one of `whole` with the most operations
 };
 
 Json ToJson(const TestPast& past);
