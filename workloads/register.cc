@@ -12,6 +12,9 @@
 // If the target has deletes, they replace a third of the writes in every third key. All deletes
 // store the same value, so these keys need a search.
 //
+// If the target offers `create`, some cas expect null: the first three operations of every second
+// key, which race, and those that follow a delete.
+//
 // In these keys the next write hides a loss. So some operations write further keys, each only once.
 //
 // If a write cannot replace a key, it is the key's first operation, and keys retire much sooner.
@@ -26,17 +29,18 @@ namespace cleave {
 namespace {
 
 constexpr int64_t kOpsPerKey = 150, kOpsPerCreatedKey = 10;
-constexpr int kThreadsPerKey = 5;
+constexpr int kThreadsPerKey = 5, kRacingCreates = 3;
 constexpr int64_t kKeysInConflict = 3, kOpsInConflict = 16;
 constexpr int64_t kKeysPerRevival = 4, kLongestTimeAsTombstone = 4 * kSecond;
 
-enum class Kind { kRead, kWrite, kCas, kDelete };
+enum class Kind { kRead, kWrite, kCas, kCreate, kDelete };
 
 /// What the operations of a key depend on.
 struct RegisterMix {
   uint64_t seed;
-  bool has_cas, deletes, writes_replace;
+  bool has_cas, creates, deletes, writes_replace;
   int64_t first_value = 1;
+  int64_t racing_creates = 0;
 };
 
 /// Operation 86 of key 11 stores 11086. The ranges repeat, because the history keeps each distinct
@@ -53,6 +57,7 @@ int64_t FirstValueOfKey(int64_t key, int64_t operations) {
 Kind KindOf(const RegisterMix& mix, int64_t n) {
   Random random(mix.seed + static_cast<uint64_t>(n));
   const uint64_t draw = random.Below(10);
+  if (n < mix.racing_creates) return Kind::kCreate;
   if (!mix.writes_replace && n == 0) return Kind::kWrite;
   if (mix.deletes && draw == 6) return Kind::kDelete;
   if (!mix.writes_replace) return draw >= 7 && mix.has_cas ? Kind::kCas : Kind::kRead;
@@ -70,6 +75,14 @@ int64_t PlausibleValue(const RegisterMix& mix, int64_t n, Random& random) {
   return mix.writes_replace ? 0 : mix.first_value;
 }
 
+bool FollowsDelete(const RegisterMix& mix, int64_t n) {
+  while (--n >= 0) {
+    const Kind kind = KindOf(mix, n);
+    if (kind != Kind::kRead) return kind == Kind::kDelete;
+  }
+  return false;
+}
+
 Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
   Op op;
   const int64_t value = mix.first_value + n;
@@ -79,6 +92,10 @@ Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
     op.f = "read";
   } else if (kind == Kind::kDelete) {
     op.f = "delete";
+  } else if (kind == Kind::kCreate ||
+             (kind == Kind::kCas && mix.creates && FollowsDelete(mix, n))) {
+    op.f = "cas";
+    op.value = Json::array({nullptr, value});
   } else if (expected == 0) {
     op.f = "write";
     op.value = value;
@@ -92,6 +109,7 @@ Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
 GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
   mix.seed = Random::For(mix.seed, "register " + KeyName(key)).Next();
   mix.deletes = mix.deletes && key % 3 == 1;
+  if (mix.creates && key % 2 == 0) mix.racing_creates = kRacingCreates;
   mix.first_value = FirstValueOfKey(key, operations);
   const auto nth = [mix](int64_t n, Random& random) { return NthOp(mix, n, random); };
   return gen::Limit(operations, gen::Fn(mix.seed, nth));
@@ -218,13 +236,14 @@ Workload MakeRegister(const WorkloadOptions& options) {
   // smaller.
   const int threads = static_cast<int>((options.concurrency + keys_at_once - 1) / keys_at_once);
   const bool has_cas = !options.Misses("cas");
-  const RegisterMix mix = {options.seed, has_cas, !options.Misses("delete"),
-                           options.writes_replace};
+  const RegisterMix mix = {options.seed, has_cas, has_cas && !options.Misses("create"),
+                           !options.Misses("delete"), options.writes_replace};
   Workload workload;
   workload.interface = "register";
   workload.functions = {"read", "write"};
   if (has_cas) workload.functions.emplace_back("cas");
   if (mix.deletes) workload.functions.emplace_back("delete");
+  if (mix.creates) workload.functions.emplace_back("create");
   const auto make = [=](int64_t key) { return KeyGenerator(mix, key, operations); };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
   ReadBack read_back = {.live = keys_at_once};

@@ -77,7 +77,9 @@ TEST_P(EveryWorkload, NeverWritesAValueTwiceToAKey) {
 TEST_P(EveryWorkload, AsksOnlyForTheFunctionsItNames) {
   const Workload workload = Make(GetParam());
   std::set<std::string> asked;
-  for (const SimulatedEvent& e : Invocations(workload, 2000)) asked.insert(e.op.f);
+  for (const SimulatedEvent& e : Invocations(workload, 2000)) {
+    asked.insert(e.op.f == "cas" && e.op.value[0].is_null() ? "create" : e.op.f);
+  }
   for (const SimulatedEvent& e : FinalInvocations(workload, Perfect())) asked.insert(e.op.f);
   EXPECT_EQ(asked, std::set<std::string>(workload.functions.begin(), workload.functions.end()));
 }
@@ -157,7 +159,7 @@ TEST(Register, TheRequestedNumberOfKeysIsInUse) {
 TEST(Register, AThirdOfTheCasSucceedWithoutConcurrency) {
   std::map<std::string, int64_t> state;
   int ok = 0, all = 0;
-  for (const auto& e : Invocations(Make("register"), 20'000)) {
+  for (const auto& e : Invocations(MakeWithout("create", "register"), 20'000)) {
     int64_t& value = state[e.op.key];
     if (e.op.f == "write") value = e.op.value.get<int64_t>();
     if (e.op.f != "cas") continue;
@@ -182,9 +184,23 @@ TEST(Register, DeletesOnlyIfTheStoreCan) {
   EXPECT_THAT(Functions(Invocations(workload, 2000)), ElementsAre("cas", "read", "write"));
 }
 
+TEST(Register, CreatesNewAndDeletedKeysOnlyIfTheStoreCan) {
+  const auto before_creates = [](const Workload& workload) {
+    std::map<std::string, std::string> last;
+    std::set<std::string> before;
+    for (const auto& e : Invocations(workload, 5000)) {
+      if (e.op.f == "cas" && e.op.value[0].is_null()) before.insert(last[e.op.key]);
+      if (e.op.f != "read") last[e.op.key] = e.op.f;
+    }
+    return before;
+  };
+  EXPECT_THAT(before_creates(Make("register")), ElementsAre("", "cas", "delete"));
+  EXPECT_THAT(before_creates(MakeWithout("create", "register")), ElementsAre());
+}
+
 TEST(Register, CannotRunWithoutReads) {
   EXPECT_THAT(MakeWithout("read", "register").functions,
-              ElementsAre("read", "write", "cas", "delete"));
+              ElementsAre("read", "write", "cas", "delete", "create"));
 }
 
 TEST(Queue, WithoutADrainEveryClientDequeuesUntilNothingComesOut) {

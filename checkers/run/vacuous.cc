@@ -1,11 +1,13 @@
 // Protects against runs that pass although nothing was tested.
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "checkers/function_named.h"
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/run/commonest_error.h"
+#include "checkers/run/creates.h"
 #include "checkers/run/downtime.h"
 #include "checkers/run/key_accesses.h"
 #include "checkers/run/run_checkers.h"
@@ -159,10 +161,18 @@ bool CasWasCompared(const History& history, size_t i) {
 /// A client may compare by itself before it asks the store to swap, so mismatches do not show that
 /// a cas can work. Returns "" unless several have failed with an error that no other function has
 /// met. The others may only have come during a fault, or to a follower.
-std::string NoCasWorked(const History& history) {
+///
+/// A cas from null is usually another request, so neither kind speaks for the other.
+std::string NoCasWorked(const History& history, bool from_null) {
   constexpr int64_t kFewestFailures = 3;
   const auto ops = history.operations();
   const ValueTable& values = history.values();
+  const auto of_kind = [&](const Operation& op) {
+    return op.function == kCas && IsCasFromNull(history, op) == from_null;
+  };
+  auto own = ops | std::views::filter(of_kind);
+  if (own.empty() || std::ranges::find(own, Outcome::kOk, &Operation::outcome) != own.end())
+    return "";
   const auto error_of = [&](const Operation& op) {
     const ValueId error = history.errors()[&op - ops.data()];
     return values.IsList(error) && !values.Elements(error).empty() ? values.Elements(error)[0]
@@ -173,12 +183,13 @@ std::string NoCasWorked(const History& history) {
     if (op.function != kCas) common.insert(error_of(op));
   }
   const auto failed = [&](const Operation& op) {
-    return op.function == kCas && !CasWasCompared(history, &op - ops.data()) &&
+    return of_kind(op) && !CasWasCompared(history, &op - ops.data()) &&
            !common.contains(error_of(op));
   };
   const int64_t count = std::ranges::count_if(ops, failed);
   if (count < kFewestFailures) return "";
-  return "no cas was ok, although " + std::to_string(count) + " met no mismatch" +
+  const std::string kind = from_null ? "cas from null" : "cas";
+  return "no " + kind + " was ok, although " + std::to_string(count) + " met no mismatch" +
          QuoteCommonestError(history, failed);
 }
 
@@ -269,12 +280,15 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
                       QuoteCommonestError(history));
   }
   for (const auto& [function, count] : functions) {
-    if (succeeded[function]) continue;
-    if (std::string why = function == kCas && count.second > 0 ? NoCasWorked(history) : "";
-        !why.empty()) {
-      missing.push_back(why);
-      continue;
+    if (function == kCas && count.second > 0) {
+      std::string why = NoCasWorked(history, false);
+      if (why.empty()) why = NoCasWorked(history, true);
+      if (!why.empty()) {
+        missing.push_back(why);
+        continue;
+      }
     }
+    if (succeeded[function]) continue;
     // Deletes are rare, so the few of a short run may all meet the same fault.
     if (count.second > 0 || (function == kDelete && count.first < kFewestOk)) {
       result.unchecked.push_back({CheckEnding::kDoesNotApply,

@@ -29,8 +29,11 @@ std::vector<DataType> AllDataTypes() {
   using enum AnswerShape;
   return {
       {.name = "register",
-       .functions =
-           {Reading("read", kAny), {.name = "write", .repeatable = true}, {"cas"}, {"delete"}},
+       .functions = {Reading("read", kAny),
+                     {.name = "write", .repeatable = true},
+                     {"cas"},
+                     {"delete"},
+                     {"create"}},
        .keyed = true,
        .takes_prefix = true,
        .large_values = true,

@@ -355,6 +355,7 @@ std::vector<Breakage> BreakagesOf(const Workload& workload, int* turn) {
   if (WhyInventionsPass(workload).empty()) all.push_back({Defect::kInventedValue});
   if (HasGroup(workload)) all.insert(all.end(), {{Defect::kStuckGroup}, {Defect::kStuckLog}});
   std::vector<std::string> functions = workload.functions;
+  std::erase(functions, "create");  // It arrives as a cas.
   // A user's file does not say which functions it calls.
   if (functions.empty()) functions = {""};
   if (functions[0] == "txn") functions.emplace_back("read");

@@ -196,6 +196,7 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
     workload.missing.emplace_back("cas");  // No node can decide one alone.
   } else if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
     workload.missing.emplace_back("delete");
+    workload.missing.emplace_back("create");
   }
   for (const DataType& type : DataTypes()) {
     for (const DataFunction& function : type.functions) {

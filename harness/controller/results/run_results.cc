@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "checkers/run/creates.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/plan/plan_workload.h"
@@ -67,6 +68,11 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
   }
   if (target != nullptr && !target->traits.writes_replace)
     untried.emplace_back(R"(overwrites (the file has "replaces": false))");
+  const auto ops = history.operations();
+  if (std::ranges::find(ops, kCas, &Operation::function) != ops.end() &&
+      std::ranges::none_of(ops, [&](const auto& op) { return IsCasFromNull(history, op); })) {
+    untried.emplace_back("create-if-absent");
+  }
   if (target != nullptr) AddUntriedWorkloads(*target, options, history, &untried);
   const std::vector<std::string> faults = UntriedFaults(options, history);
   if (!faults.empty()) untried.push_back("the faults " + Join(faults) + ", among others");

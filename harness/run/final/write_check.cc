@@ -51,6 +51,10 @@ bool WriteCheck::Writes(const Event& event) {
 
 void WriteCheck::Take(const Event& event, const Node& asked) {
   if (!Writes(event)) return;
+  // A create-if-absent does not show that the cas of the last writes has ever worked.
+  const Json& pair = event.value;
+  if (!workload_.go_on && event.f == "cas" && pair.is_array() && !pair.empty() && pair[0].is_null())
+    return;
   auto call = std::ranges::find(calls_, event.f, &Call::f);
   if (call == calls_.end() && event.type == EventType::kOk) {
     if (workload_.go_on) call = calls_.insert(call, {event.f});

@@ -68,15 +68,31 @@ class Live(unittest.TestCase):
         self.assertIn("power-loss: met none of the store's data", self.said)
         self.play("valid", "none", "--no-audit", schedule={"faults": strike("power-loss")})
 
+    def swaps(self, verdict, bug, cas="put", create=None):
+        """A single client makes the store's conditions atomic. The verb "swap" always fails."""
+        more = {"cas": [{"url": URL + "get/{key}", "before": "$", "values": {"seen": "$"},
+                         "answers": ABSENT},
+                        {"url": URL + cas + "/{key}/{new}/{seen}",
+                         "answers": [{"status": 412, "means": "conflict"}]}]}
+        if create:
+            more["create"] = {"url": URL + create + "/{key}/{new}",
+                              "answers": [{"status": 412, "means": "mismatch"}]}
+        return self.play(verdict, bug, "--concurrency", 1, "--seed", 1, "--ops-per-key", 40,
+                         "--no-audit", ops=100, client={"register": REGISTER | more})
+
     def test_a_cas_that_never_works_is_not_blamed_on_the_recovery(self):
-        cas = [{"url": URL + "get/{key}", "before": "$", "values": {"seen": "$"},
-                "answers": ABSENT},
-               {"url": URL + "swap/{key}/{seen}/{new}",
-                "answers": [{"status": 412, "means": "conflict"}]}]
-        self.play("vacuous", "none", "--concurrency", 1, ops=200,
-                  client={"register": REGISTER | {"cas": cas}})
-        self.assertRegex(self.said, "no cas was ok, .*501")
-        self.assertIn("recovery: valid", self.said)
+        for create in None, "create":
+            self.swaps("vacuous", "none", "swap", create)
+            self.assertRegex(self.said, "no cas was ok, .*501")
+            self.assertIn("recovery: valid", self.said)
+
+    def test_create_if_absent_is_tested_or_listed_as_not_tried(self):
+        self.assertIn("create-if-absent", self.swaps("valid", "creates-twice")["untried"])
+        self.swaps("invalid", "creates-twice", create="create")
+        summary = self.swaps("valid", "none", create="create")
+        self.assertNotIn("create-if-absent", summary["untried"])
+        self.swaps("vacuous", "none", create="swap")
+        self.assertRegex(self.said, "no cas from null was ok, .*501")
 
     def test_a_role_needs_no_term(self):
         summary = self.play("valid", "none", ops=30, facts=[{"ask": URL + "status"}])

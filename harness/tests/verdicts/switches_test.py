@@ -59,7 +59,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if not leads():
             return self.answer(503)
         file = Path(SHARED, words[0])
-        if verb == "put":
+        if verb == "create" and file.exists() and BUG != "creates-twice":
+            return self.answer(412)
+        if verb in ("put", "create"):
             draft = Path(SHARED, f"draft-{ME}-{threading.get_ident()}")
             draft.write_text(words[1])
             draft.rename(file)

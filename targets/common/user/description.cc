@@ -48,6 +48,8 @@ std::vector<Offer> ReadOffers(const DescriptionReader& in) {
       if (std::find(known.begin(), known.end(), f) != known.end()) continue;
       in.Fail(UnknownWord("function of \"" + interface + "\" in \"offers\"", f, known));
     }
+    const auto has = [&](const char* f) { return std::ranges::count(offer.functions, f) > 0; };
+    if (has("create") && !has("cas")) in.Fail(R"("create" in "offers" needs "cas")");
     offers.push_back(std::move(offer));
   }
   return offers;

@@ -23,6 +23,7 @@ const std::vector<FunctionOfType>& FunctionsOfTypes() {
       {"register", "write", {"key", "value"}},
       {"register", "cas", {"key", "old", "new"}, true},
       {"register", "delete", {"key"}, true},
+      {"register", "create", {"key", "new"}, true},
       {"set", "add", {"value"}},
       {"set", "read", {}, false, Json::array()},
       {"counter", "add", {"value"}},
@@ -82,6 +83,13 @@ TableFunction ReadTableFunction(const JsonReader& in, const FunctionOfType& know
   }
   if (probe.OnlyConnects()) in.Fail("\"" + known.name + R"(" needs a line in "send")");
   if (known.name == "cas") RequireComparison(in, function);
+  if (known.name == "create") {
+    const auto& answers = probe.requests()[function.writer].answers;
+    if (std::ranges::count(answers, "mismatch", &AnswerRule::means) == 0) {
+      in.Fail(R"("create" could never fail: add an answer that means "mismatch")");
+    }
+    if (in.Find("cas") == nullptr) in.Fail(R"("create" needs "cas")");
+  }
   return function;
 }
 

@@ -37,6 +37,13 @@ namespace {
 
 constexpr char kKeyNeverWritten[] = "k2100000000";
 
+/// A user's workload may send a cas from null to a file without "create".
+ClientTable::const_iterator FunctionOfCall(const ClientTable& table, const Invocation& call) {
+  const auto create = std::ranges::find(table, "create", &TableFunction::name);
+  if (create != table.end() && call.f == "cas" && call.value.at(0).is_null()) return create;
+  return std::ranges::find(table, call.f, &TableFunction::name);
+}
+
 Json PlaceholdersOfCall(const TableFunction& function, const Invocation& call) {
   Json given = Json::object();
   for (const std::string& name : function.probe.requests().front().given) {
@@ -79,7 +86,7 @@ class TableClient : public Client {
   }
 
   asio::awaitable<Completion> Invoke(const Invocation& call) override {
-    const auto function = std::ranges::find(state_->table, call.f, &TableFunction::name);
+    const auto function = FunctionOfCall(state_->table, call);
     if (function == state_->table.end()) {
       throw EnvironmentError("\"client\" has no request for " + call.f);
     }
