@@ -190,7 +190,7 @@ void RequireRanges(const TestOptions& options) {
   require(options.key_skew >= 0 && options.key_skew <= 4, "--key-skew must be 0 to 4");
   require(options.value_size == 0 ||
               (options.value_size >= kSmallestValueSize && options.value_size <= kLargestValueSize),
-          "--value-size must be 32 to 4194304 bytes");
+          "--value-size must be 32 to 12582912 bytes");
   require(options.time_limit > 0 || options.ops > 0,
           "give --time-limit or --ops: the run must end");
 }

@@ -8,7 +8,8 @@
 
 namespace cleave {
 
-inline constexpr int64_t kSmallestValueSize = 32, kLargestValueSize = 4 << 20;
+/// The largest value fills three parts of an upload to S3, and fits into a client's answer.
+inline constexpr int64_t kSmallestValueSize = 32, kLargestValueSize = 12 << 20;
 
 /// Letters, digits and dots. Each block begins with the number, so a mixture names its parts. The
 /// rest is random, so that a store cannot compress it away.
