@@ -137,7 +137,9 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
       {several && !stage.plan.target->storms.in_search && file.table.empty() &&
            At(file.json, "leader_only") != true && (file.HasLeader() || !file.facts.empty()),
        R"("storm" lets a search play storms of elections)"},
-      {lacks_function("cas"), R"("cas" and "delete" in "client" test more of the store)"}};
+      {lacks_function("cas"), lacks_function("delete")
+                                  ? R"("cas" and "delete" in "client" test more of the store)"
+                                  : R"("cas" in "client" tests more of the store)"}};
   constexpr size_t kFewKeys = 4;
   std::vector<std::string> keys;
   for (const auto& [helps, words] : rows) {

@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <span>
 
 #include "harness/base/base64.h"
@@ -38,6 +39,17 @@ std::vector<Json> StepsOfPath(const JsonReader& in, const std::string& key, cons
   return steps;
 }
 
+Json AllMatches(const std::string& text, const RE2& pattern) {
+  Json all = Json::array();
+  re2::StringPiece parts[2];
+  size_t at = 0;
+  while (at < text.size() && pattern.Match(text, at, text.size(), RE2::UNANCHORED, parts, 2)) {
+    if (!parts[1].empty()) all.push_back(NumberIfDigits(std::string(parts[1])));
+    at = parts[0].data() - text.data() + std::max<size_t>(parts[0].size(), 1);
+  }
+  return all;
+}
+
 bool ConvertFound(const ResponseValue& how, Json* found) {
   if (found->is_null()) return !how.otherwise && !how.match;
   if (how.base64) {
@@ -45,7 +57,9 @@ bool ConvertFound(const ResponseValue& how, Json* found) {
     if (!bytes) return false;
     *found = *bytes;
   }
-  if (how.match) {
+  if (how.match && how.all) {
+    *found = AllMatches(PlainText(*found), *how.match);
+  } else if (how.match) {
     std::string group;
     if (!RE2::PartialMatch(PlainText(*found), *how.match, &group)) return false;
     *found = group;
@@ -109,12 +123,14 @@ ResponseValue ReadResponseValue(const JsonReader& in, const std::string& key, co
     return value;
   }
   const JsonReader part = in.Part(key, json);
-  part.RequireKeys({"path", "match", "base64", "default", "header", "stderr"});
+  part.RequireKeys({"path", "match", "all", "base64", "default", "header", "stderr"});
   if (const Json* path = part.Find("path")) value = ReadResponseValue(part, "path", *path);
   value.header = Lowercase(part.Text("header"));
   value.of_errors = part.Flag("stderr");
   value.base64 = part.Flag("base64");
   if (json.contains("default")) value.otherwise.emplace(At(json, "default"));
+  value.all = part.Flag("all");
+  if (value.all && part.Find("match") == nullptr) part.Fail(R"("all" needs "match")");
   if (part.Find("match") == nullptr) return value;
   value.match = std::make_shared<RE2>(part.Text("match"), RE2::Quiet);
   if (!value.match->ok() || value.match->NumberOfCapturingGroups() != 1) {

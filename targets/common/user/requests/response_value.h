@@ -21,12 +21,13 @@ struct ResponseValue {
   std::string header;                     // in lower case: the value is there, and not in the body
   bool of_errors = false;                 // it is in a command's standard error
   bool base64 = false;
+  bool all = false;               // the value is the list of all matches, which may be empty
   std::optional<Json> otherwise;  // for a body of JSON that lacks the value
 
   /// Nothing if the body lacks the value. `body` is a result of ParseBody.
   std::optional<Json> In(const Json& body) const;
   /// Whether the value is a part of the response, which other responses may lack.
-  bool Picks() const { return !steps.empty() || match != nullptr; }
+  bool Picks() const { return !steps.empty() || (match != nullptr && !all); }
   /// "$.item.value", "the header etag"
   std::string Words() const;
 };

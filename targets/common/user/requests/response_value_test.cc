@@ -34,6 +34,9 @@ TEST(ResponsePaths, FindTheirValues) {
       {R"({"path": "$[*].id", "default": []})", R"([{"id": 1}, {}])", "nothing"},
       {R"({"path": "$.a", "base64": true})", R"({"a": "NDI="})", "42"},
       {R"j({"match": "term=(\\d+)"})j", "role=x term=9", "9"},
+      {R"j({"match": "<K>(\\d+)<", "all": true})j", "<L><K>3</K><K>14</K></L>", "[3,14]"},
+      {R"j({"match": "<K>(\\d+)<", "all": true})j", "<L></L>", "[]"},
+      {R"j({"match": "(\\d*)", "all": true})j", "a 1, 22", "[1,22]"},
       {R"j({"match": "term=(\\d+)"})j", "busy", "nothing"}};
   for (const auto& [path, body, value] : rows) {
     EXPECT_EQ(FoundByPath(path, body), value) << path << " in " << body;
@@ -41,7 +44,8 @@ TEST(ResponsePaths, FindTheirValues) {
 }
 
 TEST(ResponsePaths, OthersAreRefused) {
-  for (const char* path : {"a.b", "$..a", "$[-1]", "$[?(@.a)]", R"({"match": "no group"})"}) {
+  for (const char* path :
+       {"a.b", "$..a", "$[-1]", "$[?(@.a)]", R"({"match": "no group"})", R"({"all": true})"}) {
     EXPECT_THROW(FoundByPath(path, "{}"), UsageError) << path;
   }
 }

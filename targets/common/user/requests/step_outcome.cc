@@ -106,7 +106,13 @@ class StepJudge {
   StepOutcome Misfit(const std::string& words) const {
     std::string mend = "correct the path";
     const auto value = form_.taken.find("value");
-    if (Reads() && value != form_.taken.end()) {
+    const bool reads_value = Reads() && value != form_.taken.end();
+    if (reads_value && value->second.match && answer_.lacks.empty()) {
+      // The pattern has matched, so calling the response absent would invent a loss.
+      mend = function_.absent.is_array() && !value->second.all
+                 ? R"(add "all": true to "value", which makes a list of all matches)"
+                 : R"(correct "value")";
+    } else if (reads_value) {
       mend = AdviceOnAbsence(form_, call_, answer_);
       if (!answer_.lacks.empty() && !answer_.body.is_string() && !value->second.match) {
         mend += R"(, or write "value": {"path": )" + DumpJson(value->second.path) +

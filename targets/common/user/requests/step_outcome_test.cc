@@ -60,6 +60,14 @@ TEST_F(StepOutcomesTest, AReadNeedsItsValue) {
   EXPECT_EQ(After(500, ""), "fail status-500");
 }
 
+TEST_F(StepOutcomesTest, NoAdviceCallsAMatchedListingAbsent) {
+  Describe("read", R"j({"url": "http://{ip}/{key}", "value": {"match": "Key=([0-9]+)"}})j");
+  function_.type = "set";
+  function_.absent = Json::array();
+  EXPECT_EQ(OutcomeOfStep(function_, 0, call_, AnswerTo(200, "Key=1 Key=2")).understood.mend,
+            R"(add "all": true to "value", which makes a list of all matches)");
+}
+
 TEST_F(StepOutcomesTest, AValueIsJudgedAlthoughItsResponseMissesExpect) {
   Describe("read", R"({"url": "http://{ip}/{key}", "value": "$.v", "expect": {"$.down": []}})");
   EXPECT_EQ(After(200, R"({"v": 5, "down": [1]})"), "ok 5");
