@@ -149,7 +149,7 @@ TEST(ReadBack, NoKeyIsWrittenTwiceIfAWriteCannotReplaceIt) {
         .concurrency = 10, .missing = {missing}, .writes_once = true, .writes_replace = false};
     Workload workload = FindWorkload("register")->make(options);
     MakeConflicts(options, &workload);
-    std::vector<SimulatedEvent> writes = Invocations(workload, 2000);
+    std::vector<SimulatedEvent> writes = Invocations(workload, 3000);
     std::erase_if(writes, [](const SimulatedEvent& event) { return event.op.f != "write"; });
     EXPECT_GT(writes.size(), 300u);
     EXPECT_EQ(KeyNumbers(writes).size(), writes.size());

@@ -69,7 +69,7 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
   if (!promise.empty()) return promise;
   std::vector<std::string> others;
   for (const WorkloadInfo& info : Workloads()) {
-    const Workload other = info.make(WorkloadOptions{});
+    const Workload other = MakeWorkload(info, target, WorkloadOptions{});
     if (Offers(target, other) && !judged(other).empty()) others.push_back(info.name);
   }
   throw UsageError("workload " + options.workload + " cannot judge the consistency model " + level +
