@@ -107,9 +107,9 @@ class StepJudge {
     std::string mend = "correct the path";
     const auto value = form_.taken.find("value");
     const bool reads_value = Reads() && value != form_.taken.end();
-    if (reads_value && value->second.match && answer_.lacks.empty()) {
+    if (reads_value && value->second.match && answer_.taken.contains("value")) {
       // The pattern has matched, so calling the response absent would invent a loss.
-      mend = function_.absent.is_array() && !value->second.all
+      mend = function_.absent.is_array() && !value->second.all && answer_.lacks.empty()
                  ? R"(add "all": true to "value", which makes a list of all matches)"
                  : R"(correct "value")";
     } else if (reads_value) {

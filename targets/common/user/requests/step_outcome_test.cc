@@ -68,6 +68,12 @@ TEST_F(StepOutcomesTest, NoAdviceCallsAMatchedListingAbsent) {
             R"(add "all": true to "value", which makes a list of all matches)");
 }
 
+TEST_F(StepOutcomesTest, NoAdviceCallsACutNumberAbsent) {
+  Describe("read", R"j({"url": "http://{ip}/{key}", "value": {"match": "v=([0-9])"}})j");
+  EXPECT_EQ(OutcomeOfStep(function_, 0, call_, AnswerTo(200, "v=12")).understood.mend,
+            R"(correct "value")");
+}
+
 TEST_F(StepOutcomesTest, AValueIsJudgedAlthoughItsResponseMissesExpect) {
   Describe("read", R"({"url": "http://{ip}/{key}", "value": "$.v", "expect": {"$.down": []}})");
   EXPECT_EQ(After(200, R"({"v": 5, "down": [1]})"), "ok 5");
