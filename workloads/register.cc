@@ -12,10 +12,10 @@
 // If the target has deletes, they replace a third of the writes in every third key. All deletes
 // store the same value, so these keys need a search.
 //
+// In these keys the next write hides a loss. So some operations write further keys, each only once.
+//
 // If the target offers `create`, some cas expect null: the first three operations of every second
 // key, which race, and those that follow a delete.
-//
-// In these keys the next write hides a loss. So some operations write further keys, each only once.
 //
 // If a write cannot replace a key, it is the key's first operation, and keys retire much sooner.
 #include <algorithm>
