@@ -16,6 +16,10 @@ import (
 // Cleave replaces a client that answers late, so the answer must leave before the time is over.
 const shareOfTimeout = 0.85
 
+// The first connection gets all of this time. A later one gets a multiple of what the last one took,
+// so that an attempt which a fault has stalled does not keep a quick driver away for long.
+const mostTimeToConnect, connectMargin = 30 * time.Second, 3
+
 // Op is one operation.
 type Op struct {
 	F     string          // the function, such as "write"
@@ -77,6 +81,60 @@ func within[T any](ctx context.Context, work func() (T, error), late func(T)) (T
 	}
 }
 
+// connector makes the connections. An attempt may outlast several operations.
+type connector struct {
+	connect  func(context.Context) (Client, error)
+	patience time.Duration
+	pending  chan attempt // nil unless an attempt is under way
+}
+
+type attempt struct {
+	client   Client
+	err      error
+	patience time.Duration // for the next one
+}
+
+func (c *connector) begin(leastTime time.Duration) {
+	began, patience, pending := time.Now(), c.patience, make(chan attempt, 1)
+	if leastTime < patience {
+		leastTime = patience
+	}
+	c.pending = pending
+	go func() {
+		ctx, cancel := context.WithTimeout(context.Background(), leastTime)
+		defer cancel()
+		client, err := within(ctx, func() (Client, error) { return c.connect(ctx) },
+			func(late Client) { late.Close() })
+		// A refusal does not show how long it takes to connect.
+		if err == nil || ctx.Err() != nil {
+			patience = connectMargin * time.Since(began)
+		}
+		if patience > mostTimeToConnect {
+			patience = mostTimeToConnect
+		}
+		pending <- attempt{client, err, patience}
+	}()
+}
+
+// client waits at most until the end of the operation.
+func (c *connector) client(ctx context.Context) (Client, error) {
+	isOwn := c.pending == nil
+	if isOwn {
+		end, _ := ctx.Deadline()
+		c.begin(time.Until(end))
+	}
+	select {
+	case ended := <-c.pending:
+		c.pending, c.patience = nil, ended.patience
+		if !isOwn && errors.Is(ended.err, context.DeadlineExceeded) {
+			return c.client(ctx) // A later operation gets its own attempt.
+		}
+		return ended.client, ended.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
 var logged = map[string]bool{}
 
 // outcomeOf returns the response after an error, and whether to connect again.
@@ -103,7 +161,7 @@ func outcomeOf(ctx context.Context, err error, sent bool) (response, bool) {
 }
 
 // Serve answers requests until the input ends. What anybody prints from now on goes to standard
-// error. The context of connect ends with the operation, so the connection must not keep it.
+// error. The context of connect ends when it returns, so the connection must not keep it.
 func Serve(connect func(ctx context.Context) (Client, error)) {
 	output, err := syscall.Dup(1)
 	if err != nil {
@@ -116,6 +174,7 @@ func Serve(connect func(ctx context.Context) (Client, error)) {
 	}
 	requests, responses := json.NewDecoder(os.Stdin), json.NewEncoder(os.NewFile(uintptr(output), ""))
 	var client Client
+	connections := &connector{connect: connect, patience: mostTimeToConnect}
 	for {
 		var request struct {
 			ID         int64
@@ -134,7 +193,7 @@ func Serve(connect func(ctx context.Context) (Client, error)) {
 		}
 		limit := time.Duration(request.Timeout * shareOfTimeout * float64(time.Millisecond))
 		var r response
-		r, client = answer(client, connect, op, limit)
+		r, client = answer(client, connections, op, limit)
 		r.ID = request.ID
 		if err := responses.Encode(r); err != nil {
 			log.Fatal(err)
@@ -143,15 +202,12 @@ func Serve(connect func(ctx context.Context) (Client, error)) {
 }
 
 // answer also returns the client for the next operation, or nil.
-func answer(client Client, connect func(context.Context) (Client, error), op Op,
-	limit time.Duration) (response, Client) {
+func answer(client Client, connections *connector, op Op, limit time.Duration) (response, Client) {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	if client == nil {
 		var err error
-		client, err = within(ctx, func() (Client, error) { return connect(ctx) },
-			func(late Client) { late.Close() })
-		if err != nil {
+		if client, err = connections.client(ctx); err != nil {
 			r, _ := outcomeOf(ctx, err, false)
 			return r, nil
 		}

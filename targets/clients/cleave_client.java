@@ -107,12 +107,22 @@ public final class CleaveClient {
   /** Cleave replaces a client that answers late, so the answer must leave before the time is over. */
   private static final double SHARE_OF_TIMEOUT = 0.85;
 
+  /**
+   * The first connection gets all of this time. A later one gets a multiple of what the last one
+   * took, so that an attempt which a fault has stalled does not keep a quick driver away for long.
+   */
+  private static final long MOST_CONNECT_NANOS = 30_000_000_000L;
+
+  private static final int CONNECT_MARGIN = 3;
+
   private static OutputStream responses;
 
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final Set<Object> logged = new HashSet<>();
   private final Callable<? extends Connection> connect;
   private Connection connection;
+  private CompletableFuture<Connection> attempt; // It may outlast several operations.
+  private volatile long patienceNanos = MOST_CONNECT_NANOS;
 
   private CleaveClient(Callable<? extends Connection> connect) {
     this.connect = connect;
@@ -143,7 +153,7 @@ public final class CleaveClient {
       if (!line.startsWith("{")) {
         throw new IllegalStateException("with \"shared_client\", call serveAll, and not serve");
       }
-          client.respond("", (Map<?, ?>) Json.parse(line));
+      client.respond("", (Map<?, ?>) Json.parse(line));
     });
   }
 
@@ -265,10 +275,10 @@ public final class CleaveClient {
     Map<String, Object> response = new LinkedHashMap<>();
     try {
       if (connection == null) {
-        connection = within(op, connect, this::closeLater);
+        connection = connected(op);
       }
       Connection used = connection;
-      Object value = within(op, () -> used.invoke(op), late -> {});
+      Object value = within(op.deadlineNanos(), () -> used.invoke(op), late -> {});
       if (op.f().equals("cas") && Boolean.FALSE.equals(value)) {
         response.putAll(failure("fail", "mismatch", ""));
       } else {
@@ -284,8 +294,48 @@ public final class CleaveClient {
     return response;
   }
 
+  /** Waits at most until the end of the operation. */
+  private Connection connected(Op op)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    boolean isOwn = attempt == null;
+    if (isOwn) {
+      CompletableFuture<Connection> result = attempt = new CompletableFuture<>();
+      workers.execute(() -> tryToConnect(op, result));
+    }
+    try {
+      Connection made = attempt.get(op.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+      attempt = null;
+      return made;
+    } catch (ExecutionException failed) {
+      attempt = null;
+      if (isOwn || !(failed.getCause().getCause() instanceof TimeoutException)) {
+        throw failed;
+      }
+      return connected(op); // A later operation gets its own attempt.
+    }
+  }
+
+  private void tryToConnect(Op op, CompletableFuture<Connection> result) {
+    long began = System.nanoTime();
+    long end = began + Math.max(patienceNanos, op.deadlineNanos() - began);
+    Runnable learn =
+        () ->
+            patienceNanos =
+                Math.min(CONNECT_MARGIN * (System.nanoTime() - began), MOST_CONNECT_NANOS);
+    try {
+      Connection made = within(end, connect, this::closeLater);
+      learn.run();
+      result.complete(made);
+    } catch (ExecutionException refusal) { // It does not show how long it takes to connect.
+      result.completeExceptionally(refusal.getCause());
+    } catch (InterruptedException | TimeoutException late) {
+      learn.run();
+      result.completeExceptionally(new ExecutionException(late));
+    }
+  }
+
   /** It also ends in time if the work ignores its interruption. Then `late` gets the result. */
-  private <T> T within(Op op, Callable<? extends T> work, Consumer<T> late)
+  private <T> T within(long deadlineNanos, Callable<? extends T> work, Consumer<T> late)
       throws ExecutionException, InterruptedException, TimeoutException {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<?> task =
@@ -298,7 +348,7 @@ public final class CleaveClient {
               }
             });
     try {
-      return result.get(op.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return result.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException timeout) {
       task.cancel(true);
       result.thenAccept(late);

@@ -6,6 +6,9 @@ const readline = require('node:readline');
 
 // Cleave replaces a client that answers late, so the answer must leave before the time is over.
 const SHARE_OF_TIMEOUT = 0.85;
+// The first connection gets all of this time. A later one gets a multiple of what the last one took,
+// so that an attempt which a fault has stalled does not keep a quick driver away for long.
+const MOST_CONNECT_MILLISECONDS = 30_000, CONNECT_MARGIN = 3;
 const WITHOUT_VALUE = ['write', 'cas', 'delete', 'add', 'enqueue', 'transfer', 'insert', 'alter'];
 // The functions of a description's own workloads may return anything, whatever their names.
 const OWN_FUNCTIONS = 'CLEAVE_OWN_FUNCTIONS' in process.env;
@@ -27,10 +30,50 @@ class Fail extends Error {
 /** The time until the current operation is abandoned. */
 const millisecondsLeft = () => Math.max(0, Math.floor(end - performance.now()));
 
-function inTime(promise) {
+function inTime(promise, milliseconds = millisecondsLeft()) {
   let timer;
-  const late = new Promise((_, reject) => timer = setTimeout(reject, millisecondsLeft(), DEADLINE));
+  const late = new Promise((_, reject) => timer = setTimeout(reject, milliseconds, DEADLINE));
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
+}
+
+/** The client's connection. An attempt to connect may outlast several operations. */
+class Connection {
+  #connect;
+  #attempt;
+  #patience = MOST_CONNECT_MILLISECONDS;
+
+  constructor(connect) {
+    this.#connect = connect;
+  }
+
+  /** Waits at most until the end of the current operation. */
+  async client() {
+    const isOwn = !this.#attempt;
+    this.#attempt ??= this.#begin();
+    const {client, error} = await inTime(this.#attempt);
+    if (client !== undefined) return client;
+    this.#attempt = undefined;
+    if (isOwn || error !== DEADLINE) throw error;
+    return this.client();  // A later operation gets its own attempt.
+  }
+
+  drop() {
+    this.#attempt.then(({client}) => client.close()).catch(() => {});
+    this.#attempt = undefined;
+  }
+
+  async #begin() {
+    const began = performance.now(), opening = Promise.resolve().then(this.#connect);
+    const result = await inTime(opening, Math.max(this.#patience, millisecondsLeft()))
+        .then((client) => ({client: client ?? null}), (error) => ({error}));
+    if (result.error === DEADLINE) opening.then((late) => late.close()).catch(() => {});
+    // A refusal does not show how long it takes to connect.
+    if ('client' in result || result.error === DEADLINE) {
+      const took = performance.now() - began;
+      this.#patience = Math.min(CONNECT_MARGIN * took, MOST_CONNECT_MILLISECONDS);
+    }
+    return result;
+  }
 }
 
 async function invoke(client, {f, key, value}) {
@@ -81,21 +124,17 @@ function reserveOutput() {
 
 /** The loop of `serve`, which the clients of workloads share. */
 async function answerRequests(write, connect, invoke, outcome) {
-  let connection;
+  const connection = new Connection(connect);
   for await (const line of readline.createInterface({input: process.stdin})) {
     const request = JSON.parse(line);
     end = performance.now() + request.timeout_ms * SHARE_OF_TIMEOUT;
-    connection ??= Promise.resolve().then(connect);
     let client, answer;
     try {
-      client = await inTime(connection);
+      client = await connection.client();
       answer = await inTime(invoke(client, request));
     } catch (error) {
       answer = outcome(error, client !== undefined);
-      if (!client || !(error instanceof Fail) || error.reconnect) {
-        connection.then((old) => old.close()).catch(() => {});
-        connection = undefined;
-      }
+      if (client !== undefined && (!(error instanceof Fail) || error.reconnect)) connection.drop();
     }
     if (answer.type === 'info') answer.reusable = true;
     const text = JSON.stringify({id: request.id, ...answer, host: client?.servedBy});

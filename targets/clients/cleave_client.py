@@ -13,11 +13,14 @@ import signal
 import sys
 import threading
 import time
-from typing import Any, Callable, Iterable, Mapping, TextIO
+from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, TextIO
 
 # Cleave replaces a client that answers late, so the answer must leave before the time is over.
 _SHARE_OF_TIMEOUT = 0.85
 _CLOSE_SECONDS = 0.1
+# The first connection gets all of this time. A later one gets a multiple of what the last one took,
+# so that an attempt which a fault has stalled does not keep a quick driver away for long.
+_MOST_CONNECT_SECONDS, _CONNECT_MARGIN = 30.0, 3
 WITHOUT_VALUE = {"write", "cas", "delete", "add", "enqueue", "transfer", "insert", "alter"}
 # The functions of a description's own workloads may return anything, whatever their names.
 _OWN_FUNCTIONS = "CLEAVE_OWN_FUNCTIONS" in os.environ
@@ -58,7 +61,7 @@ class Deadline(BaseException):
 
 
 def seconds_left() -> float:
-    """The time until the current operation is interrupted."""
+    """The time until the current operation, or the attempt to connect, is interrupted."""
     return max(0.0, (state.end or _end) - time.monotonic())
 
 
@@ -210,32 +213,79 @@ def _close(client: Any, within: Callable[[float, Callable[[], Any]], Any]) -> No
         within(_CLOSE_SECONDS, lambda: awaited(client.close()))
 
 
+class _Turn(NamedTuple):
+    request: dict[str, Any]
+    end: float
+
+    def seconds_left(self) -> float:
+        return max(0.0, self.end - time.monotonic())
+
+
+class _StandIn(threading.Thread):
+    """Fails the operations whose time ends while the client connects. The connection itself stays
+    on the thread of the operations, as many drivers demand."""
+
+    def __init__(self, turn: _Turn, turns: Iterator[_Turn], write: Callable[[str], None]):
+        super().__init__(daemon=True)
+        self.turn: _Turn | None = turn
+        self.turns, self.write, self.relieved = turns, write, threading.Event()
+        self.start()
+
+    def run(self) -> None:
+        while self.turn and not self.relieved.wait(self.turn.seconds_left()):
+            self.write(json.dumps({"id": self.turn.request["id"], "type": "fail",
+                                   "error": "unreachable", "text": "not connected in time"}))
+            self.turn = next(self.turns, None)
+
+    def relieve(self) -> _Turn | None:
+        """Returns the next operation that has no answer yet."""
+        self.relieved.set()
+        self.join()
+        return self.turn
+
+
 def _converse(requests: Iterable[Any], write: Callable[[str], None], connect: Callable[[], Any],
               invoke: Callable[[Any, dict[str, Any]], dict[str, Any]],
               outcome: Callable[[BaseException, bool], dict[str, Any]],
               within: Callable[[float, Callable[[], Any]], Any]) -> Any:
     """Answers the requests of one client, and returns its last connection."""
     client: Any = None
-    for request in requests:
+    patience = _MOST_CONNECT_SECONDS
+    turns = (_Turn(request, time.monotonic() + request["timeout_ms"] / 1000 * _SHARE_OF_TIMEOUT)
+             for request in requests)
+    turn = next(turns, None)
+    while turn:
+        answer: dict[str, Any] = {}
         reconnect = False
-        seconds = request["timeout_ms"] / 1000 * _SHARE_OF_TIMEOUT
+        if client is None:
+            first, began, stand_in = turn, time.monotonic(), _StandIn(turn, turns, write)
+            try:
+                client = within(max(patience, turn.seconds_left()), lambda: awaited(connect()))
+            except (Exception, Deadline) as error:
+                answer = error.answer if isinstance(error, Fail) else outcome(error, False)
+            finally:
+                late = bool(answer) and seconds_left() == 0
+                if late or not answer:  # A refusal does not show how long it takes to connect.
+                    took = time.monotonic() - began
+                    patience = min(_CONNECT_MARGIN * took, _MOST_CONNECT_SECONDS)
+                turn = stand_in.relieve()
+            if not turn or (late and turn is not first):
+                continue  # A later operation gets its own attempt.
         try:
-            # These are two calls, so that a connection that comes too late sends nothing.
-            if client is None:
-                client = within(seconds, lambda: awaited(connect()))
-                seconds = seconds_left()
-            answer = within(seconds, functools.partial(invoke, client, request))
+            answer = answer or within(turn.seconds_left(),
+                                      functools.partial(invoke, client, turn.request))
         except Fail as failure:
             answer, reconnect = failure.answer, failure.reconnect
         except (Exception, Deadline) as error:
-            answer, reconnect = outcome(error, client is not None), True
+            answer, reconnect = outcome(error, True), True
         if isinstance(getattr(client, "served_by", None), str):
             answer["host"] = getattr(client, "served_by")
         if answer["type"] == "info":
             answer["reusable"] = True
-        write(json.dumps({"id": request["id"], **answer}))
-        if reconnect and client is not None:
+        write(json.dumps({"id": turn.request["id"], **answer}))
+        if reconnect:
             _close(client, within)
             client = None
             gc.collect()  # This closes the sockets that `close` left open.
+        turn = next(turns, None)
     return client

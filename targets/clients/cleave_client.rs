@@ -15,6 +15,11 @@ use std::{env, fmt, process, thread};
 /// Cleave replaces a client that answers late, so the answer must leave before the time is over.
 const SHARE_OF_TIMEOUT: f64 = 0.85;
 
+/// The first connection gets all of this time. A later one gets a multiple of what the last one
+/// took, so that an attempt which a fault has stalled does not keep a quick driver away for long.
+const MOST_TIME_TO_CONNECT: Duration = Duration::from_secs(30);
+const CONNECT_MARGIN: u32 = 3;
+
 pub struct Op {
     /// The function, such as "write".
     pub f: String,
@@ -102,26 +107,37 @@ fn invoke(client: &mut impl Client, op: &Op) -> Outcome {
     outcome
 }
 
-/// The thread of one connection. Its first outcome is that of connecting.
+/// The thread of one connection. Its first outcome is that of connecting, with the seconds that
+/// this took in place of a response.
 struct Connection {
     ops: Sender<Op>,
     outcomes: Receiver<Outcome>,
+    /// Until when it may connect, which may outlast several operations. None once it has.
+    connects_until: Option<Instant>,
 }
 
 impl Connection {
-    fn open<C: Client>(connect: impl Fn() -> Result<C, Error> + Send + 'static) -> Connection {
+    fn open<C: Client>(
+        connect: impl Fn() -> Result<C, Error> + Send + 'static,
+        until: Instant,
+    ) -> Connection {
         let ((ops, inbox), (outbox, outcomes)) = (channel(), channel());
         thread::spawn(move || {
+            let began = Instant::now();
             let mut client = match connect() {
                 Ok(client) => client,
                 Err(error) => return outbox.send(outcome_of(error, false)),
             };
-            outbox.send((Value::Null, false))?;
+            outbox.send((json!(began.elapsed().as_secs_f64()), false))?;
             inbox
                 .iter()
                 .try_for_each(|op| outbox.send(invoke(&mut client, &op)))
         });
-        Connection { ops, outcomes }
+        Connection {
+            ops,
+            outcomes,
+            connects_until: Some(until),
+        }
     }
 
     /// Returns nothing if the thread is still at work at the deadline.
@@ -153,6 +169,7 @@ fn reserve_output() -> File {
 pub fn serve<C: Client>(connect: impl Fn() -> Result<C, Error> + Clone + Send + 'static) {
     let mut responses = reserve_output();
     let mut kept = None;
+    let mut patience = MOST_TIME_TO_CONNECT;
     for line in io::stdin().lock().lines() {
         let request: Value = serde_json::from_str(&line.unwrap()).unwrap();
         let seconds = request["timeout_ms"].as_f64().unwrap() / 1000.0 * SHARE_OF_TIMEOUT;
@@ -168,25 +185,33 @@ pub fn serve<C: Client>(connect: impl Fn() -> Result<C, Error> + Clone + Send + 
             value: request["value"].clone(),
             deadline,
         };
-        let mut outcome = Some((Value::Null, false));
-        let connection = kept.take().unwrap_or_else(|| {
-            let fresh = Connection::open(connect.clone());
-            outcome = fresh.wait(deadline);
-            fresh
-        });
-        let sent = matches!(outcome, Some((_, false)));
+        let until = deadline.max(Instant::now() + patience);
+        let mut connection = kept
+            .take()
+            .unwrap_or_else(|| Connection::open(connect.clone(), until));
+        let mut outcome = None;
+        if let Some(until) = connection.connects_until {
+            outcome = connection.wait(deadline.min(until));
+            if let Some((took, false)) = &outcome {
+                let took = Duration::from_secs_f64(took.as_f64().unwrap());
+                patience = MOST_TIME_TO_CONNECT.min(CONNECT_MARGIN * took);
+                connection.connects_until = None;
+            }
+        }
+        let sent = connection.connects_until.is_none();
         if sent {
             connection.ops.send(op).unwrap();
             outcome = connection.wait(deadline);
         }
-        let stuck = outcome.is_none();
+        let may_connect = matches!(connection.connects_until, Some(end) if Instant::now() < end);
+        let (goes_on, stuck) = (outcome.is_none() && may_connect, outcome.is_none());
         let late = || outcome_of(io::Error::from(ErrorKind::TimedOut).into(), sent);
         let (mut response, reconnect) = outcome.unwrap_or_else(late);
-        kept = (!reconnect).then(|| connection);
+        kept = (goes_on || !reconnect).then(|| connection);
         response["id"] = request["id"].clone();
         let line = format!("{}\n", response);
         responses.write_all(line.as_bytes()).unwrap();
-        if stuck {
+        if stuck && !goes_on {
             // Only a new start of the program ends the thread and closes its connection.
             let mut again = process::Command::new("/proc/self/exe");
             again.args(env::args().skip(1)).stdout(responses);

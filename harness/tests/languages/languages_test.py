@@ -2,7 +2,8 @@
 
 Each has the same client in testdata. A read returns the number of its connection, a txn its key and
 value, and the key of a write says what goes wrong. Connecting fails while the file `refuse` exists,
-and hangs while `stall` does. Go, Rust and Java are Debian's, and use no network.
+waits while `slow` does, and hangs for good if `stall` does. Go, Rust and Java are Debian's, and use
+no network.
 """
 import json
 import os
@@ -29,7 +30,7 @@ class Conformance:
     prefix = ""
 
     def setUp(self):
-        for name in "connections", "refuse", "stall":
+        for name in "connections", "refuse", "stall", "slow":
             Path(name).unlink(missing_ok=True)
         self.client = self.enterContext(subprocess.Popen(
             self.command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -78,11 +79,19 @@ class Conformance:
         self.assertLessEqual(Path("client.log").read_text().count("\n"), before + 1)
 
     def test_an_operation_without_a_connection_fails_and_is_never_sent(self):
+        self.expect("info crash", "write", "other")  # Later connections get less than 30 s.
         for name, timeout_ms in ("refuse", 60_000), ("stall", 1000):
             Path(name).touch()
             self.expect("fail unreachable", "write", "typo", timeout_ms=timeout_ms)
             Path(name).unlink()
-        self.assertEqual(self.ask("read")["type"], "ok")
+        self.assertIn("ok", (self.ask("read")["type"] for _ in range(2)))
+
+    def test_a_slow_connection_outlasts_the_operations_that_wait_for_it(self):
+        Path("slow").touch()
+        for _ in range(3):
+            self.expect("fail unreachable", "write", "typo", timeout_ms=100)
+        Path("slow").unlink()
+        self.expect("ok 1", "read")
 
     def test_keys_and_values_arrive_whole(self):
         value = [["append", 2**53 - 1, None], {"ä\n\"": "x" * 200_000}]

@@ -51,6 +51,9 @@ func main() {
 		if _, err := os.Stat("stall"); err == nil {
 			time.Sleep(time.Hour)
 		}
+		for _, err := os.Stat("slow"); err == nil; _, err = os.Stat("slow") {
+			time.Sleep(10 * time.Millisecond)
+		}
 		return client(len(earlier) + 1), nil
 	})
 }

@@ -31,6 +31,9 @@ public class Client implements CleaveClient.Connection {
     if (Files.exists(Path.of("stall"))) {
       Thread.sleep(3_600_000);
     }
+    while (Files.exists(Path.of("slow"))) {
+      Thread.sleep(10);
+    }
   }
 
   @Override

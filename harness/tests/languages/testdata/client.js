@@ -7,6 +7,7 @@ serve(async () => {
   const number = fs.statSync('connections').size;
   if (fs.existsSync('refuse')) throw new Error('refused');
   if (fs.existsSync('stall')) await new Promise(() => {});
+  while (fs.existsSync('slow')) await new Promise((resolve) => setTimeout(resolve, 10));
   return {
     servedBy: 'n2',
     read() {

@@ -17,6 +17,8 @@ class Client:
             raise ConnectionRefusedError()
         while os.path.exists("stall"):
             time.sleep(100)
+        while os.path.exists("slow"):
+            time.sleep(0.01)
 
     async def read(self, key, value):
         print("noise")

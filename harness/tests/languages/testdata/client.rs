@@ -50,6 +50,9 @@ fn main() {
         while Path::new("stall").exists() {
             thread::park();
         }
+        while Path::new("slow").exists() {
+            thread::sleep(std::time::Duration::from_millis(10));
+        }
         Ok(Numbered(all.len()))
     });
 }
