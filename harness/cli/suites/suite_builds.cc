@@ -13,12 +13,26 @@
 #include "harness/controller/build/file_hash.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/suite/results/repository_page.h"
 #include "harness/suite/run_files.h"
 
 namespace cleave {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// See PageOfCommits. The remote is "origin", or else the first one.
+std::string PageOfCheckout(const Checkout& checkout) {
+  std::istringstream names(GitOutput(checkout.top, {"remote"}));
+  std::string remote;
+  for (std::string name; std::getline(names, name);) {
+    if (remote.empty() || name == "origin") remote = name;
+  }
+  if (remote.empty()) return "";
+  const std::string url = GitOutput(checkout.top, {"remote", "get-url", "--", remote});
+  const std::string page = PageOfCommits(url.substr(0, url.find('\n')));
+  return Redact(page) == page ? page : "";
+}
 
 /// With -z, a NUL follows the format, each file's status, and each file's name: see git-log(1).
 void AddCommitsOf(const Checkout& checkout, const fs::path& project, const TestedBuild& tested,
@@ -27,6 +41,7 @@ void AddCommitsOf(const Checkout& checkout, const fs::path& project, const Teste
   std::istringstream fields(
       GitOutput(checkout.top, {"log", "-300", "-z", "--no-show-signature", "--no-renames",
                                "--name-status", "--format=%x01%H %P%n%s", checkout.commit, "--"}));
+  const std::string page = PageOfCheckout(checkout);
   LoggedCommit* commit = nullptr;
   for (std::string field, file; std::getline(fields, field, '\0');) {
     if (field.starts_with('\n')) field.erase(0, 1);
@@ -36,6 +51,7 @@ void AddCommitsOf(const Checkout& checkout, const fs::path& project, const Teste
       hashes >> hash;
       commit = &(*log)[hash.substr(0, kDigitsOfLoggedCommit)];
       commit->subject = Shorten(Redact(field.substr(field.find('\n') + 1)), kLongestSubject);
+      if (!page.empty()) commit->link = page + hash;
       commit->parents.clear();
       while (hashes >> hash) commit->parents.push_back(hash.substr(0, kDigitsOfLoggedCommit));
     } else if (commit != nullptr && !field.empty() && std::getline(fields, file, '\0')) {

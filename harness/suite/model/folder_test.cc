@@ -5,7 +5,7 @@
 #include "harness/base/write_file.h"
 #include "harness/suite/history_folder.h"
 #include "harness/suite/model/project_test.h"
-#include "harness/suite/pages/trend_grid.h"
+#include "harness/suite/pages/trend_findings.h"
 #include "harness/suite/results/changes.h"
 #include "harness/suite/run_files.h"
 

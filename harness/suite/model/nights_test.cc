@@ -4,7 +4,7 @@
 #include "harness/base/environment.h"
 #include "harness/suite/model/project_test.h"
 #include "harness/suite/pages/night_pages.h"
-#include "harness/suite/pages/trend_grid.h"
+#include "harness/suite/pages/trend_findings.h"
 
 namespace cleave {
 namespace {

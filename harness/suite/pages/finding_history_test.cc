@@ -4,9 +4,12 @@
 #include <bit>
 #include <regex>
 
+#include "harness/base/random.h"
 #include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/trend_findings.h"
 #include "harness/suite/pages/trend_grid.h"
 #include "harness/suite/results/changes.h"
+#include "harness/suite/results/repository_page.h"
 #include "harness/suite/results/sample_night_test.h"
 
 namespace cleave {
@@ -24,7 +27,8 @@ CommitLog SampleCommits() {
     log[std::string(kDigitsOfLoggedCommit, commit)] = {
         std::string("Change ") + commit,
         {std::string(kDigitsOfLoggedCommit, static_cast<char>(commit - 1))},
-        {commit == 'b' || commit == 'e' ? "kv.py" : "LICENSE"}};
+        {commit == 'b' || commit == 'e' ? "kv.py" : "LICENSE"},
+        std::string("https://git.example/kv/commit/") + commit};
   }
   return log;
 }
@@ -68,7 +72,7 @@ TEST(FindingHistory, ANewFindingNamesTheRangeAndOnlyTheCommitsOfTestedFiles) {
       "it. One commit changed the tested files: bbbbbbbb Change b (kv.py).";
   const std::vector<Night> nights = Played({{'a', {"pp"}}, {'d', {"gg"}}});
   EXPECT_THAT(LastChanges(nights), ElementsAre("t0 lost: new. " + history));
-  for (const auto render : {NightPage, NightJUnit, NightMarkdown, NightJson})
+  for (const auto render : {NightJUnit, NightMarkdown, NightJson})
     EXPECT_THAT(render(LastDigest(nights)), HasSubstr(history));
   EXPECT_THAT(
       LastChanges(Played({{'a', {"pp"}}, {'d', {"gg"}}, {'e', {"gg"}}, {'f', {"gg"}}})),
@@ -174,17 +178,140 @@ TEST(FindingHistory, TheChanceOfASplitIsThatOfCountingAllPlacements) {
   }
 }
 
-TEST(FindingHistory, TheTrendHasEachFindingWithItsStateAndNamesItInTheGrid) {
+std::vector<TrendNight> TrendOfNights(const std::vector<Night>& nights) {
   std::vector<TrendNight> trend;
-  for (const Night& night :
-       Played({{'a', {"ppp"}}, {'c', {"ggg"}}, {'e', {"ppp"}}, {'f', {"pfp"}}}))
-    trend.push_back(TrendOf(night, ""));
-  const std::string page = std::regex_replace(
-      TrendFindings(FindingsOfTrend(trend)) + TrendGrid(trend), std::regex("(<[^>]*>)+"), "|");
-  EXPECT_THAT(page, AllOf(HasSubstr("|lost|fixed|t0|First seen"),
-                          HasSubstr("|Not seen in the first 3 runs since cccccccc..eeeeeeee")));
-  EXPECT_THAT(page, HasSubstr("|stale-read|new|t0 1 of 3|"));
+  trend.reserve(nights.size());
+  for (const Night& night : nights) trend.push_back(TrendOf(night, "night/index.html"));
+  return trend;
+}
+
+/// The text of the findings and of the grid, with a bar in place of the tags.
+std::string TrendInWords(const std::vector<Night>& nights) {
+  const std::vector<TrendNight> trend = TrendOfNights(nights);
+  return std::regex_replace(TrendFindings(FindingsOfTrend(trend), trend) + TrendGrid(trend),
+                            std::regex("(<[^>]*>)+"), "|");
+}
+
+size_t TimesIn(const std::string& text, const std::string& part) {
+  size_t count = 0;
+  for (size_t at = 0; (at = text.find(part, at)) != text.npos; at += part.size()) ++count;
+  return count;
+}
+
+TEST(FindingHistory, TheTrendHasEachFindingWithItsStateAndNamesItInTheGrid) {
+  const std::string page =
+      TrendInWords(Played({{'a', {"ppp"}}, {'c', {"ggg"}}, {'e', {"ppp"}}, {'f', {"pfp"}}}));
+  EXPECT_THAT(page, HasSubstr("|lost|fixed|in the test t0|11-01|✓ passed| 3 runs|11-02|✕ failed| "
+                              "3 of 3|11-03|✓ passed| 3 runs|11-04|✓ passed| 3 runs|First seen on "
+                              "2026-11-02 01:17 UTC, after 3 runs without it.|Suspected commit:|"
+                              "bbbbbbbb| Change b (kv.py)|Not seen in the first 3 runs since the "
+                              "build changed, against 3 of 3 runs before.|Fixed by:|eeeeeeee| "));
+  EXPECT_THAT(page, HasSubstr("|stale-read|open: new|in the test t0|"));
   EXPECT_THAT(page, HasSubstr("|✓ 3|✕ lost 3/3|✓ 3|✕ stale-read 1/3|"));
+}
+
+TEST(FindingHistory, ACellSaysPassedOnlyIfARunCouldHaveShownTheFinding) {
+  using enum NightOfFinding::Kind;
+  const std::pair<std::string, NightOfFinding::Kind> kinds[] = {
+      {"pfff", kFailed},       {"kkkp", kAccepted}, {"pppp", kPassed},
+      {"eeee", kNotLookedFor}, {"----", kNotRun},   {"pppp", kNotLookedFor}};
+  Random random(1);
+  for (int week = 0; week < 20; ++week) {
+    std::vector<int64_t> drawn = {0};
+    while (drawn.size() < 7) drawn.push_back(random.Between(0, 5));
+    std::swap(drawn[0], drawn[random.Between(0, 6)]);
+    std::vector<std::pair<char, std::vector<std::string>>> days;
+    days.reserve(drawn.size());
+    for (const int64_t kind : drawn) days.push_back({'b', {kinds[kind].first}});
+    std::vector<Night> nights = Played(days);
+    for (size_t i = 0; i < nights.size(); ++i) {
+      nights[i].past.clear();
+      for (NightRun& run : nights[i].runs) {
+        if (drawn[i] == 5) run.first.left_out = Omissions{.struck = {"pause"}};
+        if (run.status != RunStatus::kFailed && run.status != RunStatus::kKnown) continue;
+        run.first.anomalies = {{"stale-read", "stale read", "It is old."}};
+        run.first.anomalies[0].needs = {{"faults", {"kill:all"}}};
+        run.first.anomalies[0].ticket = run.ticket;
+      }
+    }
+    const std::vector<TrendNight> trend = TrendOfNights(nights);
+    const std::vector<NightOfFinding> cells = NightsOfFinding(FindingsOfTrend(trend).at(0), trend);
+    for (size_t i = 0; i < nights.size(); ++i) {
+      EXPECT_EQ(cells.at(i).kind, kinds[drawn[i]].second) << week << " " << i;
+      EXPECT_EQ(cells[i].failures, drawn[i] < 2 ? 3 : 0);
+      EXPECT_EQ(cells[i].runs, drawn[i] < 3 ? 4 : 0);
+      EXPECT_THAT(cells[i].link, HasSubstr(drawn[i] < 2 ? "/report.html" : "/index.html"));
+    }
+  }
+}
+
+TEST(FindingHistory, ARowHasTheFailuresOfAllTestsAndOfTheirFormerNames) {
+  EXPECT_THAT(TrendInWords(Played({{'b', {"pp", "fp"}}, {'b', {"ff", "pp"}}})),
+              HasSubstr("in the tests t0, t1|11-01|✕ failed| 1 of 4|11-02|✕ failed| 2 of 4|"));
+  std::vector<Night> nights = Played({{'b', {"fp"}}, {'b', {"ff"}}});
+  nights[1].tests[0].name = nights[1].runs[0].test = nights[1].runs[1].test = "renamed";
+  EXPECT_THAT(TrendInWords(nights), HasSubstr("in the test renamed|11-01|✕ failed| 1 of 2|"));
+}
+
+TEST(FindingHistory, AFindingThatHasComeBackHasOneRowAndIsNotFixed) {
+  const std::string page = TrendInWords(Played({{'a', {"ggg"}}, {'b', {"ppp"}}, {'e', {"ggg"}}}));
+  EXPECT_THAT(page, AllOf(HasSubstr("|lost|open: new|"), Not(HasSubstr("|fixed|"))));
+}
+
+TEST(FindingHistory, ASuspectedCommitStandsOnceOnEachPageAsALink) {
+  const std::vector<Night> nights =
+      Played({{'a', {"pp", "pp"}}, {'d', {"gg", "gg"}}, {'d', {"gg", "gg"}}});
+  for (const std::string& page :
+       {NightPage(LastDigest(nights)), TrendPage({TrendOf(nights.back(), "")})}) {
+    EXPECT_EQ(TimesIn(page, "bbbbbbbb"), 1);
+    EXPECT_THAT(page, HasSubstr(R"(/kv/commit/b"><code>bbbbbbbb</code></a> Change b (kv.py))"));
+  }
+}
+
+TEST(FindingHistory, AStoredLinkThatIsNoWebPageStaysText) {
+  std::vector<Night> nights = Played({{'a', {"pp"}}, {'d', {"gg"}}});
+  for (auto& [hash, commit] : nights[1].commits) commit.link = "javascript:alert(1)";
+  EXPECT_THAT(NightPage(LastDigest(nights)),
+              AllOf(HasSubstr("<li><code>bbbbbbbb"), Not(HasSubstr("alert(1)"))));
+}
+
+TEST(FindingHistory, TheLinkToACommitNeverHasASecretOfTheRemote) {
+  for (const char* remote :
+       {"https://git.example/kv/store", "https://git.example/kv/store.git/",
+        "git@git.example:kv/store.git", "ssh://git@git.example:2222/kv/store.git",
+        "git://git.example/kv/store", "https://me:hush@git.example/kv/store.git?token=hush"}) {
+    EXPECT_EQ(PageOfCommits(remote), "https://git.example/kv/store/commit/") << remote;
+  }
+  EXPECT_EQ(PageOfCommits("http://forge:3000/kv.git"), "http://forge:3000/kv/commit/");
+  EXPECT_EQ(PageOfCommits("git@bitbucket.org:a/kv.git"), "https://bitbucket.org/a/kv/commits/");
+  for (const char* remote : {"", "../kv", "/srv/kv.git", "file:///srv/kv", "work:kv/store",
+                             "me@git.example:/srv/kv", "ext::ssh a.b", "https://git.example/\"x"}) {
+    EXPECT_EQ(PageOfCommits(remote), "") << remote;
+  }
+  Random random(1);
+  for (int i = 0; i < 5000; ++i) {
+    std::string secret;
+    for (int part = 0; part < 3; ++part)
+      secret += std::string(part == 0 ? 0 : 1, "/:@?#.%a"[random.Between(0, 7)]) + "hush";
+    for (const std::string& remote :
+         {"https://" + secret + "@git.example/kv", "ssh://me:" + secret + "@git.example/kv",
+          secret + "@git.example:kv", "https://git.example/kv?token=" + secret}) {
+      EXPECT_THAT(PageOfCommits(remote), Not(HasSubstr("hush"))) << remote;
+    }
+  }
+}
+
+TEST(FindingHistory, AFingerprintIsCalledOneExceptInTheJUnitFile) {
+  Night night = SampleNight({"p"});
+  night.runs[0].first.build.fingerprint = "afcf38230123";
+  EXPECT_THAT(NightPage(DigestNight(night)), HasSubstr("Build fingerprint afcf3823."));
+  EXPECT_THAT(TrendPage({TrendOf(night, "")}), Not(HasSubstr(">afcf3823")));
+  EXPECT_THAT(NightJUnit(DigestNight(night)), HasSubstr(R"(value="afcf3823")"));
+}
+
+TEST(FindingHistory, TheTrendDoesNotCallANightWithAcceptedFailuresValid) {
+  EXPECT_THAT(TrendPage({TrendOf(SampleNight({"kkkp"}), "")}),
+              AllOf(HasSubstr(">accepted failures<"), Not(HasSubstr(" valid</span>"))));
 }
 
 TEST(FindingHistory, OneBugOfTwoTestsHasOneEntryOnTheScreen) {

@@ -50,7 +50,7 @@ std::string CaseXml(const JUnitCase& test, const std::string& suite) {
 std::string PropertiesXml(const NightDigest& digest) {
   std::string xml;
   for (const TestedBuild& build : digest.Builds()) {
-    xml += R"(      <property name="build" value=")" + EscapeXml(build.Title()) + "\"/>\n";
+    xml += R"(      <property name="build" value=")" + EscapeXml(build.Property()) + "\"/>\n";
   }
   return xml.empty() ? "" : "    <properties>\n" + xml + "    </properties>\n";
 }

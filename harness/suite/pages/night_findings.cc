@@ -8,7 +8,7 @@
 
 namespace cleave {
 
-std::vector<FindingBrief> BriefsOfNight(const NightDigest& digest, size_t most) {
+std::vector<FindingBrief> BriefsOfNight(const NightDigest& digest, size_t most, bool with_history) {
   constexpr size_t kLongestExample = 280;
   const bool compared = !digest.against.empty();
   std::vector<FindingBrief> briefs;
@@ -22,7 +22,7 @@ std::vector<FindingBrief> BriefsOfNight(const NightDigest& digest, size_t most) 
       brief.lines.push_back(Shorten(own ? SentenceOf(*seen) : run->sentence, kLongestExample));
       if (seen != nullptr && !seen->bug.id.empty()) brief.lines.push_back(WordsOfBug(seen->bug));
     }
-    std::istringstream history(compared ? finding.news.history : "");
+    std::istringstream history(compared && with_history ? finding.news.history : "");
     for (std::string line; std::getline(history, line);) brief.lines.push_back(line);
   }
   return briefs;

@@ -16,8 +16,9 @@ struct FindingBrief {
   bool fails = false;                   // it has shown, and is not accepted
 };
 
-/// At most `most`, the gravest first.
-std::vector<FindingBrief> BriefsOfNight(const NightDigest& digest, size_t most);
+/// The first `most` of the digest's findings. A page draws their histories itself.
+std::vector<FindingBrief> BriefsOfNight(const NightDigest& digest, size_t most,
+                                        bool with_history = true);
 
 /// "By design: …", or "It looks like a known bug: …".
 std::string WordsOfBug(const PublishedBug& bug);

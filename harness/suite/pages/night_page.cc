@@ -1,10 +1,12 @@
 // Writes index.html of a night: the verdict, what has changed, the failures by anomaly, all tests.
 #include <algorithm>
+#include <map>
 
 #include "harness/base/words.h"
 #include "harness/suite/pages/coverage.h"
 #include "harness/suite/pages/finding_table.h"
 #include "harness/suite/pages/folding.h"
+#include "harness/suite/pages/history_html.h"
 #include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
 #include "harness/suite/pages/warnings.h"
@@ -38,6 +40,22 @@ std::string BriefHtml(const FindingBrief& brief) {
   return html + "</p>";
 }
 
+bool BannerHasTable(const NightDigest& digest) {
+  const Night& night = *digest.night;
+  const bool one_search = night.tests.size() == 1 && night.tests[0].explore.budget > 0;
+  return IsSearch(night) || (one_search && digest.against.empty());
+}
+
+std::string BriefsHtml(const NightDigest& digest) {
+  const auto briefs = BriefsOfNight(digest, kMostInBanner, /*with_history=*/false);
+  std::string html;
+  for (size_t i = 0; i < briefs.size(); ++i) {
+    html += BriefHtml(briefs[i]);
+    if (!digest.against.empty()) html += HistoryHtml(digest.findings[i].news);
+  }
+  return html;
+}
+
 std::string NightBanner(const NightDigest& digest) {
   const Night& night = *digest.night;
   std::string html = std::string("<div class=\"banner ") + digest.verdict() +
@@ -47,12 +65,7 @@ std::string NightBanner(const NightDigest& digest) {
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     html += "<p>" + Escape(builds) + "</p>";
   if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
-  const bool one_search = night.tests.size() == 1 && night.tests[0].explore.budget > 0;
-  if (IsSearch(night) || (one_search && digest.against.empty())) {
-    html += FindingTableHtml(digest);
-  } else {
-    for (const FindingBrief& brief : BriefsOfNight(digest, kMostInBanner)) html += BriefHtml(brief);
-  }
+  html += BannerHasTable(digest) ? FindingTableHtml(digest) : BriefsHtml(digest);
   for (const std::string& problem : night.problems) {
     html += "<p class=\"note\">" + Escape(problem) + "</p>";
   }
@@ -90,6 +103,12 @@ std::string NightBanner(const NightDigest& digest) {
 std::string ChangeTable(const NightDigest& digest) {
   const std::string since = "Compared with the suite run of " + digest.against;
   if (digest.changes.empty()) return "<p>" + Escape(since) + ": no test failed in either.</p>";
+  // A history stands only once: in the banner, or else beside the test that speaks for it.
+  std::map<std::pair<std::string, std::string>, std::string> histories;
+  for (size_t i = BannerHasTable(digest) ? 0 : kMostInBanner; i < digest.findings.size(); ++i) {
+    const FindingNews& news = digest.findings[i].news;
+    histories[{news.test, news.stem}] = HistoryHtml(news);
+  }
   std::vector<Row> rows;
   for (const TestChange& test : digest.changes) {
     const char* style = test.change == "new"     ? "badge invalid"
@@ -100,9 +119,10 @@ std::string ChangeTable(const NightDigest& digest) {
                                  : "<div class=\"quiet\">" + Escape(test.differences) + "</div>";
     rows.push_back({Span(style, test.change),
                     Span("test-name", test.test) + "<br><b>" + Escape(test.finding) + "</b>",
-                    Escape(test.before), Escape(test.now), Escape(test.history) + differences});
+                    Escape(test.before), Escape(test.now),
+                    histories[{test.test, test.stem}] + differences});
   }
-  return TableOfTests({"Change", "Test and finding", "Before", "Now", "History"}, rows, since);
+  return TableOfTests({"Change", "Test and finding", "Before", "Now", "Details"}, rows, since);
 }
 
 /// A link to each run. Without a group, those that did not pass say so.

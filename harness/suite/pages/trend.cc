@@ -7,6 +7,7 @@
 
 #include "harness/base/words.h"
 #include "harness/suite/pages/folding.h"
+#include "harness/suite/pages/trend_findings.h"
 #include "harness/suite/pages/trend_grid.h"
 #include "harness/suite/results/changes.h"
 #include "reports/frame.h"
@@ -41,6 +42,12 @@ TrendPoint Quartiles(const TestDigest& test, double RunAttempt::*figure) {
   return {quartile(2), quartile(1), quartile(3)};
 }
 
+/// The place in its run's report: "#anomaly-2", or "".
+std::string AnchorOfSighting(const Sighting& sighting) {
+  if (sighting.anomaly == nullptr) return "";
+  return sighting.Link().substr(EvidencePath(sighting.run->first).size());
+}
+
 /// `folder` is that of the night's page, and ends with a slash unless it is empty.
 TrendTest TrendOfTest(const TestDigest& test, const std::optional<std::string>& folder) {
   const RunStatus worst = test.worst();
@@ -53,7 +60,8 @@ TrendTest TrendOfTest(const TestDigest& test, const std::optional<std::string>& 
           .points = {FailureRate(test.failures(), test.decided()),
                      Quartiles(test, &RunAttempt::recovery), Quartiles(test, &RunAttempt::p50),
                      Quartiles(test, &RunAttempt::p99), Quartiles(test, &RunAttempt::rto),
-                     Quartiles(test, &RunAttempt::rpo)}};
+                     Quartiles(test, &RunAttempt::rpo)},
+          .runs = test.runs.size()};
 }
 
 std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string& test) {
@@ -90,6 +98,12 @@ std::string TrendHeadline(const TrendNight& last, const std::vector<NightFinding
   return text + " " + CountOf(open, "finding") + (open == 1 ? " is open." : " are open.");
 }
 
+/// A night that is green only by its tickets has not shown that the store is right.
+std::string BadgeOfNight(const TrendNight& night) {
+  const bool excused = night.verdict == "valid" && night.failures > 0;
+  return excused ? Span("badge", "accepted failures") : VerdictBadge(night.verdict);
+}
+
 std::string NightTable(const std::vector<TrendNight>& nights) {
   std::vector<Row> rows;
   for (auto night = nights.rbegin(); night != nights.rend(); ++night) {
@@ -99,7 +113,7 @@ std::string NightTable(const std::vector<TrendNight>& nights) {
     rows.push_back({night->link.empty() ? Span("mark", night->label)
                                         : "<a class=\"mark\" href=\"" + Escape(night->link) +
                                               "\">" + Escape(night->label) + "</a>",
-                    VerdictBadge(night->verdict),
+                    BadgeOfNight(*night),
                     night->runs == 0 ? "no runs"
                                      : Grouped(night->failures - night->accepted) + " of " +
                                            Grouped(night->decided),
@@ -167,6 +181,12 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
     trend.decided += test.decided();
     trend.tests[test.test->name] = TrendOfTest(test, folder);
   }
+  for (const NightFinding& finding : digest.findings) {
+    const Sighting example = folder ? ExampleOf(finding, digest) : Sighting();
+    if (example.run == nullptr) continue;
+    trend.tests[finding.news.test].reports[finding.news.stem] =
+        *folder + RelativeLink(EvidencePath(example.run->first)) + AnchorOfSighting(example);
+  }
   return trend;
 }
 
@@ -179,13 +199,15 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   frame.title = "Trend of " + last.suite;
   frame.navigation =
       R"(<a href="#grid">Grid</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
+  if (!findings.empty()) frame.navigation.insert(0, R"(<a href="#findings">Findings</a>)");
   std::string gaps;
   for (const std::string& line : last.gaps) gaps += "<p class=\"why\">" + Escape(line) + "</p>";
   frame.body =
       "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) + "</p><h1>" +
-      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" + TrendFindings(findings) +
-      kFilterOfTests + "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
+      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" +
+      TrendFindings(findings, nights) + kFilterOfTests +
+      "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
       "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
       "verdict. Times are medians over the runs of a suite run, with bars between the "

@@ -19,6 +19,8 @@ struct TrendTest {
   std::string words;                 // "2 of 3 failed: stale-read"
   std::string link;                  // to the report of its worst run; "" if the night has no pages
   std::array<TrendPoint, 6> points;  // failure rate, recovery time, p50, p99, RTO, RPO
+  size_t runs = 0;
+  std::map<std::string, std::string> reports = {};  // a link for each finding, by its stem
 };
 
 /// All that the page needs of a night, so that a year of them fits into memory.

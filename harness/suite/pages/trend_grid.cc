@@ -2,7 +2,6 @@
 #include "harness/suite/pages/trend_grid.h"
 
 #include <algorithm>
-#include <sstream>
 
 #include "harness/base/words.h"
 #include "harness/suite/pages/folding.h"
@@ -11,7 +10,7 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostColumns = 30, kMostTrendFindings = 50;
+constexpr size_t kMostColumns = 30;
 
 struct GridRow {
   std::string name;
@@ -75,21 +74,6 @@ std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first
   return rows;
 }
 
-Row RowOfTrendFinding(const NightFinding& finding) {
-  const FindingNews& news = finding.news;
-  const char* const style = news.state == FindingState::kFixed     ? "badge valid"
-                            : news.runs > 0 && news.ticket.empty() ? "badge invalid"
-                                                                   : "badge";
-  const std::string ticket =
-      news.ticket.empty() ? ""
-                          : "<div class=\"quiet\">accepted by " + Escape(news.ticket) + "</div>";
-  std::string history;
-  std::istringstream lines(news.history);
-  for (std::string line; std::getline(lines, line);) history += "<div>" + Escape(line) + "</div>";
-  return {"<b>" + Escape(news.name) + "</b>", Span(style, StateName(news.state)) + ticket,
-          Escape(Shorten(Join(finding.tests), 200)), history};
-}
-
 std::string ColumnHeading(const TrendNight& night) {
   const std::string day = Escape(night.label.substr(std::min<size_t>(5, night.label.size()), 11));
   std::string html =
@@ -98,8 +82,9 @@ std::string ColumnHeading(const TrendNight& night) {
   // Without a commit, several stores have no common name.
   if (!night.builds.empty() && (night.builds.size() == 1 || !night.builds[0].commit.empty())) {
     const TestedBuild& build = night.builds[0];
-    html +=
-        "<code>" + Escape(build.Name()) + "</code>" + Span("subject", Shorten(build.subject, 60));
+    html += build.commit.empty() ? Span("subject", build.Name())
+                                 : "<code>" + Escape(build.Name()) + "</code>" +
+                                       Span("subject", Shorten(build.subject, 60));
   } else if (!night.builds.empty()) {
     html += Span("subject", CountOf(night.builds.size(), "build"));
   }
@@ -116,43 +101,6 @@ std::string RowHtml(const GridRow& row) {
 }
 
 }  // namespace
-
-std::vector<NightFinding> FindingsOfTrend(std::span<const TrendNight> nights) {
-  PastOfTests past;
-  std::vector<NightFinding> open, closed;
-  for (const TrendNight& night : nights) {
-    // A night also remembers those that have been deleted since.
-    for (const auto& [test, stored] : night.past) {
-      // Shards that were merged late remember nights that are still to come here.
-      const auto is_later = [&](const auto& one) { return one.second.last_shown > night.started; };
-      if (&night != &nights.back() && std::ranges::any_of(stored.findings, is_later)) continue;
-      TestPast& own = past.try_emplace(test, stored).first->second;
-      if (stored.latest.start > own.latest.start) own = stored;
-      own.findings.insert(stored.findings.begin(), stored.findings.end());
-    }
-    open.clear();
-    for (NightFinding& one : JoinNews(AddNight(night.results, &past)))
-      (one.news.closed() ? closed : open).push_back(std::move(one));
-  }
-  open.insert(open.end(), closed.rbegin(), closed.rend());
-  return open;
-}
-
-std::string TrendFindings(const std::vector<NightFinding>& findings) {
-  if (findings.empty()) return "";
-  std::vector<Row> rows;
-  for (const NightFinding& finding : findings) {
-    if (rows.size() < kMostTrendFindings || !finding.news.closed())
-      rows.push_back(RowOfTrendFinding(finding));
-  }
-  const std::string more =
-      rows.size() == findings.size()
-          ? ""
-          : "; " + Grouped(findings.size() - rows.size()) + " closed ones are left out";
-  return "<section id=\"findings\"><h2>Findings</h2>" +
-         Table({"Finding", "State", "Tests", "History"}, rows, "After the last night" + more) +
-         "</section>";
-}
 
 std::string TrendGrid(std::span<const TrendNight> nights) {
   const size_t first = nights.size() - std::min(nights.size(), kMostColumns);

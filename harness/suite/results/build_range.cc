@@ -42,8 +42,24 @@ void RangeMembers(auto& range, const auto& visit) {
   visit("of_commits", range.of_commits);
   visit("commits", range.commits);
   visit("files", range.files);
-  visit("suspects", range.suspects);
-  visit("others", range.others);
+}
+
+/// "9c0d1e2 Skip the sync (kv.py)", which is also how they are stored.
+std::vector<std::string> TitlesOfCommits(const std::vector<CommitInRange>& commits) {
+  std::vector<std::string> titles;
+  titles.reserve(commits.size());
+  for (const CommitInRange& commit : commits) titles.push_back(commit.hash + " " + commit.words);
+  return titles;
+}
+
+std::vector<CommitInRange> CommitsOfTitles(const Json& titles, const Json& links) {
+  std::vector<CommitInRange> commits;
+  for (const std::string& title : titles.get<std::vector<std::string>>()) {
+    const std::string hash = title.substr(0, title.find(' '));
+    commits.push_back(
+        {hash, title.substr(std::min(hash.size() + 1, title.size())), TextAt(links, hash)});
+  }
+  return commits;
 }
 
 }  // namespace
@@ -53,15 +69,20 @@ std::string BuildRange::Words() const {
   return from + ".." + to + (commits > 0 ? " (" + CountOf(commits, "commit") + ")" : "");
 }
 
+std::vector<CommitInRange> BuildRange::Named() const {
+  return !suspects.empty() || files.empty() ? suspects : others;
+}
+
 std::string BuildRange::ChangeWords() const {
   if (!suspects.empty()) {
     return (suspects.size() == 1 ? "One commit" : CountOf(suspects.size(), "commit")) +
-           " changed the tested files: " + FewOf(suspects, "; ") + ".";
+           " changed the tested files: " + FewOf(TitlesOfCommits(suspects), "; ") + ".";
   }
   if (files.empty()) return "No file that the test is known to use has changed.";
-  const std::string changed = "Changed: " + FewOf(files) + ".";
+  std::string changed = "Changed: " + FewOf(files) + ".";
   if (of_commits && commits == 0) return changed + " The checkout's history lacks these commits.";
-  return changed + (others.empty() ? "" : " The commits are: " + Join(others, "; ") + ".");
+  if (others.empty()) return changed;
+  return changed + " The commits are: " + Join(TitlesOfCommits(others), "; ") + ".";
 }
 
 BuildRange RangeBetween(const TestedBuild& from, const TestedBuild& to, const CommitLog& log) {
@@ -77,9 +98,9 @@ BuildRange RangeBetween(const TestedBuild& from, const TestedBuild& to, const Co
     const LoggedCommit& commit = log.at(hash);
     std::vector<std::string> files = commit.files;
     std::erase_if(files, [&](const std::string& file) { return !from.Has(file) && !to.Has(file); });
-    const std::string title = hash.substr(0, kDigitsOfShownCommit) + " " + commit.subject;
-    range.others.push_back(title);
-    if (!files.empty()) range.suspects.push_back(title + " (" + FewOf(files) + ")");
+    range.others.push_back({hash.substr(0, kDigitsOfShownCommit), commit.subject, commit.link});
+    if (files.empty()) continue;
+    range.suspects.emplace_back(range.others.back()).words += " (" + FewOf(files) + ")";
   }
   if (!range.suspects.empty() || range.commits > kMostNamedInRange) range.others.clear();
   return range;
@@ -95,6 +116,7 @@ Json ToJson(const CommitLog& log) {
   for (const auto& [hash, commit] : log) {
     json[hash] = {
         {"subject", commit.subject}, {"parents", commit.parents}, {"files", commit.files}};
+    if (!commit.link.empty()) json[hash]["link"] = commit.link;
   }
   return json;
 }
@@ -106,6 +128,7 @@ CommitLog CommitLogFromJson(const Json& json) {
     one.value().at("subject").get_to(commit.subject);
     one.value().at("parents").get_to(commit.parents);
     one.value().at("files").get_to(commit.files);
+    commit.link = TextAt(one.value(), "link");
   }
   return log;
 }
@@ -113,12 +136,19 @@ CommitLog CommitLogFromJson(const Json& json) {
 Json ToJson(const BuildRange& range) {
   Json json;
   RangeMembers(range, [&json](const char* name, const auto& value) { json[name] = value; });
+  json["suspects"] = TitlesOfCommits(range.suspects);
+  json["others"] = TitlesOfCommits(range.others);
+  for (const CommitInRange& commit : range.Named()) {
+    if (!commit.link.empty()) json["links"][commit.hash] = commit.link;
+  }
   return json;
 }
 
 BuildRange BuildRangeFromJson(const Json& json) {
   BuildRange range;
   RangeMembers(range, [&json](const char* name, auto& value) { json.at(name).get_to(value); });
+  range.suspects = CommitsOfTitles(json.at("suspects"), At(json, "links"));
+  range.others = CommitsOfTitles(json.at("others"), At(json, "links"));
   return range;
 }
 

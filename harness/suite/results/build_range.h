@@ -13,6 +13,7 @@ struct LoggedCommit {
   std::string subject = {};
   std::vector<std::string> parents = {};
   std::vector<std::string> files = {};  // the tested or deleted ones, named like a build's parts
+  std::string link = {};                // to its web page; "": the repository has none
 };
 
 /// The latest commits of a night's builds, by the first digits of their hashes. A night stores
@@ -20,18 +21,26 @@ struct LoggedCommit {
 using CommitLog = std::map<std::string, LoggedCommit>;
 inline constexpr size_t kDigitsOfLoggedCommit = 12;
 
+struct CommitInRange {
+  std::string hash = {};   // its first digits
+  std::string words = {};  // "Skip the sync (kv.py)"
+  std::string link = {};   // see LoggedCommit
+};
+
 struct BuildRange {
   std::string from = {}, to = {};       // see TestedBuild::Name; "": unknown
   bool of_commits = false;              // they are two different commits
   size_t commits = 0;                   // 0: the log does not reach `from`
   std::vector<std::string> files = {};  // see ChangedParts
-  /// The commits that changed tested files, the oldest first: "9c0d1e2 Skip the sync (kv.py)".
-  std::vector<std::string> suspects = {};
-  std::vector<std::string> others = {};  // all commits, if there are few and git shows no suspect
+  /// The commits that changed tested files, the oldest first.
+  std::vector<CommitInRange> suspects = {};
+  std::vector<CommitInRange> others = {};  // all commits, if there are few and git shows no suspect
 
   bool Changed() const { return !files.empty() || !suspects.empty(); }
-  /// "3f2a1b9..9c0d1e2 (3 commits)", or "build 9c0d1e2"; "" if the build is unknown.
+  /// "3f2a1b9..9c0d1e2 (3 commits)", or "build fingerprint afcf3823"; "" if the build is unknown.
   std::string Words() const;
+  /// The commits that ChangeWords names.
+  std::vector<CommitInRange> Named() const;
   /// A sentence on what has changed.
   std::string ChangeWords() const;
 };

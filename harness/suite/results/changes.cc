@@ -181,7 +181,7 @@ void AddFindings(const Night* earlier, NightDigest* digest) {
         now.Build());
     digest->changes.push_back({StateName(news.state), news.test, FailureWords(old),
                                FailureWords(now), DifferencesOf(old, now, builds),
-                               WithReplaced(news.history, '\n', ' '), news.name});
+                               WithReplaced(news.history, '\n', ' '), news.name, news.stem});
   }
 }
 

@@ -68,6 +68,7 @@ struct TestChange {
   std::string differences;  // "arguments: --rate 100 → --rate 200"; "": it is the same test
   std::string history;      // "First seen on …"
   std::string finding;      // "lost write"
+  std::string stem = {};    // of the finding's ids
 };
 
 /// Points into the night, which must outlive it.

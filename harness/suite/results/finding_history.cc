@@ -13,23 +13,6 @@
 namespace cleave {
 namespace {
 
-/// Tonight's runs that lack a finding.
-struct CleanRuns {
-  size_t able = 0, unable = 0;  // to show it
-};
-
-/// A run that shows it as the consequence of another finding says nothing about it.
-CleanRuns RunsWithout(const std::string& stem, const FindingPast& finding,
-                      const TestResult& result) {
-  CleanRuns runs;
-  for (const auto& [run, count] : result.whole_runs) {
-    const auto& shows = finding.needs.Has(RunCondition::kFault) ? run.shows : run.shows_calmly;
-    if (shows.contains(stem) || shows.contains(finding.name)) continue;
-    (WhatRunLacks(finding.needs, run.reach).empty() ? runs.able : runs.unable) += count;
-  }
-  return runs;
-}
-
 /// Tonight's build may have the bug, so the clean runs before it prove nothing.
 void EndAbsence(FindingPast* finding) {
   finding->seen.decided += std::exchange(finding->runs_after, 0);
@@ -53,9 +36,8 @@ class TestHistory {
     if (passed_before && (open || finding.runs_before > 0) && RepeatsTest(past_.whole.build))
       finding.flaky = true;
     LoosenNeeds(seen.needs, &finding);
-    const CleanRuns clean = RunsWithout(news->stem, finding, result_);
-    if (open && !seen.ticket.empty()) news->history = JumpWords(finding, seen, clean.able);
-    news->more_frequent = !news->history.empty();
+    const CleanRuns clean = RunsWithout(news->stem, finding.name, finding.needs, result_);
+    if (open && !seen.ticket.empty()) NoteJump(finding, seen, clean.able, news);
     ++finding.nights;
     finding.seen.failures += seen.runs;
     finding.seen.decided += seen.runs + clean.able;
@@ -71,7 +53,7 @@ class TestHistory {
       return FindingState::kNotJudged;
     }
     if (result_.Precedes(*finding)) return FindingState::kNotJudged;
-    const CleanRuns clean = RunsWithout(stem, *finding, result_);
+    const CleanRuns clean = RunsWithout(stem, finding->name, finding->needs, result_);
     finding->passed_over += clean.unable;
     if (clean.able == 0) return FindingState::kNotJudged;
     const BuildRange range = RangeBetween(finding->last_build, now_.build, log_);
@@ -128,7 +110,8 @@ class TestHistory {
     finding->runs_older += std::exchange(finding->older_passed_over, 0);
   }
 
-  std::string JumpWords(const FindingPast& finding, const SeenFinding& seen, size_t clean) const {
+  void NoteJump(const FindingPast& finding, const SeenFinding& seen, size_t clean,
+                FindingNews* news) const {
     constexpr uint64_t kManyTimes = 10;
     const BuildRange range = RangeBetween(past_.latest.build, now_.build, log_);
     std::string figures;
@@ -140,9 +123,12 @@ class TestHistory {
       figures = "at least " + Grouped(seen.fewest_in_run) +
                 " anomalies in a run, against at most " + Grouped(finding.most_in_run);
     }
-    if (figures.empty() || !range.Changed()) return "";
-    return "\nIt has become much more frequent: " + figures +
-           " before. So its ticket may hide another bug. " + range.ChangeWords();
+    if (figures.empty() || !range.Changed()) return;
+    const std::string words = "It has become much more frequent: " + figures +
+                              " before. So its ticket may hide another bug.";
+    news->more_frequent = true;
+    news->history = "\n" + words + " " + range.ChangeWords();
+    news->lines = {LineWithSuspects(words, range)};
   }
 
   /// `old` is empty, unless such a finding was closed before.
@@ -273,7 +259,8 @@ void ApplyDismissals(const NightResults& night, FindingPast* finding, FindingNew
     if (!finding->dismissals.insert(entry.reason).second) continue;
     finding->dismissed = true;
     news->state = FindingState::kDismissed;
-    news->history = "\nThe suite dismisses it: " + entry.reason;
+    news->lines = {{"The suite dismisses it: " + entry.reason}};
+    news->history = "\n" + news->lines[0].words;
   }
 }
 
@@ -283,6 +270,17 @@ const char* StateName(FindingState state) {
   constexpr std::array kNames = {"new",      "fixed",      "still failing",
                                  "not seen", "not judged", "dismissed"};
   return kNames.at(static_cast<size_t>(state));
+}
+
+CleanRuns RunsWithout(const std::string& stem, const std::string& name, const RunReach& needs,
+                      const TestResult& result) {
+  CleanRuns runs;
+  for (const auto& [run, count] : result.whole_runs) {
+    const auto& shows = needs.Has(RunCondition::kFault) ? run.shows : run.shows_calmly;
+    if (shows.contains(stem) || shows.contains(name)) continue;
+    (WhatRunLacks(needs, run.reach).empty() ? runs.able : runs.unable) += count;
+  }
+  return runs;
 }
 
 std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past) {
@@ -316,7 +314,8 @@ std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past) 
     const TestResult* result =
         night.tests.contains(news.test) ? &night.tests.at(news.test) : nullptr;
     news.since = finding.seen.start;
-    news.history.insert(0, HistoryOfFinding(news, finding, result, night.partial));
+    news.needs = finding.needs;
+    PrependHistory(finding, result, night.partial, &news);
   }
   return all;
 }
@@ -342,14 +341,22 @@ std::vector<NightFinding> JoinNews(std::vector<FindingNews> news) {
   std::map<std::tuple<size_t, std::string, std::string, FindingState>, size_t> places;
   std::vector<NightFinding> findings;
   for (const FindingNews& one : news) {
-    const bool fails_elsewhere = places.contains({one.store, one.stem, "", FindingState::kNew});
-    if (one.state == FindingState::kNotSeen && fails_elsewhere) continue;
+    const auto failing = places.find({one.store, one.stem, "", FindingState::kNew});
+    if (one.state == FindingState::kNotSeen && failing != places.end()) {
+      findings[failing->second].needs[one.test] = one.needs;
+      continue;
+    }
     const FindingState state = one.runs > 0 ? FindingState::kNew : one.state;
     const size_t place =
         places.try_emplace({one.store, one.stem, one.ticket, state}, findings.size()).first->second;
     if (place == findings.size()) findings.push_back({one});
     NightFinding& finding = findings[place];
-    if (finding.tests.size() == 1) finding.news.history.insert(0, "In " + finding.news.test + ": ");
+    if (finding.tests.size() == 1) {
+      const std::string speaker = "In " + finding.news.test + ": ";
+      finding.news.history.insert(0, speaker);
+      if (!finding.news.lines.empty()) finding.news.lines[0].words.insert(0, speaker);
+    }
+    finding.needs[one.test] = one.needs;
     finding.tests.push_back(
         one.test + (one.runs == 0 ? "" : " " + Grouped(one.runs) + " of " + Grouped(one.decided)));
   }

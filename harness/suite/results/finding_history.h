@@ -47,6 +47,13 @@ enum class FindingState : uint8_t { kNew, kFixed, kStillFailing, kNotSeen, kNotJ
 /// "new", "fixed", "still failing", "not seen", "not judged" or "dismissed".
 const char* StateName(FindingState state);
 
+/// A part of a finding's history. A page lists the commits below the words.
+struct HistoryLine {
+  std::string words;
+  std::string title = {};  // of the list: "Suspected commit"
+  std::vector<CommitInRange> commits = {};
+};
+
 /// What a night has shown of one finding of one test.
 struct FindingNews {
   std::string test, stem, name;
@@ -58,6 +65,9 @@ struct FindingNews {
   std::string ticket = {};
   bool more_frequent = false;    // than on the build before
   bool shown_elsewhere = false;  // by another test of its store
+
+  std::vector<HistoryLine> lines = {};  // `history` for a page
+  RunReach needs = {};                  // see FindingPast
 
   bool closed() const { return state == FindingState::kFixed || state == FindingState::kDismissed; }
 };
@@ -75,10 +85,21 @@ struct NightResults {
 /// Returns the findings that showed, and all that were still open.
 std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past);
 
+/// The runs of a night that lack a finding.
+struct CleanRuns {
+  size_t able = 0, unable = 0;  // to show it
+};
+
+/// A run that shows it as the consequence of another finding says nothing about it.
+CleanRuns RunsWithout(const std::string& stem, const std::string& name, const RunReach& needs,
+                      const TestResult& result);
+
 /// One finding in all tests of its store. The news of the test that knows most speaks for it.
 struct NightFinding {
   FindingNews news;
   std::vector<std::string> tests = {};  // "faults 2 of 2", or only the name if it has not shown
+  /// What it needs in each test, also in those that have shown it only in earlier nights.
+  std::map<std::string, RunReach> needs = {};
 
   /// "lost write: new (faults 2 of 2, search 1 of 5)"; without a state unless `compared`.
   std::string Title(bool compared) const;

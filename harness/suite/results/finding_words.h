@@ -5,9 +5,12 @@
 
 namespace cleave {
 
-/// See FindingNews::history. `finding` includes tonight. `result` is nullptr if its test is not in
-/// the night.
-std::string HistoryOfFinding(const FindingNews& news, const FindingPast& finding,
-                             const TestResult* result, bool partial);
+/// Puts the past before the `history` and the `lines` that tonight has given the news. `finding`
+/// includes tonight. `result` is nullptr if its test is not in the night.
+void PrependHistory(const FindingPast& finding, const TestResult* result, bool partial,
+                    FindingNews* news);
+
+/// The words, and then what may have caused a failure within the range.
+HistoryLine LineWithSuspects(const std::string& words, const BuildRange& range);
 
 }  // namespace cleave

@@ -65,12 +65,16 @@ void TestedBuild::Add(const TestedBuild& other) {
 }
 
 std::string TestedBuild::Name() const {
-  if (commit.empty()) return fingerprint.substr(0, kDigitsOfName);
+  if (commit.empty()) return fingerprint.empty() ? "" : "fingerprint " + Property();
   return commit.substr(0, kDigitsOfName) + (edited ? " with edits" : "");
 }
 
 std::string TestedBuild::Title() const {
   return Name() + (subject.empty() ? "" : " (" + subject + ")");
+}
+
+std::string TestedBuild::Property() const {
+  return commit.empty() ? fingerprint.substr(0, kDigitsOfName) : Title();
 }
 
 std::vector<std::string> ChangedParts(const TestedBuild& before, const TestedBuild& now) {

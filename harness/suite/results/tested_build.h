@@ -24,10 +24,12 @@ struct TestedBuild {
   void Add(const TestedBuild& other);
   /// Whether this file is among its parts, or lies in a folder that is.
   bool Has(const std::string& name) const;
-  /// The short commit, or else the short fingerprint; "" if neither is known.
+  /// The short commit, or else "fingerprint afcf3823"; "" if neither is known.
   std::string Name() const;
   /// The same, with the commit's subject: 9c0d1e2 (Skip the sync).
   std::string Title() const;
+  /// The title for programs, in which a fingerprint is only its digits.
+  std::string Property() const;
 };
 
 /// The parts that both have seen, but never alike. Runs load different modules, and a search tries

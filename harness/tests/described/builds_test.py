@@ -360,10 +360,15 @@ class SuiteBuilds(BuildCase):
             self.write(name, text)
             subprocess.check_call([*git, "add", name])
             subprocess.check_call([*git, "commit", "-qm", f"Write {name}"])
+        subprocess.check_call([*git, "remote", "add", "up", "https://me:hushed@git.example/kv.git"])
         self.assertIn("leaving out a night", self.suite(1, "--history", "nights"))
-        for page in "trend.html", "latest/summary.md":
+        self.assertRegex((self.folder / "nights/latest/summary.md").read_text(),
+                         r"\(3 commits\).*One commit changed .*: \w+ Write settings")
+        for page in "trend.html", "latest/index.html":
             self.assertRegex((self.folder / "nights" / page).read_text(),
-                             r"\(3 commits\).*One commit changed .*: \w+ Write settings")
+                             r'"https://git.example/kv/commit/\w{40}"><code>\w+</code></a> Write s')
+        for file in (self.folder / "nights").rglob("*"):
+            self.assertFalse(file.is_file() and b"hushed" in file.read_bytes(), file)
         self.assertIn("2 nights", self.cleave(0, "trend", *(self.folder / "nights").iterdir()))
         self.suite(254, "--history", "nights", "--output", "other")
 
