@@ -4,13 +4,16 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/base/words.h"
 #include "reports/html.h"
 
 namespace cleave {
 namespace {
 
 constexpr int kLeft = 8, kNameHeight = 17, kBarHeight = 26, kRowGap = 9, kGap = 22;
-constexpr int kFaultHeight = 22;
+constexpr int kFaultHeight = 22, kValuesHeight = 22;
+constexpr int kWidestToFit = 480;  // A phone scales these down, and their text stays legible.
+constexpr char kNameOfValues[] = "the values that these operations allow";
 constexpr int kTickRise = 9, kTickDepth = 5;  // above a bar, and inside it
 constexpr int kTickRoom = 17;                 // above a bar, where there are ticks
 constexpr size_t kMaxFaultRows = 6, kMostLabel = 56, kMostFault = 60;
@@ -34,6 +37,32 @@ struct Bar {
   int width() const { return WidthOf(label) + 34; }
 };
 
+std::string WordsOfValues(const History& history, const std::vector<ValueId>& values) {
+  constexpr size_t kMostNamed = 4;
+  if (values.size() > kMostNamed) return "one of " + Grouped(values.size()) + " values";
+  std::vector<std::string> words;
+  words.reserve(values.size());
+  for (const ValueId value : values) words.push_back(history.values().ToShortText(value));
+  return Printable(Shorten((values.size() == 1 ? "only " : "") + Join(words, " or "), kMostLabel));
+}
+
+/// The words for each time between two events that the diagram's even steps would belie, by the
+/// position of the later event. `times` has the time of each position.
+std::map<Position, std::string> LongGaps(const std::map<Position, int64_t>& times) {
+  constexpr int64_t kAlwaysLong = 1'000'000'000, kNeverLong = 100'000'000, kTimesTheUsual = 4;
+  std::multimap<int64_t, Position> lengths;
+  for (auto one = times.begin(); one != times.end() && std::next(one) != times.end(); ++one)
+    lengths.emplace(std::next(one)->second - one->second, std::next(one)->first);
+  if (lengths.empty()) return {};
+  const int64_t usual = std::next(lengths.begin(), (std::ssize(lengths) - 1) / 2)->first;
+  std::map<Position, std::string> gaps;
+  for (const auto& [length, end] : lengths) {
+    if (length >= std::clamp(kTimesTheUsual * usual, kNeverLong, kAlwaysLong))
+      gaps[end] = "+" + Duration(length);
+  }
+  return gaps;
+}
+
 class Diagram {
  public:
   Diagram(const History& history, std::span<const uint32_t> operations, const DiagramNotes& notes)
@@ -42,6 +71,7 @@ class Diagram {
         notes_(notes),
         above_bar_(kNameHeight + (notes.order.empty() ? 0 : kTickRoom)),
         row_height_(above_bar_ + kBarHeight + kRowGap) {
+    std::map<Position, int64_t> times;
     for (const uint32_t i : operations) {
       const Operation& op = history.operations()[i];
       const auto label = notes.labels.find(i);
@@ -49,7 +79,10 @@ class Diagram {
       bars_.push_back({i, op.call, op.ret, Printable(Shorten(text, kMostLabel))});
       positions_.push_back(op.call);
       if (op.ret != kNever) positions_.push_back(op.ret);
+      times[op.call] = clock_.Call(i);
+      if (op.ret != kNever) times[op.ret] = clock_.Return(i);
     }
+    if (clock_.has_times()) gaps_ = LongGaps(times);
     std::sort(bars_.begin(), bars_.end(),
               [](const Bar& a, const Bar& b) { return a.call < b.call; });
     for (const Bar& bar : bars_) {
@@ -67,6 +100,9 @@ class Diagram {
     for (const FaultSpan& fault : faults) MakeRoomFor(fault);
     for (const FaultSpan& fault : faults) body += DrawFault(fault);
     top_ = static_cast<int>(fault_rows_) * kFaultHeight + 2;
+    const int below_rows = top_ + static_cast<int>(rows_.size()) * row_height_;
+    const int bottom = below_rows + (notes_.values.empty() ? 0 : kNameHeight + kValuesHeight + 2);
+    body += DrawGaps(bottom) + DrawValues(below_rows);
     for (size_t row = 0; row < rows_.size(); ++row) {
       const std::string y = std::to_string(BarTop(row) + kBarHeight / 2);
       body += "<line class=\"life\" x1=\"0\" x2=\"" + std::to_string(width_) + "\" y1=\"" + y +
@@ -81,7 +117,6 @@ class Diagram {
       }
       body += DrawBar(bar, BarTop(row));
     }
-    const int bottom = top_ + static_cast<int>(rows_.size()) * row_height_;
     body += DrawTimes(bottom + 14);
     if (left_out > 0) {
       body +=
@@ -89,7 +124,8 @@ class Diagram {
     }
     const int height = bottom + (left_out > 0 ? 40 : 22);
     const std::string size = std::to_string(width_ + 8) + "\" height=\"" + std::to_string(height);
-    return "<svg class=\"spacetime\"" + std::string(kWithoutStyle) + " role=\"img\" aria-label=\"" +
+    const std::string style = width_ + 8 > kWidestToFit ? "spacetime wide" : "spacetime";
+    return "<svg class=\"" + style + "\"" + kWithoutStyle + " role=\"img\" aria-label=\"" +
            Summary() + "\" width=\"" + size + "\" viewBox=\"0 0 " + std::to_string(width_ + 8) +
            " " + std::to_string(height) + "\">" + body + "</svg>";
   }
@@ -100,12 +136,18 @@ class Diagram {
   void Stretch() {
     x_.assign(positions_.size(), kLeft);
     for (size_t i = 1; i < positions_.size(); ++i) {
-      x_[i] = x_[i - 1] + kGap;
+      const auto gap = gaps_.find(positions_[i]);
+      x_[i] = x_[i - 1] + (gap == gaps_.end() ? kGap : WidthOf(gap->second) + 14);
+      for (const RegisterValues& span : notes_.values) {
+        if (span.to != positions_[i]) continue;
+        x_[i] = std::max(x_[i], At(span.from) + WidthOf(WordsOfValues(history_, span.values)) + 12);
+      }
       for (const Bar& bar : bars_) {
         if (bar.ret == positions_[i]) x_[i] = std::max(x_[i], At(bar.call) + bar.width());
       }
     }
     width_ = x_.back() + kGap;
+    if (!notes_.values.empty()) width_ = std::max(width_, kLeft + WidthOf(kNameOfValues));
     for (const Bar& bar : bars_) {
       if (bar.ret == kNever) width_ = std::max(width_, At(bar.call) + bar.width() + kGap);
       width_ = std::max(width_, At(bar.call) + WidthOf(NameOf(bar)));
@@ -243,6 +285,46 @@ class Diagram {
            std::to_string(place + 1) + "</text></g>";
   }
 
+  /// The left and the right edge of the band that marks the gap before this event.
+  std::pair<int, int> BandOfGap(Position end) const {
+    return {At(end) - WidthOf(gaps_.at(end)) - 10, At(end) - 4};
+  }
+
+  std::string DrawGaps(int bottom) const {
+    std::string svg;
+    for (const auto& [end, words] : gaps_) {
+      const auto [left, right] = BandOfGap(end);
+      const std::string down = " " + std::to_string(top_) + "V" + std::to_string(bottom + 18);
+      svg += "<g class=\"gap\"><path d=\"M" + std::to_string(left) + down + "H" +
+             std::to_string(right) + "V" + std::to_string(top_) + "\"" + kOutline +
+             " stroke-dasharray=\"2 4\"/>" + Text("length", left + 3, bottom + 14, words) + "</g>";
+    }
+    return svg;
+  }
+
+  std::string DrawValues(int top) const {
+    if (notes_.values.empty()) return "";
+    std::string svg = Text("who", kLeft, top + 12, kNameOfValues);
+    for (const RegisterValues& span : notes_.values) {
+      const int left = At(span.from), y = top + kNameHeight;
+      svg +=
+          "<g class=\"values\"><rect x=\"" + std::to_string(left) + "\" y=\"" + std::to_string(y) +
+          "\" width=\"" + std::to_string(At(span.to) - left) + "\" height=\"" +
+          std::to_string(kValuesHeight) + "\"" + kOutline + "/>" +
+          // The last span ends with the wrong operation, so its words stand below that.
+          Text("held", std::max(left, &span == &notes_.values.back() ? LeftOfLastWords() : 0) + 6,
+               y + 15, WordsOfValues(history_, span.values)) +
+          "</g>";
+    }
+    return svg;
+  }
+  int LeftOfLastWords() const {
+    const RegisterValues& last = notes_.values.back();
+    const auto wrong = std::ranges::find(bars_, last.to, &Bar::ret);
+    const int room = WidthOf(WordsOfValues(history_, last.values)) + 12;
+    return std::min(wrong == bars_.end() ? 0 : At(wrong->call), At(last.to) - room);
+  }
+
   /// The times of the calls. Times that would overlap are left out.
   std::string DrawTimes(int y) const {
     std::string svg;
@@ -251,6 +333,8 @@ class Diagram {
       const int x = At(bar.call);
       if (x < free) continue;
       const std::string text = clock_.Text(clock_.Call(bar.operation));
+      const auto gap = gaps_.upper_bound(bar.call);
+      if (gap != gaps_.end() && x + WidthOf(text) > BandOfGap(gap->first).first) continue;
       svg += Text("when", x, y, text);
       free = x + WidthOf(text) + 8;
     }
@@ -271,6 +355,7 @@ class Diagram {
   const int above_bar_, row_height_;
   std::vector<Bar> bars_;
   std::vector<Position> positions_;
+  std::map<Position, std::string> gaps_;  // see LongGaps
   std::vector<int> x_;
   std::vector<int> ticks_;     // x of each operation in notes_.order
   std::vector<int32_t> rows_;  // the process of each, in the order of their first calls

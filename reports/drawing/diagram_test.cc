@@ -91,6 +91,15 @@ TEST(SpaceTimeDiagram, TheTextOfAFaultFitsItsBand) {
   EXPECT_THAT(longer, HasSubstr(">partition: n1 | n2 n3 n4 n5</text>"));
 }
 
+TEST(SpaceTimeDiagram, MarksOnlyTheGapsThatAreLong) {
+  const std::vector<uint32_t> operations = {0, 1, 2};
+  for (const int pause : {0, 20, 150, 5000}) {
+    const History history =
+        ParseNotation("p0: w1 ok | p0: w2 ok | +" + std::to_string(pause) + "ms | p1: r=1");
+    EXPECT_EQ(Count(SpaceTimeDiagram(history, operations, {}), "class=\"gap\""), pause > 100);
+  }
+}
+
 TEST(SpaceTimeDiagram, IsEmptyWithoutOperations) {
   EXPECT_EQ(SpaceTimeDiagram(HistoryBuilder().Finish(), {}, {}), "");
 }

@@ -63,12 +63,26 @@ std::string OperationsTable(const History& history, const std::vector<uint32_t>&
          RowsNote(operations.size(), "the first ones. results.json has all");
 }
 
+/// A loss blames no operation in its sentence. Its proof ends with the look that missed the write.
+std::vector<uint32_t> WrongOperations(const History& history, const Json& anomaly) {
+  const Json& detail = At(anomaly, "detail");
+  const std::vector<uint32_t> cited = OperationsOf(anomaly, history);
+  // A write that only some replicas have lost keeps the name of a loss beside its own.
+  const std::string name = TextAt(detail, "former-name", TextAt(anomaly, "name"));
+  const bool missed = AnomalyNamed(name).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
+  // The search for an order knows best which operation is stuck.
+  if (!missed || cited.size() < 2 || detail.contains("accused") || detail.contains("partial"))
+    return BlamedOperations(history, detail);
+  return {cited.back()};
+}
+
 /// What the diagram says of the operations of an anomaly. Changes *operations to those that it
 /// draws.
-DiagramNotes NotesOn(const History& history, const Json& detail,
+DiagramNotes NotesOn(const History& history, const Json& anomaly,
                      std::vector<uint32_t>* operations) {
+  const Json& detail = At(anomaly, "detail");
   DiagramNotes notes = FirstPartialOrder(detail, history);
-  const std::vector<uint32_t> blamed = BlamedOperations(history, detail);
+  const std::vector<uint32_t> blamed = WrongOperations(history, anomaly);
   // An order in which another operation is stuck would point to another culprit.
   const bool misleads = !blamed.empty() && blamed != notes.accused;
   if (misleads) notes.accused = blamed;
@@ -89,10 +103,22 @@ DiagramNotes NotesOn(const History& history, const Json& detail,
   return notes;
 }
 
-std::string DiagramOf(const History& history, std::vector<uint32_t> operations,
-                      const Json& detail) {
+/// A weaker promise lets a read return an old value, so real time would prove nothing there.
+bool IsAboutRealTime(const std::string& checker, const Json& anomaly) {
+  if (AnomalyNamed(TextAt(anomaly, "name")).Has(AnomalyInfo::kGone | AnomalyInfo::kDivergence))
+    return true;
+  return checker == "linearizable" && At(anomaly, "detail").contains("accused");
+}
+
+std::string DiagramOf(const History& history, const std::string& checker, const Json& anomaly) {
+  std::vector<uint32_t> operations = OperationsOf(anomaly, history);
   const std::vector<FaultSpan> faults = FaultsDuring(history, operations);
-  const DiagramNotes notes = NotesOn(history, detail, &operations);
+  DiagramNotes notes = NotesOn(history, anomaly, &operations);
+  if (IsAboutRealTime(checker, anomaly) && !notes.accused.empty() &&
+      operations.size() <= kMostDrawnOperations) {
+    const auto end = [&history](uint32_t i) { return history.operations()[i].ret; };
+    notes.values = ValuesOfRegister(history, operations, std::ranges::max(notes.accused, {}, end));
+  }
   return "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"Diagram\">" +
          SpaceTimeDiagram(history, operations, faults, notes) + "</div>";
 }
@@ -220,8 +246,8 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
   if (!graph.empty()) return graph + ResponsesOfAnomaly(detail);
   // The proof speaks of events and processes, so it follows among the particulars.
   if (const std::string story = StoryOfAnomaly(history, anomaly, context); !story.empty())
-    return DiagramOf(history, operations, detail) + story + ResponsesOfAnomaly(detail);
-  return (operations.empty() ? "" : DiagramOf(history, operations, detail)) + ProofOf(anomaly) +
+    return DiagramOf(history, checker, anomaly) + story + ResponsesOfAnomaly(detail);
+  return (operations.empty() ? "" : DiagramOf(history, checker, anomaly)) + ProofOf(anomaly) +
          ResponsesOfAnomaly(detail);
 }
 
@@ -232,7 +258,7 @@ std::string ParticularsOfAnomaly(const History& history, const std::string& chec
   if (operations.empty() || CitesHints(checker)) return OtherDetails(detail);
   const bool has_graph = !ListAt(detail, "edges").empty();
   const bool has_story = !StoryOfAnomaly(history, anomaly).empty();
-  return (has_graph ? DiagramOf(history, operations, detail) : "") +
+  return (has_graph ? DiagramOf(history, checker, anomaly) : "") +
          (has_story ? ProofOf(anomaly) : "") + SqlOfAnomaly(detail) +
          (operations.size() > kSelfEvident ? PartialOrders(detail, history) : "") +
          OperationsTable(history, operations, detail, report, "Operations of this anomaly") +

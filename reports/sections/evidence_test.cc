@@ -56,6 +56,19 @@ TEST(Evidence, TheDiagramMarksThoseThatTheSentenceBlames) {
   EXPECT_THAT(html, HasSubstr("fill=\"none\"")) << "Jenkins blocks the style sheet";
 }
 
+TEST(Evidence, TheReadThatMissedALostWriteIsMarkedBesideTheValueThatItShouldHave) {
+  const History history = ParseNotation("p0: w1 ok | p0: w2 ok | p2: r=2 | +6000ms | p1: r=1");
+  Json diverged = AnomalyOf("diverged", "", {2, 4, 6});
+  diverged["detail"]["former-name"] = "lost";
+  for (const Json& anomaly : {AnomalyOf("lost", "", {2, 6}), diverged}) {
+    const std::string html = EvidenceOf(history, {anomaly});
+    EXPECT_THAT(html, HasSubstr("accused\"><title>read = 1"));
+    EXPECT_EQ(html.find(" accused\""), html.rfind(" accused\""));
+    EXPECT_THAT(html, HasSubstr(">only 2</text>"));
+    EXPECT_THAT(html, HasSubstr(">+6 s</text>"));
+  }
+}
+
 TEST(Evidence, AnAnomalyThatStandsForManyIsNotCalledTheOnlyOneExplained) {
   const History history = ParseNotation("p0: a1 ok | p1: r=[]");
   Json results = ResultsWith({AnomalyOf("lost", "3 elements are lost.", {0, 2})});
