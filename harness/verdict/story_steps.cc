@@ -75,7 +75,8 @@ std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all) {
   constexpr size_t kStepsAtEachEnd = 3;
   std::ranges::stable_sort(all, {}, &StoryStep::time);
   const auto stays = [&](size_t i) {
-    return all[i].decides || i < kStepsAtEachEnd || i + kStepsAtEachEnd >= all.size();
+    return all[i].decides || all[i].stays || i < kStepsAtEachEnd ||
+           i + kStepsAtEachEnd >= all.size();
   };
   std::vector<StoryStep> steps;
   for (size_t i = 0; i < all.size();) {
@@ -114,15 +115,6 @@ std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time) {
   const auto next = std::ranges::upper_bound(storm, time, {}, &StormStep::time);
   if (next == storm.begin() || (next - 1)->round == 0) return "";
   return " in round " + std::to_string((next - 1)->round);
-}
-
-void AddEarlierCrash(const std::vector<StormStep>& storm, int64_t write,
-                     const std::vector<std::string>& nodes, std::vector<StoryStep>* steps) {
-  const auto crash = std::find_if(storm.rbegin(), storm.rend(), [&](const StormStep& step) {
-    return step.time < write && step.Crashes() &&
-           std::ranges::find_first_of(step.nodes, nodes) != step.nodes.end();
-  });
-  if (crash != storm.rend()) steps->push_back({crash->time, crash->nodes, "fault", crash->Words()});
 }
 
 }  // namespace cleave

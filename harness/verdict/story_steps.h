@@ -12,6 +12,7 @@ struct StoryStep {
   std::vector<std::string> nodes;
   std::string kind, text;
   bool decides = false;  // the story makes no sense without it
+  bool stays = false;    // it is never folded, although a short story may leave it out
 };
 
 /// Of many steps, those after the write and those before the read matter most.
@@ -31,10 +32,5 @@ bool IsBeforeFirstRound(const std::vector<StormStep>& storm, int64_t time);
 
 /// " in round 5", " before round 1,", or "" at other times.
 std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time);
-
-/// Adds the storm's last crash of one of these nodes before the write. What a node has lost then
-/// may show only some rounds later.
-void AddEarlierCrash(const std::vector<StormStep>& storm, int64_t write,
-                     const std::vector<std::string>& nodes, std::vector<StoryStep>* steps);
 
 }  // namespace cleave

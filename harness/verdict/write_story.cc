@@ -15,11 +15,13 @@
 #include "harness/run/generator.h"
 #include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/history_clock.h"
-#include "harness/run/record/recorded_moves.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/record/struck_faults.h"
 #include "harness/run/record/summary_record.h"
 #include "harness/verdict/other_keys.h"
+#include "harness/verdict/story_disks.h"
+#include "harness/verdict/story_moves.h"
+#include "harness/verdict/story_nodes.h"
 #include "harness/verdict/story_sources.h"
 #include "harness/verdict/story_steps.h"
 #include "nemesis/storm/storm.h"
@@ -40,18 +42,20 @@ class WriteStory {
 
   /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
-    AddFaultsAndLeaders();
-    AddEarlierCrash(run_.storm, write_.call, {NodeOf(fate_.write), NodeOf(fate_.miss)}, &steps_);
-    AddMoves();
     if (fate_.record) {
       AddRecord(*fate_.record);
     } else {
       AddOperations();
     }
     if (fate_.repeat) AddRepeat(*fate_.repeat);
-    AddDisks();
+    std::ranges::move(StepsOfDisks(run_, fate_), std::back_inserter(steps_));
+    const std::vector<Step> leaders = StepsOfLeaders();
+    const NodeSet nodes = NamedNodes(leaders);
+    std::vector<Step> around = StepsOfFaults(nodes, leaders);
+    std::ranges::move(StepsOfMoves(run_, fate_, group_), std::back_inserter(around));
+    steps_.insert(steps_.begin(), around.begin(), around.end());
     std::ranges::stable_sort(steps_, {}, &Step::time);
-    Json story = {{"headline", Headline(lost)}};
+    Json story = {{"headline", Headline(lost)}, {"nodes", nodes}};
     if (const std::string when = Circumstances(); !when.empty()) story["when"] = when;
     if (const std::string brief = lost ? "" : MissInBrief(); !brief.empty()) story["brief"] = brief;
     if (run_.disks.StepsOf(fate_.write) != nullptr) story["followed"] = true;
@@ -338,63 +342,9 @@ class WriteStory {
                       (ok ? node + " acknowledged " : "The client gave up on ") + write + "."});
   }
 
-  /// A store may log its reads too, so the key's first read ends the search for its write.
-  void AddDisks() {
-    const std::vector<StepOnDisk>* all = run_.disks.StepsOf(fate_.write);
-    if (all == nullptr) return;
-    const auto ops = history_.operations();
-    uint32_t read = fate_.write + 1;
-    while (read < fate_.miss && ops[read].key != ops[fate_.write].key) ++read;
-    for (auto one = all->begin(); one != all->end(); ++one) {
-      if (one->time > history_.times()[std::min(read, fate_.miss)].call) continue;
-      const auto same_file = [&](const StepOnDisk& other) {
-        return other.node == one->node && other.file == one->file;
-      };
-      // The disk records only the first few files that get a key.
-      if (one->step == KeyStep::kSynced && std::none_of(all->begin(), one, same_file))
-        steps_.push_back(
-            {one->time, {one->node}, "disk", one->node + " synced it in `" + one->file + "`."});
-      if (one->step != KeyStep::kWritten) continue;
-      const auto next = std::find_if(one + 1, all->end(), same_file);
-      const auto then = [&](KeyStep step) { return next != all->end() && next->step == step; };
-      std::string text = one->node + " wrote it to `" + one->file + "`";
-      if (then(KeyStep::kSynced))
-        text += ", and synced it " + Duration(next->time - one->time) + " later";
-      steps_.push_back({one->time,
-                        {one->node},
-                        "disk",
-                        text + (then(KeyStep::kSynced) ? "." : ", without a sync.")});
-      if (!then(KeyStep::kLost)) continue;
-      const bool elsewhere = std::any_of(all->begin(), next, [&](const StepOnDisk& other) {
-        return other.node == one->node && other.file != one->file;
-      });
-      const std::string place = elsewhere ? "`" + one->file + "` on " + one->node : one->node;
-      steps_.push_back({next->time,
-                        {one->node},
-                        "loss",
-                        "A power loss took it from " + place + ".",
-                        one->node == NodeOf(fate_.write)});
-    }
-  }
-
-  /// Of the faults of each kind, the first one that may have taken the write decides. So do those
-  /// in force at the missing read, and the first change of leader.
-  void AddFaultsAndLeaders() {
-    const auto [read, end] = history_.times()[fate_.miss];
-    const uint32_t last_read = std::max(fate_.last_miss, fate_.seen_after.value_or(0));
-    std::set<std::string> kinds;
-    for (const FaultSpan& fault : run_.faults) {
-      if (!Overlaps(fault, write_.call, end) || IsToldByRounds(fault)) continue;
-      const bool first = !IsOfAudit(fault) && Overlaps(fault, LastSignOfWrite(), end) &&
-                         kinds.insert(fault.fault).second;
-      steps_.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
-                        first || Overlaps(fault, read, end)});
-      if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
-      const std::string restart =
-          EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
-      const char* const ended = IsOfAudit(fault) ? " by the audit ended" : " ended";
-      steps_.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + ended + restart});
-    }
+  /// The first change of leader decides.
+  std::vector<Step> StepsOfLeaders() const {
+    std::vector<Step> steps;
     const std::string old_leader = NamedLeaderAt(write_.call);
     const int64_t horizon = EndOfLeaders();
     bool changed = false;
@@ -408,44 +358,66 @@ class WriteStory {
             " It may have led for up to " + Duration(leader.time - run_.end_of_watch) + " by then.";
       }
       const bool decides = leader.node != old_leader && !std::exchange(changed, true);
-      steps_.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
+      steps.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
     }
-    steps_ = FoldedSteps(std::move(steps_));
-    steps_.insert(steps_.end(), storm_.steps.begin(), storm_.steps.end());
+    return steps;
   }
 
-  /// Whether Cleave has named the key, or a disk outside its group has got it during the move.
-  bool TookKeyAlong(const RecordedMove& move) const {
-    const auto key = history_.operations()[fate_.write].key;
-    if (!move.key.empty() && key != kNoKey) {
-      const Json name = history_.values().ToJson(history_.keys()[key]);
-      if (move.key == (name.is_string() ? name.get<std::string>() : DumpJson(name))) return true;
-    }
-    if (fate_.record && move.key == fate_.record->log) return true;
-    if (group_.name.empty() || run_.disks.StepsOf(fate_.write) == nullptr) return false;
-    return std::ranges::any_of(*run_.disks.StepsOf(fate_.write), [&](const StepOnDisk& step) {
-      return step.step == KeyStep::kWritten && !group_.members.contains(step.node) &&
-             move.begin <= step.time && step.time <= move.end;
-    });
+  /// Those of the operations and the disks, and those that led from the write on.
+  NodeSet NamedNodes(const std::vector<Step>& leaders) const {
+    NodeSet nodes;
+    for (const Step& step : steps_) nodes.insert(step.nodes.begin(), step.nodes.end());
+    nodes.erase("");
+    // If the history has no nodes, any fault may have struck the one that served.
+    if (nodes.empty()) return {history_.node_names().begin() + 1, history_.node_names().end()};
+    for (const Step& step : leaders) nodes.insert(step.nodes.begin(), step.nodes.end());
+    const auto next = std::ranges::upper_bound(leaders_, write_.call, {}, &LeaderInStory::time);
+    if (next != leaders_.begin() && !(next - 1)->node.empty()) nodes.insert((next - 1)->node);
+    return nodes;
   }
 
-  /// Tells the first move that had the key, and the last one that began before the missing read.
-  void AddMoves() {
-    const int64_t miss = history_.times()[fate_.miss].ret;
-    const RecordedMove *own = nullptr, *last = nullptr;
-    for (const RecordedMove& move : run_.moves) {
-      if (move.begin > miss) continue;
-      // A move that failed may go on, long after its call.
-      if (move.succeeded && move.end < write_.call) last = nullptr;
-      if (!move.succeeded || move.end >= write_.call) last = &move;
-      if (own == nullptr && move.end >= write_.call && TookKeyAlong(move)) own = &move;
+  /// Of the faults of each kind, the first one that may have taken the write decides. So do those
+  /// in force at the missing read. They join the `steps` of the leaders.
+  std::vector<Step> StepsOfFaults(const NodeSet& nodes, std::vector<Step> steps) const {
+    const auto [read, end] = history_.times()[fate_.miss];
+    const uint32_t last_read = std::max(fate_.last_miss, fate_.seen_after.value_or(0));
+    std::set<std::string> kinds;
+    std::vector<const FaultSpan*> elsewhere;
+    bool decided_elsewhere = false;
+    for (const FaultSpan& fault : run_.faults) {
+      if (!Overlaps(fault, write_.call, end) || IsToldByRounds(fault)) continue;
+      const bool may_have_taken = !IsOfAudit(fault) && Overlaps(fault, LastSignOfWrite(), end);
+      if (SparesNodes(fault, nodes)) {
+        elsewhere.push_back(&fault);
+        decided_elsewhere = decided_elsewhere || may_have_taken;
+        continue;
+      }
+      const bool first = may_have_taken && kinds.insert(fault.fault).second;
+      steps.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
+                       first || Overlaps(fault, read, end)});
+      if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
+      const std::string restart =
+          EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
+      const char* const ended = IsOfAudit(fault) ? " by the audit ended" : " ended";
+      steps.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + ended + restart});
     }
-    if (own != nullptr) {
-      steps_.push_back({own->begin, {own->node}, "fault", own->Words("The key's shard"), true});
+    if (!elsewhere.empty())
+      steps.emplace_back(StepOfOtherNodes(elsewhere)).decides = decided_elsewhere;
+    for (const int64_t time : {write_.call, end}) AddLastCrashes(nodes, time, &steps);
+    steps = FoldedSteps(std::move(steps));
+    steps.insert(steps.end(), storm_.steps.begin(), storm_.steps.end());
+    return steps;
+  }
+
+  void AddLastCrashes(const NodeSet& nodes, int64_t time, std::vector<Step>* steps) const {
+    for (const Step& crash : LastCrashes(run_, nodes, time)) {
+      const auto same = [&crash](const Step& step) {
+        return step.time == crash.time && step.text == crash.text;
+      };
+      if (std::ranges::any_of(storm_.steps, same)) continue;
+      const auto told = std::ranges::find_if(*steps, same);
+      (told != steps->end() ? *told : steps->emplace_back(crash)).stays = true;
     }
-    if (last == nullptr || last == own) return;
-    const std::string what = TookKeyAlong(*last) ? "The key's shard" : "A shard";
-    steps_.push_back({last->begin, {last->node}, "fault", last->Words(what), own == nullptr});
   }
 
   const StorySources& run_;

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "checkers/register/linearizable.h"
+#include "harness/base/random.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/history/notation.h"
 
@@ -81,6 +82,77 @@ TEST(WriteStories, NameAMoveAndNoLeaderOfAnUnknownGroup) {
       p1@n2: r=nil)");
   EXPECT_THAT(story, testing::HasSubstr("A shard moved from g1 to g2"));
   EXPECT_THAT(story, testing::Not(testing::HasSubstr("leader")));
+}
+
+std::string MoveTo(const std::string& group, bool succeeded, int milliseconds) {
+  const Json move = {{"step", "do"},
+                     {"node", "n1"},
+                     {"succeeded", succeeded},
+                     {"took-ms", milliseconds},
+                     {"move", {{"from", "g1"}, {"to", group}}}};
+  return "nemesis: info action " + DumpJson(move) + "\n";
+}
+
+TEST(WriteStories, TellTheMoveThatWasUnderWayAndNotARefusedOne) {
+  const std::string write = "p0@n1: w1 ok\n+100ms\n", read = "+9ms\np1@n2: r=nil\n";
+  const std::string refused = MoveTo("g3", false, 1);
+  for (const std::string& notation :
+       {write + MoveTo("g2", true, 50) + refused + read,
+        write + refused + read + MoveTo("g2", true, 50) + MoveTo("g3", true, 0),
+        write + read + MoveTo("g2", true, 50) + MoveTo("g3", false, 20),
+        write + refused + MoveTo("g3", true, 5) + read + MoveTo("g2", false, 50)}) {
+    EXPECT_THAT(StoryOfStaleRead(notation), testing::AllOf(testing::HasSubstr("from g1 to g2"),
+                                                           testing::Not(testing::HasSubstr("g3"))))
+        << notation;
+  }
+}
+
+std::string WholeFault(const std::string& kind, const std::string& node) {
+  const Json value = {{"nodes", Json::array({node})}, {"evidence", {{"gone", kind != "clock"}}}};
+  return "nemesis: invoke start-" + kind + " {}\nnemesis: info start-" + kind + " " +
+         DumpJson(value) + "\nnemesis: invoke stop-" + kind + " {}\nnemesis: info stop-" + kind +
+         " {}\n";
+}
+
+TEST(WriteStories, HaveTheLastCrashOfEachOfTheirNodesAndFoldTheFaultsOfOthers) {
+  Random random(1);
+  for (int round = 0; round < 40; ++round) {
+    std::string notation;
+    size_t elsewhere = 0;
+    for (const bool written : {false, true}) {
+      for (int64_t left = random.Between(0, 12); left > 0; --left) {
+        const char* const kinds[] = {"kill", "power-loss", "clock"};
+        const int64_t node = random.Between(1, 4);
+        notation += WholeFault(kinds[random.Below(3)], "n" + std::to_string(node));
+        elsewhere += written && node > 2;
+      }
+      notation += written ? "p1@n2: r=nil" : "p0@n1: w1 ok\n";
+    }
+    const History history = ParseNotation(notation);
+    const Json story = DetailWithStory(history, CheckLinearizable(history, {}))["story"];
+    std::set<int64_t> told;
+    for (const Json& step : story["steps"]) {
+      if (step["kind"] == "fault") told.insert(step["time"].get<int64_t>());
+      EXPECT_THAT(DumpJson(step["nodes"]), testing::Not(testing::ContainsRegex("n3|n4")));
+    }
+    for (const Times operation : history.times()) {
+      std::map<std::string, int64_t> last;
+      for (const FaultSpan& fault : FaultSpans(history)) {
+        if (fault.fault != "clock" && fault.nodes[0] < "n3" && fault.asked.time < operation.call)
+          last[fault.nodes[0]] = fault.asked.time;
+      }
+      for (const auto& [node, time] : last) EXPECT_TRUE(told.contains(time)) << notation;
+    }
+    const std::string fold = "… " + std::to_string(elsewhere) + " fault";
+    EXPECT_EQ(DumpJson(story).find(fold) != std::string::npos, elsewhere > 0) << notation;
+  }
+}
+
+TEST(WriteStories, HaveAnEarlierPowerLossOfTheLeaderInAStorm) {
+  const std::string story = StoryOfStaleRead(
+      StepOfStorm(1, "links", "n2") + R"(nemesis: info storm-crash {"node":"n3","power":true})" +
+      "\n" + StepOfStorm(2, "leader", "n3") + "p0@n1: w1 ok | p1@n2: r=nil");
+  EXPECT_THAT(story, testing::HasSubstr("Round 1: n3 lost power"));
 }
 
 TEST(WriteStories, TellTheFaultAndTheLeadersOfTheLogThatLostARecord) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -74,16 +75,30 @@ std::string StoryOfWrite(const History& history, const Json& detail,
                          const std::vector<StoryContext>& context) {
   Json steps = ListAt(At(detail, "story"), "steps");
   if (steps.empty()) return "";
+  const Json& named = ListAt(At(detail, "story"), "nodes");  // Older releases have stored none.
+  const auto is_named = [&named](const std::string& node) {
+    return std::count(named.begin(), named.end(), Json(node)) > 0;
+  };
+  const auto is_own = [](const Json& step) { return TextAt(step, "kind") == "client"; };
+  const auto write = std::find_if(steps.begin(), steps.end(), is_own);
   const int64_t begin = TimeOfStep(steps[0]);
+  const int64_t sent = named.empty() || write == steps.end() ? begin : TimeOfStep(*write);
+  std::vector<int64_t> elsewhere;  // the times of earlier faults that spared its nodes
   for (const StoryContext& one : context) {
     const auto own = std::find_if(steps.begin(), steps.end(), [&one](const Json& step) {
       return TextAt(step, "kind") == "fault" && TimeOfStep(step) == one.time;
     });
     if (own != steps.end() && !one.state.empty()) {
       (*own)["damage"] = one.damage;
-    } else if (one.state.empty() || one.time < begin) {
+    } else if (!named.empty() && !one.nodes.empty() && std::ranges::none_of(one.nodes, is_named)) {
+      if (one.time < begin) elsewhere.push_back(one.time);
+    } else if (one.state.empty() || one.time < sent) {
       InsertContext(one, &steps);
     }
+  }
+  if (!elsewhere.empty()) {
+    const std::string text = "… " + CountOf(elsewhere.size(), "earlier fault") + " on other nodes";
+    InsertContext({elsewhere[0], {}, text}, &steps);
   }
   const std::string fate = TextAt(At(detail, "story"), "headline", "What happened to the write");
   return TableOfSteps(history, steps, Escape(fate));

@@ -25,7 +25,8 @@ struct StoryContext {
 };
 
 /// A row for each step, with a lane for each node. The story has its own faults from the write on,
-/// so `context` adds only their damage, and what came before.
+/// so `context` adds only their damage, and what came before. Earlier faults that spared the
+/// story's nodes become one row.
 std::string StoryOfWrite(const History& history, const Json& detail,
                          const std::vector<StoryContext>& context = {});
 
