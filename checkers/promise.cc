@@ -69,6 +69,8 @@ const std::map<std::string, std::string> kProvenProperties = {
     {"monotonic", "rows are kept and values rise with their timestamps"},
     {"causal", "a session sees its own past"},
     {"unique-ids", "no identifier is handed out twice"},
+    {"listing", "each listing shows the changes before it"},
+    {"conditions", "a cas succeeds exactly if its condition holds"},
 };
 
 std::string CanonicalChecker(std::string_view name) {
@@ -114,8 +116,12 @@ const ConsistencyLevelInfo* OfSessions(const std::string& level) {
 NameSet LevelsOf(const std::string& checker) {
   if (checker == "eventual-register") return {};
   if (checker == "eventual-counter" || checker == "eventual-set") return LevelsOf("set");
+  if (checker == kReadAfterWrite) return {kReadAfterWrite};
+  if (checker == "listing") return {"linearizable", kReadAfterWrite};
   if (checker == "append" || checker == "linearizable" || checker == "rw-register") {
-    return ImpliedModels({"strict-serializable"});
+    NameSet levels = ImpliedModels({"strict-serializable"});
+    if (checker == "linearizable") levels.insert(kReadAfterWrite);
+    return levels;
   }
   for (const Question& question : Questions()) {
     if (question.checker != checker) continue;
@@ -139,7 +145,7 @@ NameSet LevelsOf(const std::string& checker) {
 /// The checker that decides whether registers keep a level: one for single operations, or
 /// rw-register. `checker` is the one that the workload names.
 std::string CheckerOfRegisters(const std::string& checker, const std::string& level) {
-  if (level == checker) return checker;  // linearizable
+  if (level == checker || level == kReadAfterWrite) return level;  // These have their own.
   if (checker == "rw-register" && !OfSingleObjects(level)) return checker;
   const ConsistencyLevelInfo* const info = OfSessions(level);
   return info == nullptr ? "rw-register" : info->checker;
@@ -151,6 +157,7 @@ std::vector<std::string> PromiseNames() {
   std::vector<std::string> names = ConsistencyModelNames();
   names.emplace_back(kAtLeastOnce);
   names.emplace_back(kExactlyOnce);
+  names.emplace_back(kReadAfterWrite);
   names.emplace_back(kEventual);
   names.emplace_back(kConvergent);
   return names;
@@ -212,7 +219,7 @@ std::string ProvenBy(std::string_view checker, const std::vector<std::string>& l
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {
   return std::any_of(levels.begin(), levels.end(), [](const std::string& level) {
     if (level == kAtLeastOnce || OnlyConverges(level)) return false;
-    if (level == kExactlyOnce) return true;
+    if (level == kExactlyOnce || level == kReadAfterWrite) return true;
     return ImpliedModels({level}).contains("linearizable") ||
            ProscribedAnomalies({level}).contains("G-single-realtime");
   });

@@ -17,6 +17,9 @@ namespace cleave {
 inline constexpr const char* kAtLeastOnce = "at-least-once";
 /// The promise of a linearizable log whose consumer group consumes each message exactly once.
 inline constexpr const char* kExactlyOnce = "exactly-once";
+/// The promise of an object store: see register/after_write.h. It follows from linearizability, and
+/// implies no other level.
+inline constexpr const char* kReadAfterWrite = "read-after-write";
 /// A figure that the checker of logs gives only if it has judged a consumer group.
 inline constexpr const char* kConsumedByGroup = "consumed";
 

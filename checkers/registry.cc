@@ -12,10 +12,12 @@
 #include "checkers/object/object.h"
 #include "checkers/predicates/predicates.h"
 #include "checkers/queue/queue.h"
+#include "checkers/register/after_write.h"
 #include "checkers/register/eventual_register.h"
 #include "checkers/register/linearizable.h"
 #include "checkers/run/run_checkers.h"
 #include "checkers/sessions/consistency.h"
+#include "checkers/set/listing.h"
 #include "checkers/set/set.h"
 #include "checkers/shapes/unread.h"
 #include "checkers/streaming/small_checkers.h"
@@ -45,6 +47,12 @@ const CheckerInfo kCheckers[] = {
      CheckEventualRegister},
     {"eventual-set", "a set whose reads may lag: the final reads have every element",
      CheckEventualSet},
+    {"read-after-write", "registers: no read returns a value that was replaced before it began",
+     CheckReadAfterWrite},
+    {"listing", "folders: a listing shows each earlier add and removal, but need be no snapshot",
+     CheckListing},
+    {"conditions", "registers whose reads may lag: one order of the writes explains every cas",
+     CheckConditions},
     {"queue", "a queue in any order: only enqueued elements come out, and no more often",
      CheckQueue},
     {"total-queue", "a queue in any order: every enqueued element comes out exactly once",

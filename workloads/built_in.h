@@ -12,7 +12,11 @@ namespace cleave {
 Workload MakeRegister(const WorkloadOptions& options);
 /// Replaces its operations by those for a store that promises eventual consistency.
 void MakeConflicts(const WorkloadOptions& options, Workload* workload);
+/// These two have only one kind of cas: from null, or from a value. Their reads may lag.
+Workload MakeRegisterCreate(const WorkloadOptions& options);
+Workload MakeRegisterCas(const WorkloadOptions& options);
 
+Workload MakeFolder(const WorkloadOptions& options);
 Workload MakeSet(const WorkloadOptions& options);
 Workload MakeAppend(const WorkloadOptions& options);
 Workload MakeWr(const WorkloadOptions& options);

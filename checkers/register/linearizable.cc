@@ -71,10 +71,32 @@ Position ProvenBy(const RegisterKey& key, const ZoneViolation& violation) {
   return last;
 }
 
+enum class RegisterReads : uint8_t { kLinearizable, kMayLag };
+
+/// Keeps only the reads that no lag explains.
+void DropLaggingReads(RegisterKey* key) {
+  std::vector<Position> first_written(key->values.size(), kNever);
+  for (const RegisterOp& op : key->ops) {
+    if (op.changes()) first_written[op.b] = std::min(first_written[op.b], op.call);
+  }
+  std::erase_if(key->ops, [&](const RegisterOp& op) {
+    return op.kind == RegisterOp::Kind::kRead &&
+           (op.a == RegisterKey::kInitial || first_written[op.a] < op.ret);
+  });
+}
+
 class KeyJudge {
  public:
-  KeyJudge(const History& history, const CheckOptions& options, uint64_t memory)
-      : history_(history), options_(options), memory_(memory) {}
+  KeyJudge(const History& history, const CheckOptions& options, uint64_t memory,
+           RegisterReads reads)
+      : history_(history), options_(options), memory_(memory), reads_(reads) {}
+
+  RegisterKey Extract(const ByKey& keys, size_t i, ValueId initial,
+                      std::vector<uint32_t>* scratch) const {
+    RegisterKey key = ExtractRegister(history_, keys, i, initial, scratch);
+    if (reads_ == RegisterReads::kMayLag) DropLaggingReads(&key);
+    return key;
+  }
 
   /// Adds the anomalies of an invalid key: at most `most`, and no more than max_anomalies in total.
   /// Shrinking only serves the reader and has a time limit of its own: the verdict stands whether
@@ -134,6 +156,7 @@ class KeyJudge {
   const History& history_;
   const CheckOptions& options_;
   const uint64_t memory_;
+  const RegisterReads reads_;
 };
 
 /// Lists every key that the history uses, in order, with the result of each that the sweep decided.
@@ -153,7 +176,7 @@ std::vector<KeyResult> SweepKeys(const History& history, ValueId initial) {
 }
 
 /// Judges the keys that have no result yet, on `threads` threads.
-void JudgeKeys(const ByKey& keys, const History& history, ValueId initial, const KeyJudge& judge,
+void JudgeKeys(const ByKey& keys, ValueId initial, const KeyJudge& judge,
                std::chrono::milliseconds timeout, size_t threads, std::vector<KeyResult>* results) {
   std::vector<size_t> left;
   for (size_t i = 0; i < results->size(); ++i) {
@@ -162,8 +185,7 @@ void JudgeKeys(const ByKey& keys, const History& history, ValueId initial, const
   std::vector<std::vector<uint32_t>> scratch(threads);
   TakeTurns(left, timeout, threads, [&](const KeyTurn& turn) {
     KeyResult& result = (*results)[turn.key];
-    result =
-        judge.Judge(ExtractRegister(history, keys, turn.key, initial, &scratch[turn.thread]), turn);
+    result = judge.Judge(judge.Extract(keys, turn.key, initial, &scratch[turn.thread]), turn);
     if (result.verdict == Verdict::kInvalid) return KeyTurn::End::kViolation;
     const bool late = result.frontier.decision == FrontierResult::Decision::kOutOfTime;
     return late ? KeyTurn::End::kOutOfTime : KeyTurn::End::kDone;
@@ -243,7 +265,8 @@ bool HasDeleteThatFoundKey(const History& history) {
   });
 }
 
-CheckResult JudgeByEngines(const History& history, const CheckOptions& options) {
+CheckResult JudgeByEngines(const History& history, const CheckOptions& options,
+                           RegisterReads reads = RegisterReads::kLinearizable) {
   CheckResult result;
   result.checker = "linearizable";
   const ValueId initial = FindJsonText(history.values(), options.initial);
@@ -254,8 +277,8 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options) 
   const ByKey keys = left == 0 && options.witnesses == nullptr ? ByKey() : ByKey(history);
   const size_t threads = left > 1 ? kThreads : 1;
   const auto deadline = std::chrono::steady_clock::now() + options.timeout;
-  const KeyJudge judge(history, options, options.memory / threads);
-  JudgeKeys(keys, history, initial, judge, options.timeout, threads, &results);
+  const KeyJudge judge(history, options, options.memory / threads, reads);
+  JudgeKeys(keys, initial, judge, options.timeout, threads, &results);
   const auto shrink_until = std::chrono::steady_clock::now() + kTimeToShrink;
   std::vector<size_t> invalid;
   std::vector<KeyId> unknown;
@@ -281,15 +304,16 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options) 
   std::vector<uint32_t> scratch;
   for (const size_t i : invalid) {
     if (result.anomalies.size() >= options.max_anomalies) break;
-    judge.Explain(ExtractRegister(history, keys, i, initial, &scratch), results[i], per_key,
-                  shrink_until, &result);
+    judge.Explain(judge.Extract(keys, i, initial, &scratch), results[i], per_key, shrink_until,
+                  &result);
   }
   result.data = Figures(history, results);
   const std::string total =
       results.size() == 1 ? "the register" : std::to_string(results.size()) + " keys";
   switch (result.verdict) {
     case Verdict::kInvalid: {
-      const std::vector<std::string> holds = WhatHolds(history, options);
+      std::vector<std::string> holds;
+      if (reads == RegisterReads::kLinearizable) holds = WhatHolds(history, options);
       result.data["holds"] = holds;
       result.data["invalid-keys"] = invalid.size();
       result.reason = (results.size() == 1 ? std::string("the register is not linearizable")
@@ -322,6 +346,25 @@ CheckResult CheckLinearizable(const History& history, const CheckOptions& option
   if (result.verdict == Verdict::kInvalid) return result;
   result = CheckObject("cas-register", history, options);
   result.checker = "linearizable";
+  return result;
+}
+
+CheckResult CheckConditions(const History& history, const CheckOptions& options) {
+  CheckOptions without_proof = options;
+  without_proof.witnesses = nullptr;
+  CheckResult result = JudgeByEngines(history, without_proof, RegisterReads::kMayLag);
+  result.checker = "conditions";
+  result.data.erase("holds");
+  if (result.verdict == Verdict::kInvalid) result.data["broken"] = "conditional writes";
+  if (result.verdict != Verdict::kValid) return result;
+  const auto ops = history.operations();
+  result.reason = "the writes of each key can be put in one order that explains every cas";
+  if (std::ranges::none_of(ops, [](const Operation& op) {
+        return op.function == kCas && (op.outcome == Outcome::kOk || op.mismatch);
+      })) {
+    result.verdict = Verdict::kUnknown;
+    result.reason = "no cas was answered, so no condition was checked";
+  }
   return result;
 }
 

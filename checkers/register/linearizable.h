@@ -13,4 +13,8 @@ namespace cleave {
 /// the keys; the result does not depend on their timing unless a bound was reached.
 CheckResult CheckLinearizable(const History& history, const CheckOptions& options);
 
+/// The same for the writes alone, so that it judges only whether each cas succeeded rightly. A read
+/// may return any value whose write was called before the read returned, and did not fail.
+CheckResult CheckConditions(const History& history, const CheckOptions& options);
+
 }  // namespace cleave

@@ -303,10 +303,11 @@ Table MakeTable() {
                        const std::vector<Signature>& signatures) {
     for (const std::string_view checker : checkers) table[checker] = signatures;
   };
-  add({"linearizable"}, {{{"read", "get"}, kNoTransaction, kAny},
-                         {{"write", "put"}, kNoTransaction, kDone},
-                         {{"cas"}, kOldAndNew, kDone},
-                         {{"delete"}, kNoArgument, kDeleted}});
+  add({"linearizable", "read-after-write", "conditions"},
+      {{{"read", "get"}, kNoTransaction, kAny},
+       {{"write", "put"}, kNoTransaction, kDone},
+       {{"cas"}, kOldAndNew, kDone},
+       {{"delete"}, kNoArgument, kDeleted}});
   add({"eventual-register"}, {{{"read"}, kNoTransaction, kAny},
                               {{"write"}, kNoTransaction, kDone},
                               {{"cas"}, kOldAndNew, kDone},
@@ -334,7 +335,8 @@ Table MakeTable() {
 
   // If reads may lag, an element is not lost as long as any of the last reads may have it.
   add({"set", "eventual-set"}, {{{"add", "broadcast"}, kAny, kTaken}, {{"read"}, kAny, kList}});
-  add({"linearizable-set"}, {{{"add", "remove"}, kAny, kTaken}, {{"read"}, kAny, kList, true}});
+  add({"linearizable-set", "listing"},
+      {{{"add", "remove"}, kAny, kTaken}, {{"read"}, kAny, kList, true}});
   add({"list"}, {{{"append", "add"}, kAny, kTaken}, {{"read"}, kAny, kList, true}});
 
   add({"counter"}, {{{"add"}, kWhole, kDone}, {{"read"}, kAny, kWholeOrNull, true}});

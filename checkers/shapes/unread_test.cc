@@ -57,6 +57,9 @@ std::map<std::string, std::string> ModelSamples() {
       {"set", set},
       {"eventual-set", set},
       {"eventual-register", "p0: w1 ok | p1: read()=<1>"},
+      {"read-after-write", "p0: w1 ok | p1: read()=<1>"},
+      {"conditions", one},
+      {"listing", set},
       {"linearizable-set", set},
       {"list", set},
       {"counter", counter},
@@ -85,12 +88,11 @@ std::map<std::string, std::string> ModelSamples() {
       {"comments", "p0: write(<1>)=`1` | p1: read()=<[1]> | p1: read()=[<1>]"},
       {"causal", "p0: read-init()=<0> | p0: write(<1>)=`1` | p0: read()=<1>"},
       {"g2", "p0: insert(<[1,[1,null]]>) ok | p1: insert(<[1,[null,2]]>) fail"},
-      {"log",
-       R"(p0: a.send(<5>)=<[0,5]> | p1: a.poll(<0>)=<[[0,5]]> | p1: a.poll(0)=[<[0,5]>])"
-       R"(| p2: assign(<["b"]>) ok | p0: send([["send","b",6]])=[["send","b",<[0,6]>]])"
-       R"(| p0: send([["send","b",7]])=<[["send","b",[1,7]]]>)"
-       R"(| p2: poll([["poll"]])=[["poll",<{"b":[[0,6],[1,7]]}>]])"
-       R"(| p2: poll([["poll"]])=<[["poll",{}]]>)"},
+      {"log", R"(p0: a.send(<5>)=<[0,5]> | p1: a.poll(<0>)=<[[0,5]]> | p1: a.poll(0)=[<[0,5]>])"
+              R"(| p2: assign(<["b"]>) ok | p0: send([["send","b",6]])=[["send","b",<[0,6]>]])"
+              R"(| p0: send([["send","b",7]])=<[["send","b",[1,7]]]>)"
+              R"(| p2: poll([["poll"]])=[["poll",<{"b":[[0,6],[1,7]]}>]])"
+              R"(| p2: poll([["poll"]])=<[["poll",{}]]>)"},
       {"migration",
        R"(p0: 17.write(<5>)=`5` | p8: scan(source)=<{"orders":[17,5],"payments":[17,5]}>)"
        R"(| p8: scan(destination)={"orders":[17,5],"payments":<[17,5]>})"}};

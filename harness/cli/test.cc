@@ -11,6 +11,7 @@
 #include "harness/base/words.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/result/command_result.h"
+#include "harness/cli/suites/s3_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/controller/plan/plan.h"
@@ -36,6 +37,7 @@ bool WorkloadSpansShards(const PlanOutcome& outcome) {
 
 int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   const auto& [store, order_text] = suite;
+  if (store.empty() && AsksForS3Promises(request)) return TestS3Promises(request);
   const RunOrder order = store.empty() ? RunOrder() : RunOrder::FromText(order_text);
   if (order.parent != 0) DieWithSuite(order.parent);
   if (order.parent != 0) SetExitCodeOfCrash(kCrashedChild);
@@ -89,6 +91,7 @@ void AddTest(CLI::App& app, Action* action) {
       "  cleave test redis-sentinel --nodes 3 --workload set --wait 2\n"
       "  cleave test postgres --workload append --isolation repeatable-read\n"
       "  cleave test postgres --connect postgresql://me@db1/scratch --workload append\n"
+      "  cleave test s3 --connect https://s3.example.com/bucket\n"
       "  cleave test example-store --nemesis partition --set quorum=2\n"
       "  cleave test --target mystore.json --nemesis partition\n"
       "  cleave test raft --schedule store/latest/schedule.json");

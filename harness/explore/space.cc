@@ -175,7 +175,7 @@ void SearchSpace::AddWorkloads() {
   const double declared = PreferencesOfSearch().declared_weight;
   for (const std::string& name : listed) Add("workload", name, declared, Refusal("workload", name));
   for (const WorkloadInfo& info : Workloads()) {
-    if (std::ranges::count(listed, info.name) > 0) continue;
+    if (std::ranges::count(listed, info.name) > 0 || info.search.weight == 0) continue;
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
     const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;
     Add("workload", info.name, info.search.weight + (own ? declared : 0),

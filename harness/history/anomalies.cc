@@ -120,6 +120,8 @@ constexpr AnomalyInfo kRows[] = {
 
     // Sets, queues, counters and locks.
     {"stale", 0, 0, kWrongData, "stale read"},
+    {"unlisted", kStale | kByStaleRead | kByLostWrite, kWrong},
+    {"still-listed", kStale | kByStaleRead | kByLostWrite, kWrong},
     {"duplicated", 0, 0, kWrongData, "duplicate"},
     {"duplicates", kByLostWrite, kWrong},
     {"unexpected", 0, kWrong},

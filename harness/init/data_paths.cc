@@ -241,6 +241,7 @@ void TryClientsOnNodes(const std::function<FileSurvey(const Draft&)>& survey, Dr
 
 Rehearsal FindDataPaths(const std::function<FileSurvey(const Draft&)>& survey, Draft* draft) {
   FileSurvey first = survey(*draft);
+  if (first.seen.login_refused) return first.seen;
   TryWithoutNamedFolders(survey, draft, &first);
   TryClientsOnNodes(survey, draft, &first);
   const DataChoices choices(*draft, first);

@@ -171,6 +171,7 @@ class DraftRehearsals {
     Attempt best = {{}, {}, {}, -1};
     for (const StoreLayout& layout : layouts) {
       Attempt attempt = Survey(layout);
+      if (attempt.seen.login_refused) return Finish(attempt.draft, attempt.seen);
       if (attempt.progress == kAllWorks) {
         Refine(&attempt);
         if (SurvivedRestart(attempt.seen)) return Finish(attempt.draft, attempt.seen);
@@ -306,7 +307,7 @@ class DraftRehearsals {
     Draft changed = *draft;
     Rehearsal seen = SurveyStore(draft, "Starting the store, to see where it writes.");
     const bool works = !seen.writers.empty() && !seen.apart;
-    if (works || layout_.nodes.size() == 1) return seen;
+    if (works || seen.login_refused || layout_.nodes.size() == 1) return seen;
     if (seen.started && seen.writers.empty() && WorksAfterPause(&changed)) {
       *draft = changed;
       return SurveyStore(draft, "Starting it again, to see where it writes.");

@@ -15,6 +15,7 @@
 #include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/calm_failure.h"
 #include "harness/run/record/left_data.h"
+#include "harness/run/record/s3_run.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -41,6 +42,7 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     attempt->reason = check.reason;
   }
   attempt->interrupted |= name == kInterruptedRun;
+  attempt->refused_requests += TextAt(check.data, kRefusedRequests);
   const bool decided = check.verdict == "valid" || check.verdict == "invalid";
   if (decided && !check.skipped && CheckNamed(name).Has(CheckInfo::kOptional))
     attempt->reach.conditions.insert({RunCondition::kCheck, name});

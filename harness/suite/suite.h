@@ -82,6 +82,7 @@ struct Suite {
   Redactor redact = [](const std::string& text) { return text; };
   size_t skipped = 0;  // see Night, also for the next
   std::vector<Dismissal> dismissed = {};
+  std::vector<TestedPromise> promises = {};
 };
 
 /// Reads a file in the format of docs/ci.md, and expands matrices and controls. It does not

@@ -33,6 +33,7 @@ python3-ldap:its client
 nats-server:a real store in the tests
 zookeeper:a real store in the tests
 python3-kazoo:its client
+python3-botocore:signs the requests of the target s3
 patroni:a shipped target
 python3-etcd:lets it talk to etcd
 pg-auto-failover-cli:a shipped target

@@ -19,6 +19,7 @@
 #include "harness/run/record/results.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/run_pace.h"
+#include "harness/run/record/s3_run.h"
 #include "harness/run/workload_error.h"
 #include "harness/verdict/excused_exits.h"
 #include "harness/verdict/guess/doubt_guess.h"
@@ -27,6 +28,7 @@
 #include "harness/verdict/keys_on_disks.h"
 #include "harness/verdict/needs.h"
 #include "harness/verdict/run_checks.h"
+#include "harness/verdict/s3_requests.h"
 #include "harness/verdict/untried.h"
 #include "harness/verdict/write_story.h"
 #include "nemesis/package.h"
@@ -319,6 +321,8 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, judges, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
+    if (began && !run.workload && SpeaksS3(run.test->target_description))
+      TellInS3Requests(run.history, run.test->options, &judgement.results.front());
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);

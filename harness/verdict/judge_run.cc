@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "checkers/promise.h"
+#include "checkers/run/creates.h"
 #include "checkers/run/lacking_replicas.h"
 #include "checkers/run/run_checkers.h"
 #include "harness/base/json_at.h"
@@ -150,7 +151,8 @@ std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {
   result.applies = false;
   for (const std::string& name : workload->insists_on) {
     const auto calls = [&](const Operation& op) {
-      return history.FunctionName(op.function) == name;
+      return name == "create" ? IsCasFromNull(history, op)
+                              : history.FunctionName(op.function) == name;
     };
     if (std::ranges::any_of(history.operations(), calls)) continue;
     const bool planned = std::ranges::count(facts.test.functions, name) > 0;

@@ -10,7 +10,7 @@ from typing import Any
 from cleave_access import SERVER, node_at
 from cleave_client import Fail, serve
 from connection import COLLECTION, DATABASE, DIRECT, connect
-from pymongo.errors import PyMongoError
+from pymongo.errors import DuplicateKeyError, PyMongoError
 from pymongo.read_concern import ReadConcern
 
 home, interface, w, read_level, txn_level = sys.argv[1:]
@@ -62,8 +62,13 @@ class Client:
     def write(self, key: str, value: int) -> None:
         self.data.update_one({"_id": key}, assign(value), upsert=True)
 
-    def cas(self, key: str, value: list[int]) -> None:
-        if not self.data.update_one({"_id": key, "v": value[0]}, assign(value[1])).matched_count:
+    def cas(self, key: str, value: list[Any]) -> None:
+        if value[0] is None:
+            try:
+                self.data.insert_one({"_id": key, "v": value[1]})
+            except DuplicateKeyError:
+                raise Fail("conflict") from None
+        elif not self.data.update_one({"_id": key, "v": value[0]}, assign(value[1])).matched_count:
             raise Fail("conflict")  # An update that changes nothing is no linearizable read.
 
     def step(self, session: Any, f: str, key: object, value: object) -> list[object]:

@@ -131,6 +131,9 @@ def register(f, key, value, deadline):
         return change(deadline, {"op": "delete", **row},
                       {"op": "insert", "table": "Register", "row": {"name": key, "value": value}})
     old, new = value
+    if old is None:
+        return change(deadline, {"op": "wait", "timeout": 0, "columns": ["value"], "until": "==", "rows": [], **row},
+                      {"op": "insert", "table": "Register", "row": {"name": key, "value": new}})
     return change(deadline, {"op": "wait", "timeout": 0, "columns": ["value"], "until": "==",
                             "rows": [{"value": old}], **row},
                   {"op": "update", "row": {"value": new}, **row})

@@ -59,6 +59,10 @@ def ask(cursor, f, key, value):
     elif f == "write":
         cursor.execute("insert into register values (%s, %s) on conflict (key) do update set value = excluded.value",
                        [key, value])
+    elif value[0] is None:
+        cursor.execute("insert into register values (%s, %s) on conflict do nothing", [key, value[1]])
+        if cursor.rowcount == 0:
+            return {"type": "fail", "error": "mismatch"}
     else:
         cursor.execute("update register set value = %s where key = %s and value = %s", [value[1], key, value[0]])
         if cursor.rowcount == 0:

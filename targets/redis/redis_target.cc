@@ -231,6 +231,7 @@ TargetInfo RedisSentinelTarget() {
   info.name = "redis-sentinel";
   info.summary = "Redis: a master, replicas, and sentinels that replace the master";
   info.offers = OffersWithDeletesAndIds();
+  info.offers.front().functions.emplace_back("create");
   info.offers.push_back({"queue", {"enqueue", "dequeue", "drain"}});
   info.flags = {
       {"wait", "an operation is ok only when N replicas have acknowledged it", {}, "N"},

@@ -1,11 +1,15 @@
 // See suite_rows.h.
 #include "harness/cli/suites/suite_rows.h"
 
+#include <cmath>
+
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
+#include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_look.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/test_record.h"
 #include "harness/run/request/run_place.h"
@@ -150,17 +154,23 @@ void CheckSuiteRows(Suite* suite) {
 
 void RequireSuiteConsent(Suite* suite, bool yes) {
   std::vector<std::string> actions;
+  double requests = 0;
   for (SuiteTest& test : suite->tests) {
     Plan plan = PlanOfRequest(test.request);
     if (plan.options.yes || test.agreed) continue;
     plan.options.scope = "cleave_DATE_ID";  // Each run has another one.
     LookAtMachines(&plan);
     const std::vector<std::string> of_row = ActionsOf(plan);
+    const size_t runs = test.seeds.empty() ? test.fresh_seeds : test.seeds.size();
+    if (const double one = RequestsToBucket(plan); one > 0)
+      requests += test.explore > 0 ? INFINITY : one * static_cast<double>(runs);
     if (!of_row.empty()) test.request.Set(&TestOptions::yes, true);
     for (const std::string& action : of_row) {
       if (std::ranges::count(actions, action) == 0) actions.push_back(action);
     }
   }
+  if (requests > 0 && std::isfinite(requests))
+    actions.push_back("send up to about " + Grouped(std::llround(requests)) + " requests in all");
   if (!actions.empty()) RequireConsent(actions, yes);
 }
 

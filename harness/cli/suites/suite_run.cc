@@ -12,6 +12,7 @@
 #include "harness/cli/suites/explore_rows.h"
 #include "harness/cli/suites/night_history.h"
 #include "harness/cli/suites/night_lines.h"
+#include "harness/cli/suites/s3_rows.h"
 #include "harness/cli/suites/suite_builds.h"
 #include "harness/cli/suites/suite_console.h"
 #include "harness/cli/suites/suite_rows.h"
@@ -19,6 +20,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/merge.h"
+#include "harness/suite/pages/promise_pages.h"
 #include "harness/suite/results/changes.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -107,6 +109,7 @@ Suite ChosenSuite(const SuiteArguments& arguments) {
     std::cerr << "cleave: checking " << CountOf(suite.tests.size(), "test") << "\n";
   }
   CheckSuiteRows(&suite);
+  AddS3Promises(&suite);
   return suite;
 }
 
@@ -236,8 +239,10 @@ Json ResultOfNight(const Suite& suite, const NightDigest& digest, const fs::path
   if (end.seen.reason.empty()) end.seen.reason = digest.headline;
   const Plan plan = PlanOfRequest(suite.tests[0].request);
   // What this machine lacks for one test is no reason to skip the others.
-  return ResultOfRuns(end, suite.tests.size() == 1 ? &plan : nullptr, digest.night->runs.size(),
-                      digest.Count(RunStatus::kFailed));
+  Json result = ResultOfRuns(end, suite.tests.size() == 1 ? &plan : nullptr,
+                             digest.night->runs.size(), digest.Count(RunStatus::kFailed));
+  if (!digest.promises.empty()) result["promises"] = PromisesJson(digest);
+  return result;
 }
 
 }  // namespace

@@ -102,7 +102,7 @@ bool InventValue(const std::string& type, const Invocation& op, Json& answer) {
   } else if (op.f == "read" && type == "bank") {
     answer["0"] = kInvented;
   } else if (op.f == "read" && answer.is_array()) {
-    answer.push_back(type == "set" ? Json(kInvented) : Json::array({kInvented, kInvented}));
+    answer.push_back(type == "monotonic" ? Json::array({kInvented, kInvented}) : Json(kInvented));
   } else if (op.f == "read" || op.f == "dequeue") {
     answer = kInvented;
   } else if (op.f == "poll" && type == "log" && !answer.empty()) {

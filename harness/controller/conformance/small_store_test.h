@@ -41,7 +41,7 @@ class SmallStore {
     }
     if (type == "orders" && op.f == "book" && cell.size() == 3) return Refused("sold-out");
     if (type == "upsert" && op.f == "upsert" && !cell.empty()) return Succeeded("found");
-    for (const char* list : {"set", "queue", "log", "listing", "orders", "upsert"}) {
+    for (const char* list : {"set", "folder", "queue", "log", "listing", "orders", "upsert"}) {
       if (type == list) return OnList(op, cell);
     }
     throw EnvironmentError("SmallStore::Apply needs a model of " + type);
@@ -68,7 +68,7 @@ class SmallStore {
   }
   static Completion OnList(const Invocation& op, Json& list) {
     if (op.f == "read" || op.f == "scan") return Succeeded(list);
-    if (op.f == "delete") {
+    if (op.f == "delete" || op.f == "remove") {
       std::erase(list.get_ref<Json::array_t&>(), op.value);
       return Succeeded(nullptr);
     }

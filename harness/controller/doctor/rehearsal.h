@@ -30,6 +30,7 @@ struct Rehearsal {
   std::vector<Finding> findings;
   std::vector<ResponseKind> kinds;
   bool started = false, restarted = false;
+  bool login_refused = false;  // by every node and for every request, so no other start helps
   bool apart = false;  // a node that serves reads has not shown the write of another one
   std::set<std::string> writers, readers;  // the nodes that have served writes, and reads
   std::vector<std::string> more_keys;      // that would let Cleave check more, each with its use

@@ -17,7 +17,7 @@ namespace {
 using RehearsalClock = std::chrono::steady_clock;
 
 constexpr char kAbsentKey[] = "k0";
-constexpr std::chrono::seconds kLongestCall{5}, kLagToAwait{3};
+constexpr std::chrono::seconds kLongestCall{5}, kLagToAwait{3}, kSteadyRefusal{10};
 constexpr std::chrono::milliseconds kBetweenTries{200};
 
 std::string CompletionInWords(const Completion& done) {
@@ -34,6 +34,7 @@ class ClientRehearsal {
   asio::awaitable<void> Run() {
     if (stage_.result.restarted && !HasKeys()) co_return;
     const bool writes = co_await AwaitWrites();
+    if (stage_.result.login_refused) co_return;
     if (stage_.result.restarted) {
       if (writes) co_await AwaitSpread();
       co_return;
@@ -44,6 +45,7 @@ class ClientRehearsal {
     if (HasKeys() && Replaces()) co_await Overwrite();
     if (HasKeys() && fits_) co_await AwaitSpread();
     if (HasKeys() && Offers("cas") && fits_) co_await CompareAndSet();
+    if (HasKeys() && Offers("create") && fits_) co_await Create();
     if (HasKeys() && Offers("delete") && fits_) co_await Delete();
     if (HasKeys()) co_await LeaveTrace();
     if (!lost_.empty()) BlameForLostWrite();
@@ -129,6 +131,12 @@ class ClientRehearsal {
         if (done.outcome != Outcome::kOk) last = done;
       }
       if ((serves && !acknowledged_.empty()) || RehearsalClock::now() > end) break;
+      stage_.result.login_refused = co_await IsLoginRefused();
+      if (stage_.result.login_refused) {
+        Problem("every node refuses the login of every request; the last write " +
+                CompletionInWords(last) + ". Give the requests a login that the store accepts");
+        co_return false;
+      }
       if (!serves) serves = co_await Serves();
       if (serves) stage_.NoteService();
       co_await Sleep(kBetweenTries);
@@ -141,6 +149,15 @@ class ClientRehearsal {
                      : R"(. If its first election takes longer, raise "start_timeout")"));
     }
     co_return !acknowledged_.empty();
+  }
+
+  /// A follower may answer a write with 403, but then it serves reads.
+  asio::awaitable<bool> IsLoginRefused() {
+    const ResponseAccount& responses = *stage_.store.responses();
+    if (responses.TimeOfRefusedLogin() < kSteadyRefusal) co_return false;
+    const Json key = HasKeys() ? Json(kAbsentKey) : Json();
+    if (!OfWorkload() && Offers("read")) co_await ReadEverywhere(key);
+    co_return responses.TimeOfRefusedLogin() >= kSteadyRefusal;
   }
 
   /// Whether a response has the number of a write, even if the file does not find it there.
@@ -333,6 +350,14 @@ class ClientRehearsal {
       co_return;
     }
     co_await RequireChange(hits, next);
+  }
+
+  /// Whether the store refuses a second one is for a test to say.
+  asio::awaitable<void> Create() {
+    const Json value = 9004;
+    std::map<Node*, Op> ops = Changes("cas");
+    for (auto& [node, op] : ops) op = MakeOp("cas", Json::array({nullptr, value}), NextWrite().key);
+    co_await RequireChange(ops, value);
   }
 
   asio::awaitable<void> Delete() {

@@ -192,8 +192,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
                            !ForbidsStaleReads({options.consistency});
   // The checkers of weaker levels must know which write a read saw, and all deletes look alike.
   const std::string& level = options.consistency;
-  if (OnlyConverges(level)) {
-    workload.missing.emplace_back("cas");  // No node can decide one alone.
+  if (OnlyConverges(level) || level == kReadAfterWrite) {
+    workload.missing.emplace_back("cas");  // These levels promise nothing of its condition.
   } else if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
     workload.missing.emplace_back("delete");
     workload.missing.emplace_back("create");

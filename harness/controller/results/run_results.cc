@@ -42,7 +42,7 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
       options.workload == target.workload && std::ranges::all_of(history.operations(), on_one_key);
   size_t others = 0;
   for (const WorkloadInfo& info : Workloads()) {
-    if (info.name == options.workload) continue;
+    if (info.name == options.workload || info.search.weight == 0) continue;
     const Workload workload = MakeWorkload(info, target, WorkloadOptions{});
     if (!Offers(target, workload)) continue;
     const bool transacts = std::ranges::count(workload.functions, history.FunctionName(kTxn)) > 0;

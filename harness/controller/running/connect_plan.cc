@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cmath>
 #include <iomanip>
 #include <map>
 #include <set>
@@ -18,6 +19,7 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/record/run_directory.h"
+#include "harness/run/record/s3_run.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
@@ -25,6 +27,7 @@
 #include "targets/common/dialects.h"
 #include "targets/common/running/time_limits.h"
 #include "targets/common/running_store.h"
+#include "targets/common/user/description_reader.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/registry.h"
 #include "workloads/own/workload_file.h"
@@ -229,6 +232,24 @@ std::unique_ptr<Target> MakeRunningTarget(const Plan& plan) {
   return target;
 }
 
+bool SpeaksS3(const TargetInfo& target) {
+  return !target.file.empty() && SpeaksS3(ReadDescriptionFile(target.file));
+}
+
+double RequestsToBucket(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (!options.running || !SpeaksS3(*plan.target)) return 0;
+  double operations = options.ops > 0 ? static_cast<double>(options.ops) : INFINITY;
+  if (options.rate > 0 && options.time_limit > 0) {
+    operations = std::min(operations, options.rate * static_cast<double>(options.time_limit) / 1e9);
+  }
+  // The second request of an operation stands for its pages, its ETag and its clean-up. Each client
+  // reads some keys at the end, and writes some again.
+  constexpr double kOfOperation = 2, kOfClient = 50;
+  const auto parts = static_cast<double>(PartsOfS3Upload(options));
+  return (operations * kOfOperation + options.concurrency * kOfClient) * (1 + parts);
+}
+
 std::vector<std::string> ConnectActions(const Plan& plan) {
   const TestOptions& options = plan.options;
   if (!options.running) return {};
@@ -241,6 +262,12 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   if (options.rate == 0) load << ", as fast as the store answers";
   const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
   std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
+  if (const double requests = RequestsToBucket(plan); requests > 0) {
+    actions.push_back((std::isfinite(requests)
+                           ? "send up to about " + Grouped(std::llround(requests)) + " requests"
+                           : "send any number of requests") +
+                      " in a run, for which a cloud charges");
+  }
   if (!plan.workload.client_file.empty()) {
     actions.push_back("run the client of " + plan.workload.client_file +
                       " with your login. Cleave tells it that place, and removes all that is "

@@ -40,4 +40,10 @@ bool CanLookBeforeRun(const TestOptions& options);
 /// target is no RunningStore.
 std::shared_ptr<RunningStore> MakeStoreOfEachNode(const Plan& plan);
 
+/// Whether its target file says so.
+bool SpeaksS3(const TargetInfo& target);
+/// About the most requests that a run sends to a user's bucket. Infinite if only the store's speed
+/// limits them, and 0 for any other store.
+double RequestsToBucket(const Plan& plan);
+
 }  // namespace cleave

@@ -162,6 +162,12 @@ class StartTranscript {
       if (std::getenv(name.c_str()) != nullptr && !RE2::FullMatch(name, "HOME|PATH|PWD"))
         layout_.secrets.insert(name);
     }
+    // Without --fail, curl exits with 0 although the store has refused its login.
+    static const std::string kCurlThatMindsLogin =
+        R"(curl() { h=$(mktemp); command curl -D "$h" "$@" || return; )"
+        R"(! grep ^HTTP/ "$h" | tail -1 | grep -E '^\S+ 40[13]' >&2 || exit 1; })";
+    if (line.starts_with("curl ") && std::ranges::count(layout_.setup, kCurlThatMindsLogin) == 0)
+      layout_.setup.push_back(kCurlThatMindsLogin);
     line = words_.Word(line);
     layout_.setup.insert(layout_.setup.end(), {"until " + line, "do sleep 1; done"});
   }

@@ -14,6 +14,10 @@ namespace {
 /// The time is up only after so many rounds in which no node came further.
 constexpr int kFewestIdleRounds = 2;
 
+bool IsCreateIfAbsent(const std::string& f, const Json& pair) {
+  return f == "cas" && pair.is_array() && !pair.empty() && pair[0].is_null();
+}
+
 }  // namespace
 
 std::string CommonestOf(const std::vector<std::string>& errors) {
@@ -29,7 +33,10 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
 WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
     : workload_(workload), survey_(survey), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
-  for (const Op& op : workload.write_again(0)) calls_.push_back({op.f});
+  for (const Op& op : workload.write_again(0)) {
+    calls_.push_back({op.f});
+    creates_ = creates_ || IsCreateIfAbsent(op.f, op.value);
+  }
 }
 
 /// The first call must change something. A later one may fail because of the data: a replica may
@@ -52,9 +59,7 @@ bool WriteCheck::Writes(const Event& event) {
 void WriteCheck::Take(const Event& event, const Node& asked) {
   if (!Writes(event)) return;
   // A create-if-absent does not show that the cas of the last writes has ever worked.
-  const Json& pair = event.value;
-  if (!workload_.go_on && event.f == "cas" && pair.is_array() && !pair.empty() && pair[0].is_null())
-    return;
+  if (!workload_.go_on && !creates_ && IsCreateIfAbsent(event.f, event.value)) return;
   auto call = std::ranges::find(calls_, event.f, &Call::f);
   if (call == calls_.end() && event.type == EventType::kOk) {
     if (workload_.go_on) call = calls_.insert(call, {event.f});

@@ -31,6 +31,7 @@ class WriteCheck {
   /// The functions that have written in the main phase, and that Run does not call. Also the
   /// workload's optional reads.
   const std::set<std::string>& left_out() const { return left_out_; }
+  bool creates_ = false;  // the cas among the calls is one from null
 
  private:
   using Nodes = std::set<const Node*>;

@@ -11,7 +11,6 @@ namespace cleave {
 namespace {
 
 constexpr size_t kQuotedLines = 30, kQuotedColumns = 300, kLinesOfCause = 5;
-constexpr uint64_t kLongestDump = 2 << 20;
 
 /// Only a program that is ending prints these.
 constexpr std::string_view kSignsOfCause[] = {
@@ -62,14 +61,10 @@ uint64_t BeginningOfFirstPanic(const std::filesystem::path& log, uint64_t from) 
   return first;
 }
 
-/// That line, or else the last one that is no part of a stack. Glog gives its stacks headlines.
+/// That line, or else the last one that is no part of a stack.
 size_t PlaceOfCause(const std::vector<std::string>& lines) {
-  if (const size_t sign = PlaceOfSign(lines); sign < lines.size()) return sign;
-  for (size_t i = lines.size(); i-- > 0;) {
-    const bool headline = lines[i].starts_with("*** ") || lines[i].starts_with("PC: @");
-    if (lines[i].find_first_not_of(" \t") == 0 && !headline) return i;
-  }
-  return lines.size();
+  const size_t sign = PlaceOfSign(lines);
+  return sign < lines.size() ? sign : PlaceAboveStacks(lines);
 }
 
 /// Shortens the stacks before the line `end`, so that a quote reaches the errors above them. A
@@ -98,6 +93,19 @@ std::vector<std::string> WithShortStacks(const std::vector<std::string>& lines, 
 }
 
 }  // namespace
+
+size_t PlaceAboveStacks(const std::vector<std::string>& lines) {
+  for (size_t i = lines.size(); i-- > 0;) {
+    const std::string& line = lines[i];
+    const bool of_glog = line.starts_with("*** ") || line.starts_with("PC: @");
+    // Go indents only the file of a frame, and not its function.
+    const bool of_go = (line.starts_with("goroutine ") && line.ends_with("]:")) ||
+                       (i + 1 < lines.size() && lines[i + 1].starts_with('\t') &&
+                        lines[i + 1].find(".go:") != std::string::npos);
+    if (line.find_first_not_of(" \t") == 0 && !of_glog && !of_go) return i;
+  }
+  return lines.size();
+}
 
 uint64_t SizeOfLog(const std::filesystem::path& log) {
   std::error_code error;

@@ -10,6 +10,12 @@
 
 namespace cleave {
 
+/// Bytes. A crash may print the stacks of all threads below its cause.
+inline constexpr uint64_t kLongestDump = 2 << 20;
+
+/// The last line that is no part of a stack; behind the lines if there is none.
+size_t PlaceAboveStacks(const std::vector<std::string>& lines);
+
 /// 0 if the file is missing.
 uint64_t SizeOfLog(const std::filesystem::path& log);
 

@@ -153,15 +153,19 @@ void DropRepetitions(std::deque<std::string>* lines) {
 }  // namespace
 
 std::string EndOfLog(const fs::path& log) {
-  std::ifstream in(log, std::ios::binary | std::ios::ate);
-  const auto size = static_cast<int64_t>(in.tellg());
-  if (size <= 0) return "Nothing was written to " + log.string();
-  in.seekg(std::max<int64_t>(0, size - 16'384));
+  constexpr size_t kLinesOfCause = 3;
+  const std::vector<std::string> all = LastWords(log, 0, kLongestDump);
+  if (all.empty()) return "Nothing was written to " + log.string();
   std::deque<std::string> lines;
-  for (std::string line; std::getline(in, line);) {
-    lines.push_back(Redact(WithoutColours(line)).substr(0, 500));
-    if (lines.size() > kLogLines) lines.pop_front();
+  const auto quote = [&](size_t end, size_t most) {
+    for (size_t i = end - std::min(end, most); i < end; ++i)
+      lines.push_back(Redact(WithoutColours(all[i])).substr(0, 500));
+  };
+  if (const size_t cause = PlaceAboveStacks(all); cause + kLogLines < all.size()) {
+    quote(cause + 1, kLinesOfCause);
+    lines.emplace_back("…");
   }
+  quote(all.size(), kLogLines - lines.size());
   DropRepetitions(&lines);
   std::string text = "The end of " + log.string() + ":";
   for (const std::string& line : lines) text += "\n  " + line;

@@ -2,6 +2,7 @@
 #include "harness/base/words.h"
 #include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/promise_pages.h"
 #include "harness/suite/pages/warnings.h"
 #include "reports/html.h"
 #include "reports/report.h"
@@ -14,6 +15,7 @@ struct JUnitCase {
   std::string element;  // "failure", "error" or "skipped"; "" if it passed
   std::string message, text;
   double seconds = 0;
+  std::string output = {};
 };
 
 const char* JUnitElement(RunStatus status) {
@@ -42,9 +44,21 @@ JUnitCase CaseOf(const TestDigest& test) {
 std::string CaseXml(const JUnitCase& test, const std::string& suite) {
   const std::string head = "    <testcase classname=\"" + suite + "\" name=\"" +
                            EscapeXml(test.name) + "\" time=\"" + JUnitSeconds(test.seconds) + "\"";
-  if (test.element.empty()) return head + "/>\n";
-  return head + ">\n      <" + test.element + " message=\"" + EscapeXml(test.message) + "\">" +
-         EscapeXml(test.text) + "</" + test.element + ">\n    </testcase>\n";
+  std::string body;
+  if (!test.element.empty()) {
+    body = "      <" + test.element + " message=\"" + EscapeXml(test.message) + "\">" +
+           EscapeXml(test.text) + "</" + test.element + ">\n";
+  }
+  if (!test.output.empty())
+    body += "      <system-out>" + EscapeXml(test.output) + "</system-out>\n";
+  return body.empty() ? head + "/>\n" : head + ">\n" + body + "    </testcase>\n";
+}
+
+void AddPromiseToCases(const PromiseResult& one, std::vector<JUnitCase>* cases) {
+  auto own = std::ranges::find(*cases, one.promise->test, &JUnitCase::name);
+  if (own == cases->end()) own = cases->insert(own, {one.promise->test, "skipped", "", ""});
+  own->message = own->output =
+      std::string(PromiseStateName(one.state)) + ": " + one.promise->words + " " + one.evidence;
 }
 
 std::string PropertiesXml(const NightDigest& digest) {
@@ -70,6 +84,7 @@ std::string NightJUnit(const NightDigest& digest) {
     cases.push_back(CaseOf(test));
     cases.back().text += changes[test.test->name];
   }
+  for (const PromiseResult& one : digest.promises) AddPromiseToCases(one, &cases);
   if (digest.incomplete || digest.faultless || !digest.night->problems.empty()) {
     cases.push_back(
         {"the night is complete", "error", digest.headline, Join(digest.night->problems, "\n"), 0});
@@ -108,6 +123,7 @@ std::string NightJson(const NightDigest& digest) {
   json["exit_code"] = digest.exit_code;
   json["headline"] = digest.headline;
   json["left_out"] = ToJson(digest.gaps);
+  if (!digest.promises.empty()) json["promises"] = PromisesJson(digest);
   for (int i = 0; i <= static_cast<int>(RunStatus::kFailed); ++i) {
     const auto status = static_cast<RunStatus>(i);
     json["counts"][StatusName(status)] = digest.Count(status);

@@ -9,6 +9,7 @@
 #include "harness/suite/pages/history_html.h"
 #include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/promise_pages.h"
 #include "harness/suite/pages/warnings.h"
 #include "reports/frame.h"
 #include "reports/html.h"
@@ -65,7 +66,9 @@ std::string NightBanner(const NightDigest& digest) {
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     html += "<p>" + Escape(builds) + "</p>";
   if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
-  html += BannerHasTable(digest) ? FindingTableHtml(digest) : BriefsHtml(digest);
+  html += PromisesHtml(digest);
+  if (!digest.promises_tell_all)
+    html += BannerHasTable(digest) ? FindingTableHtml(digest) : BriefsHtml(digest);
   for (const std::string& problem : night.problems) {
     html += "<p class=\"note\">" + Escape(problem) + "</p>";
   }

@@ -11,6 +11,7 @@
 #include "harness/suite/pages/finding_table.h"
 #include "harness/suite/pages/night_findings.h"
 #include "harness/suite/pages/night_pages.h"
+#include "harness/suite/pages/promise_pages.h"
 #include "harness/suite/pages/warnings.h"
 #include "reports/html.h"
 
@@ -140,7 +141,7 @@ std::string NightMarkdown(const NightDigest& digest) {
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     text += "\n" + Markdown(builds) + "\n";
   if (!digest.calm_failure.empty()) text += "\n" + Markdown(digest.calm_failure) + "\n";
-  text += FindingsMarkdown(digest);
+  text += PromisesMarkdown(digest, Markdown) + FindingsMarkdown(digest);
   for (const std::string& problem : digest.night->problems)
     text += "\n> " + Markdown(problem) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {
@@ -224,7 +225,8 @@ static std::string ChangesText(const NightDigest& digest) {
 
 /// The verdict, then `findings`, and then all that qualifies the verdict.
 static std::string VerdictText(const NightDigest& digest, const std::string& findings = "") {
-  std::string text = "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n" + findings;
+  std::string text = "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n" +
+                     PromisesText(digest, OneLine) + findings;
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
   for (const std::string& line : digest.gaps.lines) text += "  " + OneLine(line) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {
@@ -262,6 +264,7 @@ std::string SearchScreen(const NightDigest& digest) {
 std::string NightScreen(const NightDigest& digest,
                         const std::function<std::string(const Sighting&)>& next_command) {
   constexpr size_t kMostOnScreen = 8;
+  if (digest.promises_tell_all) return VerdictText(digest);
   std::string others, findings;
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
     if (group.status != RunStatus::kFailed && group.status != RunStatus::kKnown)

@@ -326,6 +326,21 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
     digest.title += ", shard " + std::to_string(night.shard) + "/" + std::to_string(night.shards);
   }
   digest.headline = NightHeadline(digest);
+  digest.promises = PromisesOfNight(night);
+  const auto tries_promise = [&night](const NightTest& test) {
+    return std::ranges::count(night.promises, test.name, &TestedPromise::test) > 0;
+  };
+  if (!night.promises.empty() && std::ranges::all_of(night.tests, tries_promise)) {
+    digest.title = "Promises of " + night.suite;
+    // A run may also fail or end early without breaking its promise.
+    const auto decides = [](const PromiseResult& one) {
+      return one.state != PromiseState::kNotTried || !one.promise->why_untried.empty();
+    };
+    const bool whole = std::ranges::all_of(digest.promises, decides) && night.problems.empty();
+    digest.promises_tell_all = whole && earlier == nullptr;
+    digest.headline = HeadlineOfPromises(digest.promises) +
+                      (whole ? digest.gaps.headline : " " + digest.headline);
+  }
   for (const RunGroup& group : digest.groups) {
     if (!IsSearch(night) || !digest.calm_failure.empty()) break;
     digest.calm_failure = CalmFailureWords(group.finding);

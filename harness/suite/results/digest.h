@@ -9,6 +9,7 @@
 #include "harness/suite/results/findings.h"
 #include "harness/suite/results/night.h"
 #include "harness/suite/results/night_gaps.h"
+#include "harness/suite/results/promise_table.h"
 
 namespace cleave {
 
@@ -88,6 +89,8 @@ struct NightDigest {
   std::vector<TestChange> changes;
   std::vector<NightFinding> findings;
   NightResults results;
+  std::vector<PromiseResult> promises;
+  bool promises_tell_all = false;  // so a list of findings would only repeat them
 
   size_t Count(RunStatus status) const;
   std::vector<TestedBuild> Builds() const;

@@ -59,6 +59,14 @@ void LaterAttemptMembers(auto& attempt, const auto& visit) {
   visit("interrupted", attempt.interrupted);
   visit("never_started", attempt.never_started);
   visit("build_failed", attempt.build_failed);
+  visit("refused_requests", attempt.refused_requests);
+}
+
+void PromiseMembers(auto& promise, const auto& visit) {
+  visit("test", promise.test);
+  visit("words", promise.words);
+  visit("check", promise.check);
+  visit("why_untried", promise.why_untried);
 }
 
 void DismissalMembers(auto& entry, const auto& visit) {
@@ -248,6 +256,8 @@ Json ToJson(const Night& night) {
   if (night.skipped > 0) json["skipped"] = night.skipped;
   for (const Dismissal& entry : night.dismissed)
     DismissalMembers(entry, Into(json["dismissed"].emplace_back()));
+  for (const TestedPromise& promise : night.promises)
+    PromiseMembers(promise, Into(json["promises"].emplace_back()));
   if (!night.commits.empty()) json["commits"] = ToJson(night.commits);
   return json;
 }
@@ -281,6 +291,8 @@ Night NightFromJson(const Json& json) {
   if (json.contains("skipped")) json.at("skipped").get_to(night.skipped);
   for (const Json& entry : ListAt(json, "dismissed"))
     DismissalMembers(night.dismissed.emplace_back(), OutOf(entry));
+  for (const Json& promise : ListAt(json, "promises"))
+    PromiseMembers(night.promises.emplace_back(), OutOf(promise));
   for (const Json& test : json.at("tests")) {
     TestMembers(night.tests.emplace_back(), OutOf(test));
     if (test.contains("past"))

@@ -71,6 +71,7 @@ struct RunAttempt {
   std::string other_verdict = {}, other_reason = {};
   bool interrupted = false;
   bool never_started = false, build_failed = false;  // the store; a step of its start script
+  std::string refused_requests = {};                 // see kRefusedRequests
 };
 
 /// What a run means for the night, from best to worst.
@@ -140,6 +141,14 @@ struct NightTest {
   std::string fault = {};               // of --nemesis, if it names only one
 };
 
+/// A promise of a store, which one test tries. See promise_table.h.
+struct TestedPromise {
+  std::string test;
+  std::string words;             // "A GET returns …"
+  std::string check = {};        // only its anomalies break the promise; "": those of any check
+  std::string why_untried = {};  // if the night lacks that test on purpose
+};
+
 inline constexpr uint32_t kMostShards = 10'000;
 
 struct Night {
@@ -157,6 +166,7 @@ struct Night {
   CommitLog commits = {};
   size_t skipped = 0;  // how many tests --only has left out
   std::vector<Dismissal> dismissed = {};
+  std::vector<TestedPromise> promises = {};
 };
 
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.

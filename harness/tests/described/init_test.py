@@ -8,6 +8,12 @@ from scripted_test import run_and_report
 
 CURL = ["--write", "curl -s localhost:9001/kv/{key} -d {value}",
         "--read", "curl localhost:9001/kv/{key}"]
+LOCKED = """
+import http.server, sys
+class Locked(http.server.BaseHTTPRequestHandler):
+    do_GET = do_POST = do_PUT = lambda self: self.send_error(403)
+http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Locked).serve_forever()
+"""
 
 
 class Init(Case):
@@ -48,6 +54,21 @@ class Init(Case):
         (self.folder / "kvctl").chmod(0o755)
         self.init(0, "FORWARD=1", "--read", "./kvctl {key}", "--write", "./kvctl {key} {value}")
         self.assertIn('"client_chooses_node": true', (self.folder / "kv.json").read_text())
+
+    def locked(self, *more):
+        self.write("locked.py", LOCKED)
+        said = self.cleave(255, "init", "kv", "--ports", "9001", "--start",
+                           f"{sys.executable} locked.py {{port}}", *CURL, *more)
+        return " ".join(said.split())
+
+    def test_a_refused_login_is_not_taken_for_a_slow_election(self):
+        said = self.locked()
+        self.assertRegex(said, "refuses the login .*403")
+        self.assertNotRegex(said, "start_timeout|Starting it again")
+
+    def test_a_setup_whose_login_is_refused_has_failed(self):
+        self.assertRegex(self.locked("--setup", "curl -X PUT localhost:9001/bucket"),
+                         '"setup" exited with .*403 Forbidden')
 
     def test_a_mistake_leaves_no_file(self):
         self.assertIn("twice", self.init(254, "", *CURL[:3], CURL[3] + " --retry 3"))

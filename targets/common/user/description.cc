@@ -8,6 +8,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/run/record/s3_run.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/chosen_keys.h"
@@ -399,7 +400,7 @@ const std::vector<std::string>& UserDescriptionFields() {
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "client_chooses_node", "as_user", "tunes_kernel", "env_file", "test_double_of", "script",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
-      "nemesis_interval", "when", "default_nodes", "repair", "connect"};
+      "nemesis_interval", "when", "default_nodes", "repair", "connect", "speaks"};
   // clang-format on
   return kFields;
 }
@@ -423,6 +424,8 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
   in.Text("test_double_of", "");  // Summaries read it from the run's copy of this file.
+  if (in.Find("speaks") != nullptr && !SpeaksS3(json))
+    in.Expect("speaks", R"("s3")", json["speaks"]);
   const auto workloads = ReadOwnWorkloads(in, out.file);
   out.environment = in.Environment();
   const ProbeReader probes(in, out.environment);

@@ -298,6 +298,13 @@ bool IsNameOfCode(const std::string& name) {
   return RE2::FullMatch(name, kCode);
 }
 
+bool RefusesLogin(const RequestAnswer& answer, bool untried_secret) {
+  if (answer.means == "ok" || answer.means == "absent") return false;
+  if (answer.means == "temporarily-unavailable") return false;
+  const Response::Sense sense = answer.response.sense;
+  return sense == Response::kBadLogin || (sense == Response::kForbidden && untried_secret);
+}
+
 bool LooksAbsent(const RequestAnswer& answer) {
   static const RE2 kAbsent(R"((?i)not.?found|no.?such|n.t.?exist|no.?key|unknown.?key|)"
                            R"re(^\W*(nil|null|none)\W*$|"(found|exists?)":\s*false)re");

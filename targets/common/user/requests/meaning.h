@@ -37,6 +37,9 @@ Json RuleFor(const RequestAnswer& answer, const std::string& key);
 /// Whether a number under this name says how a request has ended, and is no data.
 bool IsNameOfCode(const std::string& name);
 
+/// A 403 also comes from replicas that only read. So it counts only while no login has worked.
+bool RefusesLogin(const RequestAnswer& answer, bool untried_secret);
+
 /// Whether a response looks as if it said that a key is absent, by its status or its words.
 bool LooksAbsent(const RequestAnswer& answer);
 

@@ -7,14 +7,6 @@
 namespace cleave {
 namespace {
 
-/// A 403 also comes from replicas that only read. So it counts only while no login has worked.
-bool RefusesLogin(const RequestAnswer& answer, bool untried_secret) {
-  if (answer.means == "ok" || answer.means == "absent") return false;
-  if (answer.means == "temporarily-unavailable") return false;
-  const Response::Sense sense = answer.response.sense;
-  return sense == Response::kBadLogin || (sense == Response::kForbidden && untried_secret);
-}
-
 StoreError WithAdviceOnTls(const StoreError& error, const RequestForm& form, bool running) {
   const std::string text = error.what();
   if (text.find("certificate cannot be verified") == std::string::npos) return error;

@@ -80,6 +80,11 @@ void ResponseAccount::Note(const Sent& sent, const RequestAnswer& answer,
                            const Understanding& understood) {
   if (of_answer) of_answer(sent, answer);
   const Response& response = answer.response;
+  if (sent.operation != nullptr) {
+    const bool refused = RefusesLogin(answer, true);
+    admitted_ = admitted_ || !refused;
+    if (refused && !first_refused_login_) first_refused_login_ = std::chrono::steady_clock::now();
+  }
   std::string shape = response.status_words, words;
   // The pages of probes are large, and tell nothing new as long as they fit.
   if (sent.operation != nullptr || understood.grade != Understanding::kOk) {
@@ -101,6 +106,11 @@ void ResponseAccount::NoteSilence(const Sent& sent, const StoreError& error) {
                                  error.definite ? "not sent" : "no response"};
   ResponseKind& kind = kinds_[Count(sent, silence, {error.symbol})];
   if (kind.count == 1) kind.example = error.what();
+}
+
+std::chrono::nanoseconds ResponseAccount::TimeOfRefusedLogin() const {
+  if (admitted_ || !first_refused_login_) return {};
+  return std::chrono::steady_clock::now() - *first_refused_login_;
 }
 
 std::vector<ResponseKind> ResponseAccount::Kinds() const {

@@ -2,8 +2,10 @@
 // a request has many kinds, further responses are told apart only by how they were understood.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +36,9 @@ class ResponseAccount {
   /// Without the secrets that are known by now.
   std::vector<ResponseKind> Kinds() const;
 
+  /// For how long every response to an operation has refused its login; zero if one has not.
+  std::chrono::nanoseconds TimeOfRefusedLogin() const;
+
   /// A kind that has one of these is a misfit.
   StrayValues strays;
   /// Gets each response to an operation, with its place in Kinds. May be empty.
@@ -46,6 +51,8 @@ class ResponseAccount {
   size_t Count(const Sent& sent, const Understanding& understood,
                const std::vector<std::string>& traits);
 
+  std::optional<std::chrono::steady_clock::time_point> first_refused_login_;
+  bool admitted_ = false;  // some operation got another response
   std::vector<ResponseKind> kinds_;
   std::map<std::string, size_t> places_;                   // by the joined traits
   std::map<std::string, std::set<std::string>> branches_;  // the traits that have followed these

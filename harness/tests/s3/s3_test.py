@@ -1,0 +1,172 @@
+"""s3_test.py CLEAVE PART: the target s3, on a bucket in memory whose switches break its promises."""
+import json
+import os
+import re
+import sys
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+from bucket import Bucket
+from scripted_test import main, run
+
+CLEAVE = os.path.abspath(sys.argv.pop(1))
+KEYS = {"AWS_ACCESS_KEY_ID": "AKID", "AWS_SECRET_ACCESS_KEY": "s3cr3t-of-variable"}
+# Without faults, the order of one client's requests follows from the seed alone.
+ALONE = ["--concurrency", 1, "--ops", 160, "--rate", 0, "--op-timeout", "60s", "--seed", 1]
+ONE_RUN = ["--workload", "register", "--ops", 60, "--rate", 0, "--concurrency", 2,
+           "--op-timeout", "60s", "--seed", 1]
+NAMES = ["read-after-write", "listing-after-write", "if-none-match", "if-match", "durability"]
+
+
+class Case(unittest.TestCase):
+    def cleave(self, code, bucket, *words, variables=KEYS, url=None, leaves=0):
+        """No variable or file of the caller may add a login."""
+        before = bucket.contents()
+        done = run(CLEAVE, *(words if words[0] == "suite" else
+                             ["test", "s3", "--connect", url or bucket.url(), *words]), "--yes",
+                   env={"PATH": os.environ["PATH"], "HOME": os.getcwd(), **variables})
+        self.said = " ".join((done.stdout + done.stderr).split())
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assertNotRegex(self.said, "s3cr3t|Traceback|S3-compatible")
+        self.assertEqual(len(bucket.contents()[0]) - len(before[0]), leaves)
+        if not leaves:
+            self.assertEqual(bucket.contents(), before)
+        return done.stdout
+
+    def table(self, code, *switches, words=ALONE):
+        """Returns the promises that were not kept."""
+        with Bucket(*switches) as self.bucket:
+            self.result = json.loads(self.cleave(code, self.bucket, *words, "--json"))
+        self.rows = {row["test"]: row for row in self.result["promises"]}
+        self.assertEqual(list(self.rows), NAMES)
+        return {name: row["state"] for name, row in self.rows.items() if row["state"] != "kept"}
+
+
+class Table(Case):
+    def test_a_bucket_that_throttles_keeps_its_promises_and_is_left_as_it_was(self):
+        words = ["--ops", 300, "--rate", 0, "--op-timeout", "60s"]
+        self.assertEqual(self.table(0, "throttles", "versions", words=words),
+                         {"durability": "not tried"})
+        self.assertIn("on 1 gateway", self.rows["if-match"]["evidence"])
+        foreseen = re.search(r"about ([\d,]+) requests in all", self.said)[1]
+        self.assertLessEqual(self.bucket.requests, int(foreseen.replace(",", "")))
+
+    def test_each_output_has_the_table(self):
+        self.assertEqual(self.table(1, "ignores-if-none-match", "no-if-match"), {
+            "if-none-match": "broken", "if-match": "refused by the store",
+            "durability": "not tried"})
+        self.assertRegex(self.rows["if-none-match"]["evidence"],
+                         r"(n1 accepted a PUT of \d+ to k\d+ with If-None-Match: \*\..*){2}")
+        self.assertRegex(self.rows["if-match"]["evidence"], "no PUT with If-Match .*501")
+        night = Path(self.result["directory"])
+        self.assertEqual(json.loads((night / "summary.json").read_text())["promises"],
+                         self.result["promises"])
+        cases = {case.get("name"): case
+                 for case in ElementTree.parse(night / "junit.xml").iter("testcase")}
+        self.assertEqual([cases[name][0].tag for name in NAMES],
+                         ["system-out", "system-out", "failure", "error", "skipped"])
+        for name, row in self.rows.items():
+            self.assertIn(f"{name}: {row['state']} {row['words']}", self.said)
+            self.assertTrue(cases[name].findtext("system-out").startswith(row["state"]))
+            self.assertIn(f"{row['state']}</span> <b>{name}</b>", (night / "index.html").read_text())
+            self.assertRegex((night / "summary.md").read_text(), f"{name} .* {row['state']} ")
+
+
+class Breaches(Case):
+    def test_each_bug_breaks_only_its_own_promise(self):
+        for switch, name, words in [
+                ("stale-reads", "read-after-write", "answered a GET of k"),
+                ("late-listing", "listing-after-write", "answered a ListObjectsV2 of k0/ without"),
+                ("ignores-if-match", "if-match", "accepted a PUT .* with If-Match and the ETag"),
+                ("refuses-if-match", "if-match", "refused a PUT .* as if that condition")]:
+            with self.subTest(switch):
+                self.assertEqual(self.table(1, switch),
+                                 {name: "broken", "durability": "not tried"})
+                self.assertRegex(self.rows[name]["evidence"], words)
+                if name.endswith("after-write"):
+                    report = Path(self.result["directory"], self.rows[name]["report"])
+                    results = json.loads((report.parent / "results.json").read_text())
+                    self.assertTrue(any("story" in anomaly["detail"]
+                                        for anomaly in results["checkers"][0]["anomalies"]))
+
+    def test_durability_is_tried_under_the_named_faults(self):
+        delay = {"nodes": ["n1"], "percent": 100, "ms": 5}
+        Path("delay.json").write_text(json.dumps({"faults": [
+            {"after": {"ok": 10}, "f": "start-request-delayed", "value": delay},
+            {"after": {"ok": 20}, "f": "stop-request-delayed"}]}))
+        words = [*ALONE, "--schedule", "delay.json", "--recovery-time"]
+        self.assertEqual(self.table(0, words=[*words, "60s"]), {})
+        self.assertIn("under request-delayed", self.rows["durability"]["evidence"])
+        self.assertEqual(self.table(1, "loses-k0", words=[*words, "21s"])["durability"], "broken")
+
+    def test_a_row_of_a_suite_has_the_same_table(self):
+        with Bucket("ignores-if-match") as bucket:
+            args = ["s3", "--connect", bucket.url(), *map(str, ALONE[:-2])]
+            Path("night.json").write_text(json.dumps({"tests": [
+                {"name": "mine", "args": args, "seeds": [1],
+                 "known": [{"anomaly": "*", "ticket": "S-1"}]}]}))
+            self.cleave(0, bucket, "suite", "night.json")
+        self.assertRegex(self.said, "mine/if-none-match: kept .* mine/if-match: broken")
+
+
+class Access(Case):
+    def test_keys_and_the_region_come_from_one_usual_place(self):
+        Path(".aws").mkdir(exist_ok=True)
+        Path(".aws/config").write_text("[profile team]\nregion = eu-north-1\n"
+                                       "[profile role]\nrole_arn = arn:aws:iam::1:role/r\n")
+        Path(".aws/credentials").write_text(
+            "[team]\naws_access_key_id = TEAM\naws_secret_access_key = s3cr3t-of-file\n")
+        session = KEYS | {"AWS_SESSION_TOKEN": "s3cr3t-token", "AWS_REGION": "eu-west-3"}
+        for login, query, variables, expected in [
+                ("", "", session, ("AKID", "eu-west-3", "s3cr3t-token")),
+                ("me:s3cr3t-of-url@", "?region=r1", session, ("me", "r1", None)),
+                ("", "?profile=team", KEYS, ("TEAM", "eu-north-1", None)),
+                ("", "", {"AWS_PROFILE": "team"}, ("TEAM", "eu-north-1", None))]:
+            with Bucket() as bucket:
+                url = bucket.url().replace("//", "//" + login) + query
+                self.cleave(0, bucket, *ONE_RUN, variables=variables, url=url)
+                self.assertEqual(bucket.logins, {expected})
+        for file in Path("store").rglob("*"):
+            self.assertFalse(file.is_file() and b"s3cr3t" in file.read_bytes(), file)
+        for profile, words in ("role", "export-credentials"), ("none", "has the profile none"):
+            with Bucket() as bucket:
+                self.cleave(255, bucket, *ALONE, variables={"AWS_PROFILE": profile})
+                self.assertIn(words, self.said)
+                self.assertEqual(bucket.requests, 0)
+
+    def test_the_bucket_may_be_in_the_host(self):
+        with Bucket("in-host") as bucket:
+            self.cleave(0, bucket, *ONE_RUN, url=bucket.url() + "?prefix=team/")
+
+    def test_a_place_that_a_run_could_not_clean_is_refused_before_any_write(self):
+        for switches, change, words in [
+                (["denies-all"], "/shop", "403 AccessDenied"),
+                ([], "", "leads to no bucket"),
+                ([], "/other", "NoSuchBucket"),
+                ([], "/shop/folder", "more than a bucket"),
+                ([], "/shop?prefix=../", "must match"),
+                (["locks"], "/shop", "Object Lock"),
+                (["versions", "denies-versions"], "/shop", "keeps versions"),
+                (["denies-versioning", "denies-versions"], "/shop", "may keep versions")]:
+            with self.subTest(words), Bucket(*switches) as bucket:
+                self.cleave(255, bucket, *ALONE, url=bucket.url().replace("/shop", change))
+                self.assertIn(words, self.said)
+                self.assertEqual(bucket.before, {})
+
+    def test_a_run_that_may_not_delete_leaves_only_one_object(self):
+        with Bucket("denies-DELETE") as bucket:
+            self.cleave(255, bucket, *ONE_RUN, leaves=1)
+        self.assertIn("DELETE: 403", self.said)
+
+    def test_refused_uploads_and_large_values_leave_nothing(self):
+        with Bucket("versions") as bucket:
+            self.cleave(0, bucket, *ONE_RUN, "--set", "upload=multipart")
+            self.assertEqual(bucket.most_parts, 1)
+        with Bucket() as bucket:
+            self.cleave(0, bucket, "--workload", "register-create", "--value-size", 6_000_000,
+                        "--ops", 20, "--concurrency", 1, "--op-timeout", "60s")
+            self.assertEqual(bucket.most_parts, 2)
+
+
+main()

@@ -1,0 +1,144 @@
+// See s3_requests.h. An anomaly cites the few operations that prove it, so telling those in their
+// order fits every kind of anomaly.
+#include "harness/verdict/s3_requests.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/run/commonest_error.h"
+#include "checkers/run/creates.h"
+#include "checkers/shapes/forms.h"
+#include "harness/base/words.h"
+#include "harness/history/convergence.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/record/s3_run.h"
+
+namespace cleave {
+namespace {
+
+class S3Requests {
+ public:
+  S3Requests(const History& history, const TestOptions& options, bool of_folders)
+      : history_(history),
+        put_(PartsOfS3Upload(options) > 0 ? "CompleteMultipartUpload" : "PUT"),
+        of_folders_(of_folders) {}
+
+  /// "PUT with If-Match".
+  std::string KindOf(const Operation& op) const {
+    if (op.function == kRead) return of_folders_ ? "ListObjectsV2" : "GET";
+    if (op.function == kWrite || op.function == kAdd) return put_;
+    if (op.function != kCas) return "DELETE";
+    return put_ + (IsCasFromNull(history_, op) ? " with If-None-Match: *" : " with If-Match");
+  }
+
+  std::string Tell(const Anomaly& anomaly) const {
+    constexpr size_t kMostTold = 4;
+    std::vector<uint32_t> cited = anomaly.operations;
+    std::ranges::sort(cited);
+    if (cited.size() > kMostTold) {
+      std::set<std::string> kinds;
+      for (const uint32_t i : cited) kinds.insert(KindOf(history_.operations()[i]));
+      return "No order of " + CountOf(cited.size(), "request") + " for " +
+             ObjectOf(history_.operations()[cited[0]]) + " explains their answers (" +
+             Join({kinds.begin(), kinds.end()}) + ").";
+    }
+    std::vector<std::string> sentences;
+    for (size_t n = 0; n < cited.size(); ++n) {
+      sentences.push_back((n == 0 ? "" : When(cited[n - 1], cited[n])) +
+                          Answer(cited[n], anomaly.detail) + ".");
+    }
+    return Join(sentences, " ");
+  }
+
+ private:
+  std::string Text(ValueId value) const { return history_.values().ToShortText(value); }
+
+  std::string ObjectOf(const Operation& op) const {
+    const std::string key = std::string(WordOf(history_.values(), history_.keys()[op.key]));
+    return !of_folders_ ? key : key + "/" + (op.function == kRead ? "" : Text(op.input));
+  }
+
+  std::string When(uint32_t before, uint32_t op) const {
+    if (history_.operations()[before].ret > history_.operations()[op].call) return "Meanwhile, ";
+    return Duration(history_.times()[op].call - history_.times()[before].ret) + " later, ";
+  }
+
+  std::string Request(const Operation& op) const {
+    if (op.function == kWrite) return "a " + put_ + " of " + Text(op.input) + " to " + ObjectOf(op);
+    if (op.function != kCas) return "a " + KindOf(op) + " of " + ObjectOf(op);
+    const auto change = history_.values().Elements(op.input);
+    return "a " + put_ + " of " + Text(change[1]) + " to " + ObjectOf(op) + " with " +
+           (change[0] == kNull ? "If-None-Match: *"
+                               : "If-Match and the ETag of " + Text(change[0]));
+  }
+
+  std::string Answer(uint32_t i, const Json& detail) const {
+    const Operation& op = history_.operations()[i];
+    const std::string node = history_.node_names()[history_.nodes()[i]];
+    if (op.function == kRead && of_folders_) {
+      const bool has = HasElement(history_, i, detail).value_or(false);
+      return node + " answered " + Request(op) + (has ? " with " : " without ") + ObjectOf(op) +
+             DumpJson(At(detail, "element"));
+    }
+    // A client that lacks the ETag for a cas asks for it.
+    if (op.function == kRead || op.has_observed) {
+      return node + " answered a GET of " + ObjectOf(op) + " with " +
+             (op.output == kNull ? "NoSuchKey" : Text(op.output));
+    }
+    if (op.outcome == Outcome::kInfo) return node + " left " + Request(op) + " open";
+    return node + (op.outcome == Outcome::kOk ? " accepted " : " refused ") + Request(op) +
+           (op.mismatch ? ", as if that condition were false" : "");
+  }
+
+  const History& history_;
+  const std::string put_;
+  const bool of_folders_;
+};
+
+bool IsCalledUnsupported(const History& history, const Operation& op) {
+  const ValueTable& values = history.values();
+  ValueId error = history.errors()[&op - history.operations().data()];
+  if (op.outcome != Outcome::kFail || error == kNoValue) return false;
+  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  return error == values.FindString("not-supported") ||
+         error == values.FindString("malformed-request");
+}
+
+std::string RefusedKindOfRequest(const History& history, const S3Requests& requests) {
+  std::set<std::string> refused, taken;
+  for (const Operation& op : history.operations()) {
+    if (op.outcome == Outcome::kOk) taken.insert(requests.KindOf(op));
+    if (IsCalledUnsupported(history, op)) refused.insert(requests.KindOf(op));
+  }
+  for (const std::string& kind : refused) {
+    if (taken.contains(kind)) continue;
+    const auto same = [&](const Operation& op) {
+      return IsCalledUnsupported(history, op) && requests.KindOf(op) == kind;
+    };
+    return "The store took no " + kind + QuoteCommonestError(history, same) + ".";
+  }
+  return "";
+}
+
+}  // namespace
+
+void TellInS3Requests(const History& history, const TestOptions& options, CheckResult* result) {
+  const S3Requests requests(history, options, result->checker == "listing");
+  if (const std::string refused = RefusedKindOfRequest(history, requests); !refused.empty())
+    result->data[kRefusedRequests] = refused;
+  // Such an anomaly is about the end of the run, which its own words say better.
+  if (OnlyConverges(options.consistency)) return;
+  const auto is_of_one_key = [&](uint32_t i) { return history.operations()[i].key != kNoKey; };
+  for (Anomaly& anomaly : result->anomalies) {
+    if (anomaly.operations.empty() || !std::ranges::all_of(anomaly.operations, is_of_one_key))
+      continue;
+    const std::string told = requests.Tell(anomaly);
+    // One answer alone does not show what is wrong with it.
+    anomaly.explanation =
+        told + (anomaly.operations.size() == 1 ? " " : "\n") + anomaly.explanation;
+    if (anomaly.detail.contains("story")) anomaly.detail["story"].erase("brief");
+  }
+}
+
+}  // namespace cleave

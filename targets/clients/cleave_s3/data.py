@@ -1,0 +1,137 @@
+"""The objects of runs in a bucket that the user owns, with their versions and open uploads."""
+from __future__ import annotations
+
+import collections
+from typing import Iterable
+from xml.etree.ElementTree import Element
+
+import cleave_access as access
+from cleave_data import SECONDS, Data, Refusal, main
+
+from .bucket import UPLOADS, Bucket, NotSent, OtherAnswer, StoreError, text_at
+from .login import login, region
+
+ADDRESS = ("name the bucket as the path, as in https://HOST/BUCKET, or in the host, as in "
+           "https://BUCKET.HOST, and a folder in it with ?prefix=")
+
+
+class Denied(Exception):
+    """The account may not ask that."""
+
+
+def is_unknown_request(error: Exception) -> bool:
+    return not isinstance(error, StoreError) or error.status in (400, 404, 405, 501)
+
+
+class Objects(Data):
+    # A step "." or ".." would lead out of the prefix on a store that tidies paths.
+    prefix_pattern = r"([\w=-][\w.=-]*/)*([\w=-][\w.=-]*)?"
+
+    def __init__(self) -> None:
+        self.bucket = Bucket(lambda: SECONDS)
+        self.account = f"{login().access_key} (from {login().source})"
+        self.removals: dict[str, list[dict[str, str]]] = {}  # the queries of each key's DELETEs
+        if "/" in self.bucket.name:
+            raise Refusal(f"the URL's path has more than a bucket: {ADDRESS}")
+        # Without a bucket in the URL, a PUT of an object would create a bucket.
+        query = {"list-type": 2, "prefix": access.RUN_PREFIX, "max-keys": 1}
+        try:
+            listed = text_at(self.bucket.ask("GET", query=query).xml("ListBucketResult"), "Name")
+        except OtherAnswer:
+            raise Refusal(f"the URL leads to no bucket: {ADDRESS}") from None
+        if listed and self.bucket.name and listed != self.bucket.name:
+            raise Refusal(f"the host is the bucket {listed}, so the URL takes no path: {ADDRESS}")
+
+    def setting(self, name: str, root: str) -> Element | None:
+        """None if the store has no such setting."""
+        try:
+            return self.bucket.ask("GET", query={name: ""}).xml(root)
+        except (StoreError, OtherAnswer) as error:
+            if isinstance(error, StoreError) and error.status == 403:
+                raise Denied() from None
+            if is_unknown_request(error):
+                return None
+            raise
+
+    def versions(self, prefix: str) -> Iterable[tuple[str, str]] | None:
+        """The keys and ids of all versions and delete markers. None if the bucket keeps none."""
+        try:
+            if not text_at(self.setting("versioning", "VersioningConfiguration"), "Status"):
+                return None
+            doubt = "the bucket keeps versions"
+        except Denied:
+            doubt = "the account lacks s3:GetBucketVersioning, so the bucket may keep versions"
+        markers = {"key-marker": "NextKeyMarker", "version-id-marker": "NextVersionIdMarker"}
+        try:
+            pages = list(self.bucket.pages("ListVersionsResult", {"versions": "", "prefix": prefix},
+                                           markers))
+        except (StoreError, OtherAnswer) as error:
+            raise Refusal(f"{doubt}, and a run could not remove its own: {error}. The account "
+                          "needs s3:ListBucketVersions and s3:DeleteObjectVersion") from None
+        return [(text_at(entry, "Key"), text_at(entry, "VersionId")) for page in pages
+                for kind in ("Version", "DeleteMarker") for entry in page.iterfind(f"{{*}}{kind}")]
+
+    def check(self) -> list[str]:
+        plan = [f"sign each request for the region {region()}"]
+        if self.versions(access.RUN_PREFIX) is not None:
+            plan.append("remove each version of those objects too")
+        try:
+            lock = self.setting("object-lock", "ObjectLockConfiguration")
+        except Denied:
+            return [*plan, "not know whether Object Lock will keep those objects for good, because "
+                    "the account lacks s3:GetBucketObjectLockConfiguration"]
+        if lock is not None and lock.find("{*}Rule/{*}DefaultRetention/{*}Mode") is not None:
+            raise Refusal("the bucket has Object Lock with a default retention, so a run could not "
+                          "remove its objects. Use another bucket")
+        return plan
+
+    def create(self, owner: str) -> None:
+        """It also tries a removal, so that a run without that right leaves only one object."""
+        key = f"{access.RUN_PREFIX}owner"
+        self.bucket.ask("PUT", key, body=owner.encode())
+        self.names(key)
+        self.remove(key)
+        self.bucket.ask("PUT", key, body=owner.encode())
+
+    def names(self, start: str) -> Iterable[str]:
+        self.removals = collections.defaultdict(list)
+        versions = self.versions(start)
+        if versions is None:
+            versions = [(key, "") for key in self.bucket.keys(start)]
+        for key, version in versions:
+            self.removals[key].append({"versionId": version} if version else {})
+        return list(self.removals)
+
+    def owner(self, prefix: str) -> str:
+        try:
+            return self.bucket.ask("GET", f"{prefix}owner").body.decode(errors="replace")
+        except StoreError as error:
+            if error.code == "NoSuchKey":
+                return ""
+            raise
+
+    def remove(self, name: str) -> None:
+        if name.startswith(UPLOADS):
+            uploaded = access.RUN_PREFIX + name.removeprefix(UPLOADS)
+            for key, upload in list(self.bucket.uploads(uploaded)):
+                self.delete(key, {"uploadId": upload})
+        for query in self.removals.get(name) or [{}]:
+            self.delete(name, query)
+
+    def delete(self, key: str, query: dict[str, str]) -> None:
+        try:
+            self.bucket.ask("DELETE", key, query)
+        except StoreError as error:
+            if error.code not in ("NoSuchKey", "NoSuchVersion", "NoSuchUpload"):
+                raise
+
+    @staticmethod
+    def explain(error: Exception) -> str:
+        if isinstance(error, StoreError) and error.region not in ("", region()):
+            return (f"{error}. The bucket is in the region {error.region}: add "
+                    f"?region={error.region}, and use the host of that region")
+        known = isinstance(error, (StoreError, OtherAnswer, NotSent))
+        return str(error) if known else Data.explain(error)
+
+
+main(Objects)
