@@ -70,13 +70,14 @@ Explained ExplainAfterWrite(const Findings& f, uint32_t read, const WritesOfRegi
   const std::string value = f.Text(f.op(read).output);
   const std::string returned =
       "A read" + f.Of(f.op(read).key) + OnNode(history, read) + " returned " + value;
-  const Json detail = {{"accused", Json::array({f.op(read).call})}};
+  Json detail = {{"accused", Json::array({f.op(read).call})}};
   if (why.kind == Breach::kUnwritten) return {returned + ", which nobody had written.", detail};
   if (why.kind != Breach::kReplaced) {
     const char* const what =
         why.kind == Breach::kFuture ? " was only called afterwards." : " had certainly failed.";
     return {returned + ", but " + f.Name(why.source) + what, detail};
   }
+  detail["missed"] = f.op(why.replacer).call;
   std::string wait;
   const std::string when = ReturnedHowLongAfter(history, why.replacer, read, &wait);
   const std::string change = f.op(why.replacer).function == kDelete

@@ -64,16 +64,17 @@ class ListedFolder {
       const bool lacks = why.replacer != kNone && f_.op(why.replacer).function == kAdd;
       std::string text = "A listing" + f_.Of(key) + OnNode(history, listing) +
                          (lacks ? " lacked object " : " had object ") + f_.Text(object) + remark;
+      Json detail = {{"element", f_.values().ToShortJson(object)},
+                     {"accused", Json::array({f_.op(listing).call})}};
       if (why.replacer != kNone) {
+        detail["missed"] = f_.op(why.replacer).call;
         text += ", although it began " + HowLongAfter(history, why.replacer, listing) + " its " +
                 (lacks ? "add" : "removal") + " had been acknowledged" +
                 OnNode(history, why.replacer) + ".\n" + Capital(f_.Name(listing)) +
                 " was called after " + f_.Name(why.replacer) + " had returned, and nothing had " +
                 (lacks ? "removed" : "added") + " the object since";
       }
-      return Explained{text + ".",
-                       {{"element", f_.values().ToShortJson(object)},
-                        {"accused", Json::array({f_.op(listing).call})}}};
+      return Explained{text + ".", detail};
     });
   }
 

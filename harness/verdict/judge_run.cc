@@ -73,7 +73,8 @@ std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
   // Other anomalies, such as lost updates, would show up again under this name.
   if (WorstOf(facts.earlier.results) != Verdict::kInvalid)
     return FindLostLastWrites(facts.run.history, replicas);
-  if (!PromisesFreshReads(facts.judges)) return {};
+  // A folder may lack an object because it was removed.
+  if (!PromisesFreshReads(facts.judges) || facts.judges.checkers.front() == "listing") return {};
   return FindLackingReplicas(facts.run.history, replicas);
 }
 
@@ -156,9 +157,9 @@ std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {
     };
     if (std::ranges::any_of(history.operations(), calls)) continue;
     const bool planned = std::ranges::count(facts.test.functions, name) > 0;
-    const std::string cause =
-        planned ? "the run was too short"
-                : "it cannot be checked for " + facts.test.options.consistency;
+    const std::string cause = planned
+                                  ? "the run was too short"
+                                  : "it cannot be checked for " + facts.test.options.consistency;
     result.unchecked.push_back({CheckEnding::kDoesNotApply, name, cause});
     result.reason = Join({workload->name, " sent no ", name, ", because ", cause}, "");
   }

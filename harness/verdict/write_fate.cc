@@ -129,6 +129,7 @@ bool FaultStartsOrEnds(const std::vector<FaultSpan>& faults, Position from, Posi
 std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly,
                                            const std::vector<FaultSpan>& faults) {
   const std::optional<WriteFate> missed = MissOfAnomaly(history, anomaly, faults);
+  if (!missed && anomaly.detail.contains("missed")) return FateOfMissedChange(history, anomaly);
   if (!missed) return FateOfLostRecord(history, anomaly);
   WriteFate fate = *missed;
   fate.last_miss = fate.miss;

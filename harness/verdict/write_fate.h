@@ -33,19 +33,29 @@ struct WriteFate {
     std::string successor = {};  // what `miss` has at that offset; "": nothing
   };
 
+  /// The words for a change that a read cannot name by its value.
+  struct Change {
+    std::string name, read;  // "the add of 7", "listing"
+  };
+
   Kind kind = kUntold;
   uint32_t write = 0, miss = 0;
   std::optional<uint32_t> seen_before = {}, seen_after = {};  // reads, before and after `miss`
-  uint32_t last_miss = 0;                           // the last read with the result of `miss`
+  uint32_t last_miss = 0;   // the last read with the result of `miss`
   uint32_t last_sight = 0;  // kLackedByNode: another node's last read, with this or a later write
   std::optional<Repeat> repeat = {};
   std::optional<Record> record = {};
+  std::optional<Change> change = {};
 };
 
 /// Nothing unless the anomaly shows that a read of a register has missed one write, or says that
 /// such a write was lost. O(operations) for each cited operation.
 std::optional<WriteFate> FateOfMissedWrite(const History& history, const Anomaly& anomaly,
                                            const std::vector<FaultSpan>& faults);
+
+/// The same for an anomaly whose detail names the call of the "missed" change, and whose last
+/// operation is the read. O(operations).
+std::optional<WriteFate> FateOfMissedChange(const History& history, const Anomaly& anomaly);
 
 /// The same for a record that a log has lost. O(sent and polled records).
 std::optional<WriteFate> FateOfLostRecord(const History& history, const Anomaly& anomaly);

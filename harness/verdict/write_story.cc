@@ -44,6 +44,8 @@ class WriteStory {
   Json Tell(bool lost) {
     if (fate_.record) {
       AddRecord(*fate_.record);
+    } else if (fate_.change) {
+      AddChange(*fate_.change);
     } else {
       AddOperations();
     }
@@ -145,6 +147,11 @@ class WriteStory {
                                            : "No poll saw the record before it was gone.") +
              (fate_.record->successor.empty() ? "" : " Another record got its offset.");
     }
+    if (fate_.change) {
+      const auto& [change, read] = *fate_.change;
+      return fate_.seen_after ? "The " + read + " was behind: a later one showed " + change + "."
+                              : "No later " + read + " is known to have shown " + change + ".";
+    }
     if (fate_.repeat) {
       const Times open = history_.times()[fate_.repeat->write];
       if (fate_.repeat->or_behind) {
@@ -243,6 +250,7 @@ class WriteStory {
     const int64_t read = history_.times()[fate_.miss].call;
     const std::string reader = NodeOf(fate_.miss), writer = NodeOf(fate_.write);
     const bool repeated = fate_.repeat && !fate_.repeat->or_behind;
+    if (fate_.change) return "";
     if (repeated || !Acknowledged() || write_.ret > read || reader.empty() || writer.empty())
       return "";
     const bool replaced = reader != writer && NamedLeaderAt(read) == writer;
@@ -304,6 +312,25 @@ class WriteStory {
     AddRead(fate_.miss, "loss", " missed it, and returned ");
     if (fate_.seen_after) AddRead(*fate_.seen_after, "client", " saw ");
     if (fate_.last_miss != fate_.miss) AddRead(fate_.last_miss, "loss", " still returned ");
+  }
+
+  void AddChange(const WriteFate::Change& change) {
+    const std::string node = NodeOf(fate_.write);
+    steps_.push_back(
+        {write_.call, {node}, "client", "A client sent " + change.name + " to " + node + "."});
+    steps_.push_back(
+        {write_.ret, {node}, "client", node + " acknowledged " + change.name + ".", true});
+    const auto add = [&](uint32_t read, const char* kind, const char* verb) {
+      steps_.push_back({history_.times()[read].ret,
+                        {NodeOf(read)},
+                        kind,
+                        "A " + change.read + " on " + NodeOf(read) + verb,
+                        read == fate_.miss});
+    };
+    if (fate_.seen_before) add(*fate_.seen_before, "client", " showed it.");
+    add(fate_.miss, "loss", " missed it.");
+    if (fate_.last_miss != fate_.miss) add(fate_.last_miss, "loss", " still missed it.");
+    if (fate_.seen_after) add(*fate_.seen_after, "client", " showed it.");
   }
 
   /// The clients of logs often choose their node, and the history then names none.

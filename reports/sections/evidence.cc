@@ -107,7 +107,8 @@ DiagramNotes NotesOn(const History& history, const Json& anomaly,
 bool IsAboutRealTime(const std::string& checker, const Json& anomaly) {
   if (AnomalyNamed(TextAt(anomaly, "name")).Has(AnomalyInfo::kGone | AnomalyInfo::kDivergence))
     return true;
-  return checker == "linearizable" && At(anomaly, "detail").contains("accused");
+  const Json& detail = At(anomaly, "detail");
+  return detail.contains("missed") || (checker == "linearizable" && detail.contains("accused"));
 }
 
 std::string DiagramOf(const History& history, const std::string& checker, const Json& anomaly) {
@@ -156,7 +157,7 @@ std::string OtherDetails(Json detail) {
   if (!detail.is_object()) return "";
   for (const char* shown : {"partial", "transactions", "edges", "element", "count", "labels", "sql",
                             "schema", "accused", "brief", "key", "places", "circumstances",
-                            "answers", "recent", "responses", "story"}) {
+                            "answers", "recent", "responses", "story", "missed"}) {
     detail.erase(shown);
   }
   return detail.empty() ? "" : FoldedJson("Machine-readable details", detail);

@@ -6,7 +6,6 @@
 #include "harness/cli/suites/suite_run.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/running/connect_plan.h"
-#include "harness/history/convergence.h"
 
 namespace cleave {
 namespace {
@@ -19,16 +18,16 @@ struct S3Promise {
 };
 
 constexpr S3Promise kS3Promises[] = {
-    {"read-after-write", "register", kReadAfterWrite, "", false,
+    {"read-after-write", "register", kReadAfterWrite, kReadAfterWrite, false,
      "A GET shows each PUT and DELETE that was acknowledged before it."},
-    {"listing-after-write", "folder", kReadAfterWrite, "", false,
+    {"listing-after-write", "folder", kReadAfterWrite, "listing", false,
      "ListObjectsV2 shows each PUT and DELETE that was acknowledged before it."},
     {"if-none-match", "register-create", "linearizable", "conditions", false,
      "Of the PUTs with If-None-Match: * to an absent object, a single one wins."},
     {"if-match", "register-cas", "linearizable", "conditions", false,
      "A PUT with If-Match succeeds on the current ETag, and on no other."},
-    // A stale read before the end breaks the first promise, and not this one.
-    {"durability", "register", kEventual, "", true,
+    // A stale read in this run breaks the first promise. This one is about the final reads.
+    {"durability", "register", kReadAfterWrite, "read-back", true,
      "After the faults, a GET finds what each acknowledged PUT has left."},
 };
 
@@ -50,6 +49,7 @@ void AddTestsOfPromises(const SuiteTest& row, Suite* suite) {
   const TestOptions options = PlanOfRequest(row.request).options;
   const bool named = row.request.Has(&TestOptions::nemesis) || !options.schedule.empty() ||
                      row.request.Has(&TestOptions::sequences) || options.failovers > 0;
+  const size_t first = suite->promises.size();
   for (const S3Promise& promise : kS3Promises) {
     const std::string name = (row.name.empty() ? "" : row.name + "/") + promise.name;
     suite->promises.push_back({name, promise.words, promise.check});
@@ -58,6 +58,7 @@ void AddTestsOfPromises(const SuiteTest& row, Suite* suite) {
       suite->promises.back().why_untried = "The test names no fault: see --nemesis.";
       continue;
     }
+    if (promise.needs_faults) suite->promises[first].other_test = name;
     SuiteTest& test = suite->tests.emplace_back(row);
     test.name = name;
     TestRequest& request = test.request;

@@ -66,6 +66,7 @@ void PromiseMembers(auto& promise, const auto& visit) {
   visit("test", promise.test);
   visit("words", promise.words);
   visit("check", promise.check);
+  visit("other_test", promise.other_test);
   visit("why_untried", promise.why_untried);
 }
 

@@ -145,7 +145,8 @@ struct NightTest {
 struct TestedPromise {
   std::string test;
   std::string words;             // "A GET returns …"
-  std::string check = {};        // only its anomalies break the promise; "": those of any check
+  std::string check;             // only its anomalies break the promise
+  std::string other_test = {};   // whose runs have that check too, for the same promise
   std::string why_untried = {};  // if the night lacks that test on purpose
 };
 

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "harness/base/words.h"
-#include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/record/summary_record.h"
@@ -35,14 +34,10 @@ PromiseResult ResultOfPromise(const Night& night, const TestedPromise& promise) 
   using enum PromiseState;
   std::vector<const NightRun*> runs;
   for (const NightRun& run : night.runs) {
+    if (run.test != promise.test && run.test != promise.other_test) continue;
+    const auto seen = std::ranges::find(run.first.anomalies, promise.check, &SeenAnomaly::check);
+    if (seen != run.first.anomalies.end()) return {&promise, kBroken, seen->sentence, &run, &*seen};
     if (run.test == promise.test) runs.push_back(&run);
-  }
-  for (const NightRun* run : runs) {
-    for (const SeenAnomaly& seen : run->first.anomalies) {
-      const bool of_data = SeverityOf(seen.name) <= Severity::kWrongData;
-      if (of_data && (promise.check.empty() || seen.check == promise.check))
-        return {&promise, kBroken, seen.sentence, run, &seen};
-    }
   }
   for (const NightRun* run : runs) {
     const std::string& refused = run->first.refused_requests;

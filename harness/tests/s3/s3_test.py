@@ -98,7 +98,7 @@ class Breaches(Case):
         words = [*ALONE, "--schedule", "delay.json", "--recovery-time"]
         self.assertEqual(self.table(0, words=[*words, "60s"]), {})
         self.assertIn("under request-delayed", self.rows["durability"]["evidence"])
-        self.assertEqual(self.table(1, "loses-k0", words=[*words, "21s"])["durability"], "broken")
+        self.assertEqual(self.table(1, "loses-k0", words=[*words, "60s", "--ops-per-key", 5])["durability"], "broken")
 
     def test_a_row_of_a_suite_has_the_same_table(self):
         with Bucket("ignores-if-match") as bucket:
