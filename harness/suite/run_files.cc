@@ -15,7 +15,7 @@
 #include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/calm_failure.h"
 #include "harness/run/record/left_data.h"
-#include "harness/run/record/s3_run.h"
+#include "harness/run/record/refused_requests.h"
 #include "harness/suite/results/findings.h"
 #include "reports/facts.h"
 #include "reports/html.h"

@@ -12,7 +12,8 @@
 #include "harness/base/words.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/s3_run.h"
+#include "harness/run/record/refused_requests.h"
+#include "targets/s3/s3_run.h"
 
 namespace cleave {
 namespace {

@@ -1,35 +1,14 @@
 // See s3_rows.h.
 #include "harness/cli/suites/s3_rows.h"
 
-#include "checkers/promise.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/suites/suite_run.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/running/connect_plan.h"
+#include "targets/s3/s3_run.h"
 
 namespace cleave {
 namespace {
-
-struct S3Promise {
-  const char *name, *workload, *consistency;
-  const char* check;  // see TestedPromise
-  bool needs_faults;
-  const char* words;
-};
-
-constexpr S3Promise kS3Promises[] = {
-    {"read-after-write", "register", kReadAfterWrite, kReadAfterWrite, false,
-     "A GET shows each PUT and DELETE that was acknowledged before it."},
-    {"listing-after-write", "folder", kReadAfterWrite, "listing", false,
-     "ListObjectsV2 shows each PUT and DELETE that was acknowledged before it."},
-    {"if-none-match", "register-create", "linearizable", "conditions", false,
-     "Of the PUTs with If-None-Match: * to an absent object, a single one wins."},
-    {"if-match", "register-cas", "linearizable", "conditions", false,
-     "A PUT with If-Match succeeds on the current ETag, and on no other."},
-    // A stale read in this run breaks the first promise. This one is about the final reads.
-    {"durability", "register", kReadAfterWrite, "read-back", true,
-     "After the faults, a GET finds what each acknowledged PUT has left."},
-};
 
 /// A cloud charges for each request. So a run without faults is short, and has no pauses, in which
 /// no two requests would race.

@@ -19,7 +19,6 @@
 #include "harness/run/logins/secrets.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/record/run_directory.h"
-#include "harness/run/record/s3_run.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
@@ -30,6 +29,7 @@
 #include "targets/common/user/description_reader.h"
 #include "targets/common/user/placeholders.h"
 #include "targets/registry.h"
+#include "targets/s3/s3_run.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

@@ -17,13 +17,14 @@ from pathlib import Path
 from urllib.parse import quote
 
 from scripted_test import needs_namespaces, run, run_and_report
-from testing import brokers, databases, directories, network
+from testing import brokers, buckets, databases, directories, network
 from testing.staging import Staging, until
 
 CLEAVE, NAME = os.path.abspath(sys.argv.pop(1)), sys.argv.pop(1)
-STORE: Staging = {**vars(brokers), **vars(databases), **vars(directories)}[NAME]()
-SHORT = ["--ops", 100, "--rate", 50, "--concurrency", 3, "--op-timeout", "30s", "--seed", 1,
-         "--recovery-time", "60s"]
+STORE: Staging = {**vars(brokers), **vars(buckets), **vars(databases), **vars(directories)}[NAME]()
+LOAD = ["--ops", 100, "--rate", 50, "--concurrency", 3, "--op-timeout", "30s", "--seed", 1,
+        "--recovery-time", "60s"]
+SHORT = [*LOAD, *STORE.one_run]
 
 
 class Contract(unittest.TestCase):
@@ -61,7 +62,7 @@ class Contract(unittest.TestCase):
 
     def test_the_right_settings_give_valid_runs(self):
         for workload in STORE.workloads:
-            said = self.cleave(0, "test", STORE.url(), "--workload", workload, *SHORT)
+            said = self.cleave(0, "test", STORE.url(), "--workload", workload, *LOAD)
             self.assertRegex(said, "log in as .* over verified TLS")
 
     def test_the_settings_that_users_already_have_are_honoured(self):
@@ -125,14 +126,15 @@ def frozen_tree(pid):
 class InOwnNetwork(unittest.TestCase):
     def test_the_contract(self):
         needs_namespaces()
-        installed = run(CLEAVE, "install", STORE.target, *STORE.release)
+        installed = run(CLEAVE, "install", STORE.server or STORE.target, *STORE.release)
         if installed.returncode != 0:
             self.skipTest(installed.stdout + installed.stderr)
-        if STORE.release:  # The clients are those of the usual release.
+        if STORE.release or STORE.server:  # The clients are those of the usual release.
             run(CLEAVE, "install", STORE.target).check_returncode()
         cache = os.environ.get("XDG_CACHE_HOME") or f"{Path.home()}/.cache"
         release = re.search(r" is in (\S+)", installed.stdout + installed.stderr)
-        programs = release[1] if release else f"{cache}/cleave/programs/{STORE.target}/bin"
+        programs = release[1] if release else (
+            f"{cache}/cleave/programs/{STORE.server or STORE.target}/bin")
         with tempfile.TemporaryDirectory() as folder:
             # No variable or file of the caller may add a login.
             variables = {"PATH": f"{programs}:{os.environ['PATH']}:/usr/sbin", "HOME": folder,

@@ -8,7 +8,6 @@
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/run/record/s3_run.h"
 #include "targets/common/audit/audit_file.h"
 #include "targets/common/user/actions/described_actions.h"
 #include "targets/common/user/chosen_keys.h"
@@ -20,6 +19,7 @@
 #include "targets/common/user/private_fields.h"
 #include "targets/common/user/running.h"
 #include "targets/common/user/start_fields.h"
+#include "targets/s3/s3_run.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {

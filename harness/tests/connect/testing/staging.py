@@ -57,6 +57,8 @@ def client_tls():
 class Staging:
     """The account "me" may use only the place "scratch". The neighbour's data has the number 77."""
     secret, release = PASSWORD, ()
+    server = ""  # the target that installs it, if that is another one
+    one_run = ()  # the options without which `cleave test` makes several
     workloads = ["register", "set"]
     bad_certificate = "(?i)certificat|SSL"
 
