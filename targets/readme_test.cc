@@ -18,6 +18,7 @@ TEST(TargetsReadme, ShowsTheExampleAsItIs) {
 /// The reference of stores, and the pages of the targets' folders.
 std::string AllPages() {
   std::string text = TextBeside(__FILE__, "../docs/reference/stores.md") +
+                     TextBeside(__FILE__, "../docs/reference/s3.md") +
                      TextBeside(__FILE__, "../docs/reference/migration-files.md");
   const auto folder = std::filesystem::path(__FILE__).parent_path();
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {

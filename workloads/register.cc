@@ -18,7 +18,7 @@
 // key, which race, and those that follow a delete.
 //
 // `register-create` has short rounds instead: three creates race, reads and a late create follow,
-// and a delete makes room for the next round. `register-cas` has no creates, and deletes in all keys.
+// and a delete makes room for the next round. `register-cas` deletes in all keys, with no creates.
 //
 // If a write cannot replace a key, it is the key's first operation, and keys retire much sooner.
 #include <algorithm>

@@ -53,11 +53,12 @@ INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                          ::testing::Values("register", "set", "append", "wr", "bank", "long-fork",
                                            "g2", "read-only-anomaly", "counter", "queue", "lock",
                                            "lock-fenced", "rows", "rows-ddl", "log", "sql",
-                                           "log-txn", "log-group"),
+                                           "log-txn", "log-group", "folder", "register-create",
+                                           "register-cas"),
                          TestName);
 
 // Those of order.cc run whole in harness/tests/described. Those of mvcc.cc have mvcc_test.cc.
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 26u); }
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 29u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),

@@ -1,5 +1,5 @@
 // See after_write.h. Of the writes that returned before a read, the one that was called last has
-// replaced most. So a value is recent exactly if one of its writes has not returned before that call.
+// replaced most. So a value is recent exactly if a write of it has not returned before that call.
 #include "checkers/register/after_write.h"
 
 #include <algorithm>

@@ -95,7 +95,7 @@ TEST(Listing, ShowsEachEarlierChangeButNeedBeNoSnapshot) {
   // The first page came before both adds, and the second one after them.
   const char* const paged = "p1: r | p0: a1 ok | p0: a2 ok | p1: =[2]";
   EXPECT_EQ(outcome(paged), "valid");
-  EXPECT_EQ(OutcomeOfObjects("linearizable-set", paged), "non-linearizable");
+  EXPECT_EQ(OutcomeOfObjects("linearizable-set", paged), "reordered");
 }
 
 /// The same steps as the history of a folder, and as that of a register for each object.
@@ -168,7 +168,7 @@ TEST(Conditions, OnlyAWrongCasOrAnImpossibleReadBreaksThem) {
   EXPECT_EQ(outcome("p0: cnil>1 ok | p1: cnil>2 ok"), "double-cas");
   EXPECT_EQ(outcome("p0: cnil>1 ok | p1: r=nil | p1: cnil>2 mismatch"), "valid");
   EXPECT_EQ(outcome("p0: cnil>1 ok | p1: cnil>2 mismatch | p1: r=2"), "read-of-failed-write");
-  EXPECT_EQ(outcome("p0: w1 ok | p0: delete() ok | p1: c1>2 ok"), "lost-update");
+  EXPECT_EQ(outcome("p0: w1 ok | p0: delete() ok | p1: c1>2 ok"), "non-linearizable");
   EXPECT_EQ(outcome("p0: w1 ok | p1: c1>2 mismatch"), "non-linearizable");
   EXPECT_EQ(outcome("p0: w1 ok | p1: r=1"), "unknown");
 }

@@ -106,7 +106,8 @@ std::string AlienValue(TestRandom* random, int depth = 0) {
   const auto part = [&] { return AlienValue(random, depth + 1); };
   switch (random->Below(depth < 2 ? 5 : 1)) {
     case 1: return "[[" + part() + "]]";
-    case 2: return "[[\"store\"," + part() + "," + part() + "]]";
+    // Three plain values would be the name of a log.
+    case 2: return "[[\"store\"," + part() + ",[" + part() + "]]]";
     case 3: return "{\"other\":" + part() + "}";
     default: return plain[random->Below(std::size(plain))];
   }

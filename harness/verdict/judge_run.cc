@@ -74,7 +74,8 @@ std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
   if (WorstOf(facts.earlier.results) != Verdict::kInvalid)
     return FindLostLastWrites(facts.run.history, replicas);
   // A folder may lack an object because it was removed.
-  if (!PromisesFreshReads(facts.judges) || facts.judges.checkers.front() == "listing") return {};
+  if (!PromisesFreshReads(facts.judges) || std::ranges::count(facts.judges.checkers, "listing") > 0)
+    return {};
   return FindLackingReplicas(facts.run.history, replicas);
 }
 

@@ -10,7 +10,6 @@
 #include "checkers/run/creates.h"
 #include "checkers/shapes/forms.h"
 #include "harness/base/words.h"
-#include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/refused_requests.h"
 #include "targets/s3/s3_run.h"
@@ -125,11 +124,13 @@ std::string RefusedKindOfRequest(const History& history, const S3Requests& reque
 }  // namespace
 
 void TellInS3Requests(const History& history, const TestOptions& options, CheckResult* result) {
+  // Other checkers judge workloads whose operation is several requests, or the end of a run.
+  if (!std::set<std::string>{"linearizable", "read-after-write", "conditions", "listing"}.contains(
+          result->checker))
+    return;
   const S3Requests requests(history, options, result->checker == "listing");
   if (const std::string refused = RefusedKindOfRequest(history, requests); !refused.empty())
     result->data[kRefusedRequests] = refused;
-  // Such an anomaly is about the end of the run, which its own words say better.
-  if (OnlyConverges(options.consistency)) return;
   const auto is_of_one_key = [&](uint32_t i) { return history.operations()[i].key != kNoKey; };
   for (Anomaly& anomaly : result->anomalies) {
     if (anomaly.operations.empty() || !std::ranges::all_of(anomaly.operations, is_of_one_key))

@@ -1,4 +1,4 @@
-// What the plan, the judge and a suite must know of a run whose client is targets/clients/cleave_s3.
+// What the plan, the judge and a suite must know of a run with the client cleave_s3.
 #pragma once
 
 #include "harness/base/json_at.h"

@@ -1,6 +1,7 @@
 // See s3_rows.h.
 #include "harness/cli/suites/s3_rows.h"
 
+#include "harness/base/piped.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/suites/suite_run.h"
 #include "harness/cli/test_arguments.h"
@@ -73,8 +74,12 @@ void AddS3Promises(Suite* suite) {
 }
 
 int TestS3Promises(const TestRequest& request) {
-  // A refused login or bucket ends the command, and not each of its runs.
   const Plan plan = MakePlan(ToTestOptions(request));
+  if (IsPiped(plan.options.target) || IsPiped(plan.options.schedule) ||
+      IsPiped(plan.options.cluster)) {
+    throw UsageError("each promise has its own run, and a pipe can be read only once: name a file");
+  }
+  // A refused login or bucket ends the command, and not each of its runs.
   LookAtStore(plan);
   SuiteArguments arguments;
   arguments.store = plan.options.store;

@@ -1,4 +1,4 @@
-"""s3_test.py CLEAVE PART: the target s3, on a bucket in memory whose switches break its promises."""
+"""s3_test.py CLEAVE PART: the target s3, on a bucket in memory whose switches break promises."""
 import json
 import os
 import re
@@ -7,8 +7,8 @@ import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-from bucket import Bucket
 from scripted_test import main, run
+from testing.bucket import Bucket
 
 CLEAVE = os.path.abspath(sys.argv.pop(1))
 KEYS = {"AWS_ACCESS_KEY_ID": "AKID", "AWS_SECRET_ACCESS_KEY": "s3cr3t-of-variable"}
@@ -69,7 +69,8 @@ class Table(Case):
         for name, row in self.rows.items():
             self.assertIn(f"{name}: {row['state']} {row['words']}", self.said)
             self.assertTrue(cases[name].findtext("system-out").startswith(row["state"]))
-            self.assertIn(f"{row['state']}</span> <b>{name}</b>", (night / "index.html").read_text())
+            self.assertIn(f"{row['state']}</span> <b>{name}</b>",
+                          (night / "index.html").read_text())
             self.assertRegex((night / "summary.md").read_text(), f"{name} .* {row['state']} ")
 
 
@@ -98,7 +99,8 @@ class Breaches(Case):
         words = [*ALONE, "--schedule", "delay.json", "--recovery-time"]
         self.assertEqual(self.table(0, words=[*words, "60s"]), {})
         self.assertIn("under request-delayed", self.rows["durability"]["evidence"])
-        self.assertEqual(self.table(1, "loses-k0", words=[*words, "60s", "--ops-per-key", 5])["durability"], "broken")
+        states = self.table(1, "loses-k0", words=[*words, "60s", "--ops-per-key", 5])
+        self.assertEqual(states["durability"], "broken")
 
     def test_a_row_of_a_suite_has_the_same_table(self):
         with Bucket("ignores-if-match") as bucket:

@@ -139,9 +139,9 @@ std::vector<std::string> ShippedStores() {
   }
   // Its registers diverge without any fault.
   std::ranges::replace(tests, std::string("openldap"), std::string("openldap --workload set"));
-  // These releases ignore some conditions of S3.
+  // These releases ignore some conditions of S3, which their promise leaves out.
   for (const std::string store : {"minio", "garage"})
-    std::ranges::replace(tests, store, store + " --workload folder");
+    std::ranges::replace(tests, store, store + " --workload register");
   return tests;
 }
 

@@ -107,7 +107,8 @@ class Objects:
             for number, start in enumerate(range(0, len(body), PART), 1):
                 etag = self.bucket.ask("PUT", name, {**upload, "partNumber": number},
                                        body[start:start + PART]).etag
-                parts += f"<Part><PartNumber>{number}</PartNumber><ETag>{escape(etag)}</ETag></Part>"
+                parts += (f"<Part><PartNumber>{number}</PartNumber>"
+                          f"<ETag>{escape(etag)}</ETag></Part>")
         whole = f"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>".encode()
         ended = self.bucket.ask("POST", name, upload, whole, condition)
         return text_at(ended.xml("CompleteMultipartUploadResult"), "ETag")

@@ -36,7 +36,7 @@ Json ReadDescriptionFile(const std::filesystem::path& file) {
   Json json;
   try {
     json = known.contains(file) ? known.at(file) : ReadUserJson(file == "-" ? "/dev/stdin" : file);
-    if (IsPiped(file)) known.emplace(file, json);
+    if (IsPiped(file)) known.insert({{file, json}, {DescriptionPath(file), json}});
   } catch (const std::runtime_error& error) {
     throw DescriptionError(error.what());
   }
