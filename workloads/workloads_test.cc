@@ -28,7 +28,7 @@ std::map<std::string, std::vector<int64_t>> Written(const std::vector<SimulatedE
     const std::string key = DumpJson(e.op.key);
     if (e.op.f == "write" && !e.op.value.is_null()) written[key].push_back(e.op.value);
     if (e.op.f == "cas") written[key].push_back(e.op.value[1].get<int64_t>());
-    if (e.op.f == "add" || e.op.f == "enqueue") written[""].push_back(e.op.value.get<int64_t>());
+    if (e.op.f == "add" || e.op.f == "enqueue") written[key].push_back(e.op.value.get<int64_t>());
     if (e.op.f == "insert") {
       for (const Json& id : e.op.value) {
         if (!id.is_null()) written[""].push_back(id.get<int64_t>());
@@ -63,7 +63,9 @@ TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 29u); }
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),
             Text(Invocations(Make(GetParam(), 5), 2000)));
-  if (std::string(GetParam()).starts_with("rows")) return;  // they depend only on their numbers
+  const std::string name = GetParam();
+  // Their operations depend only on their numbers.
+  if (name.starts_with("rows") || name == "register-create") return;
   EXPECT_NE(Text(Invocations(Make(GetParam(), 5), 2000)),
             Text(Invocations(Make(GetParam(), 6), 2000)));
 }
@@ -79,7 +81,8 @@ TEST_P(EveryWorkload, AsksOnlyForTheFunctionsItNames) {
   const Workload workload = Make(GetParam());
   std::set<std::string> asked;
   for (const SimulatedEvent& e : Invocations(workload, 2000)) {
-    asked.insert(e.op.f == "cas" && e.op.value[0].is_null() ? "create" : e.op.f);
+    asked.insert(e.op.f);
+    if (e.op.f == "cas" && e.op.value[0].is_null()) asked.insert("create");
   }
   for (const SimulatedEvent& e : FinalInvocations(workload, Perfect())) asked.insert(e.op.f);
   EXPECT_EQ(asked, std::set<std::string>(workload.functions.begin(), workload.functions.end()));
