@@ -2,6 +2,7 @@
 #include "nemesis/disk/snapshot_signs.h"
 
 #include <re2/re2.h>
+#include <sys/stat.h>
 
 namespace cleave {
 
@@ -12,6 +13,7 @@ bool CompactionWatch::Look(const std::filesystem::path& folder) {
   constexpr std::chrono::milliseconds kLifeOfDraft(100);
   std::map<fs::path, uintmax_t> sizes;
   std::error_code error, gone;
+  bool replaced = false;
   for (fs::recursive_directory_iterator
            at(folder, fs::directory_options::skip_permission_denied, error),
        end;
@@ -19,17 +21,20 @@ bool CompactionWatch::Look(const std::filesystem::path& folder) {
     const uintmax_t size = at->file_size(gone);
     if (gone || size < kSmallestLog) continue;
     const auto written = at->last_write_time(gone);
-    if (gone) continue;
+    struct stat status = {};
+    if (gone || stat(at->path().c_str(), &status) != 0) continue;
     sizes[*at] = size;
     File& file = files_[*at];
+    replaced = replaced || (file.inode != 0 && file.inode != status.st_ino);
+    file.inode = status.st_ino;
     file.largest = std::max(file.largest, size);
     file.lasted = file.lasted || fs::file_time_type::clock::now() - written > kLifeOfDraft;
   }
-  if (error) return false;  // The files that it has not reached would seem to be gone.
+  if (error) return replaced;  // The files that it has not reached would seem to be gone.
   std::erase_if(files_, [&gone](const auto& file) {
     return !file.second.lasted && !exists(file.first, gone);
   });
-  bool compacted = false;
+  bool compacted = replaced;
   for (auto& [path, file] : files_) {
     file.smaller = 3 * sizes[path] < 2 * file.largest ? file.smaller + 1 : 0;
     compacted = compacted || file.smaller > 1;

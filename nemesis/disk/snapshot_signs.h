@@ -20,7 +20,8 @@ struct SnapshotSources {
   std::function<std::filesystem::path(const Node&)> data = nullptr;
 };
 
-/// A compaction shrinks a log, or removes one of its segments or an older snapshot.
+/// A compaction shrinks a log, removes one of its segments or an older snapshot, or renames a new
+/// file over an old one.
 class CompactionWatch {
  public:
   /// Whether the folder shows one since the earlier looks.
@@ -29,6 +30,7 @@ class CompactionWatch {
  private:
   struct File {
     uintmax_t largest = 0;
+    uint64_t inode = 0;
     bool lasted = false;  // unlike a draft that is about to be renamed
     int smaller = 0;      // looks in a row; one may fall into the rewriting of the file
   };

@@ -27,6 +27,17 @@ TEST_F(Compaction, ALogMustStaySmallerAndNotJustBeRewritten) {
   EXPECT_TRUE(After("log", 900));
 }
 
+TEST_F(Compaction, AFileThatARenameReplacesCountsUnlessItIsSmall) {
+  const auto replace = [this](const std::string& name, size_t bytes) {
+    std::filesystem::rename(data_.Write("draft", std::string(bytes, 'x')), data_.path() / name);
+    return watch_.Look(data_.path());
+  };
+  EXPECT_FALSE(After("vote", 20));
+  EXPECT_FALSE(replace("vote", 20));
+  EXPECT_FALSE(After("journal", 5000));
+  EXPECT_TRUE(replace("journal", 4900));
+}
+
 TEST_F(Compaction, AnOldSegmentThatGoesCountsButNoDraftOrSmallFile) {
   for (const size_t bytes : {5000, 0, 0}) EXPECT_FALSE(After("state.tmp", bytes, -1));
   for (const size_t bytes : {20, 0, 0}) EXPECT_FALSE(After("pid", bytes));
