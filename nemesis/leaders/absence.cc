@@ -1,6 +1,5 @@
-// Makes the absent nodes of a storm need a snapshot. Stores take snapshots after a number of
-// entries, so an absence lasts for a number of writes. A storm of snapshots doubles that number
-// until the store shows one, and then aims its blows at the system calls.
+// Makes the absent nodes of a storm need a snapshot. Once the store has shown one, a storm of
+// snapshots aims its blows at the system calls.
 #include "harness/history/verdict_words.h"
 #include "nemesis/leaders/script.h"
 
@@ -9,45 +8,63 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The last doubling passes the usual thresholds of 8,192 and 10,000 entries.
-constexpr int kShortestAbsence = 300, kMostDoublings = 6, kWritesAtOnce = 30;
+constexpr int kWritesAtOnce = 30;
 constexpr StormTime kMostTimeOfAbsence = 20s;
+/// Each blow takes a new point, so after so many misses none is left.
+constexpr int kMostAbsencesWithoutCrash = 3;
 
 }  // namespace
 
 asio::awaitable<void> LeaderScript::LetAbsentFallBehind() {
   CountSnapshot();
-  // A marker comes only after the return, so it has judged the absence before this one.
-  const bool marked = !stage_.snapshots.marker.empty();
-  if (signs_ && marked) LengthenAbsence();
+  if (last_absence_ > 0) absence_.Learn(last_absence_, snapshots_ > 0, absence_timed_out_);
+  last_absence_ = 0;
+  const bool cuts = round_.CutsAtCrash();
+  if (cuts && (snapshots_ == 0 || absences_without_crash_ == kMostAbsencesWithoutCrash)) {
+    round_.aimed.clear();
+    co_return;
+  }
   std::vector<Node*> nodes;
   for (const int node : members()) nodes.push_back(&NodeAt(node));
   signs_.emplace(nodes, stage_.snapshots);
   const int64_t hits = blows_.hits();
+  cuts_at_crash_ = cuts;
   if (snapshots_ > 0) AimAt(connected_);
 
-  std::vector<Op> ops = load_.DeletesOfOldKeys(random_);
-  const std::string deletes = ops.empty() ? "" : " and " + CountOf(ops.size(), "delete");
-  co_await load_.Ask(leader_, ops);
+  const std::string changes = co_await ChangeOldKeys();
   int written = 0;
   const auto end = StormClock::now() + (plan_.snapshots ? kMostTimeOfAbsence : 20 * timeout_);
-  while (written < kShortestAbsence << doublings_ && leader_ >= 0) {
-    if (work_.over() || stage_.winds_down) break;
-    if (StormClock::now() > end) {
-      if (plan_.snapshots && snapshots_ == 0) StopLengthening();
-      break;
-    }
-    ops = load_.Writes(kWritesAtOnce);
-    const int more = co_await load_.Ask(leader_, ops, StormLoad::Purpose::kBulk);
-    written += more;
-    if (more == 0) co_await AwaitLeader();
+  while (!absence_.Suffices(written, !signs_ || blows_.hits() > hits) && leader_ >= 0) {
+    absence_timed_out_ = StormClock::now() > end;
+    if (work_.over() || stage_.winds_down || crashed_ || absence_timed_out_) break;
+    const StormLoad::SharedBatch batch =
+        load_.Send(leader_, load_.Writes(kWritesAtOnce), StormLoad::Purpose::kBulk);
+    const std::function<bool()> done = [&] { return batch->open == 0 || crashed_.has_value(); };
+    co_await work_.Wait(10s, done);
+    written += batch->written;
+    if (batch->written == 0 && !crashed_) co_await AwaitLeader();
     CountSnapshot();
-    const bool in_vain = signs_ && !marked && blows_.hits() == hits;
-    if (in_vain && written >= kShortestAbsence << doublings_) LengthenAbsence();
   }
+  if (cuts) co_await blows_.Lift();
+  if (cuts) absences_without_crash_ = crashed_ ? 0 : absences_without_crash_ + 1;
+  cuts_at_crash_ = false;
+  last_absence_ = written;
   longest_absence_ = std::max(longest_absence_, written);
   for (const int node : absent_) led_in_[node] = -played_;  // It is the next to lead.
-  steps_.insert(steps_.begin(), Names(absent_) + " missed " + CountOf(written, "write") + deletes);
+  steps_.insert(steps_.begin(), Names(absent_) + " missed " + CountOf(written, "write") + changes);
+}
+
+/// A snapshot must replace and remove what the node has, and not only add to it. These requests
+/// come first, so that the snapshot includes them. Returns them in words.
+asio::awaitable<std::string> LeaderScript::ChangeOldKeys() {
+  std::vector<Op> ops = load_.DeletesOfOldKeys(random_);
+  std::string words = ops.empty() ? "" : " and " + CountOf(ops.size(), "delete");
+  co_await load_.Ask(leader_, ops);
+  if (!plan_.reorders) co_return words;
+  ops = load_.OverwritesOfOldKeys(random_);
+  const int written = co_await load_.Ask(leader_, ops);
+  if (written > 0) words += ", and new values of " + CountOf(written, "old key");
+  co_return words;
 }
 
 /// If the store takes a snapshot meanwhile, that snapshot ends within the old leader's tail.
@@ -67,7 +84,7 @@ asio::awaitable<void> LeaderScript::LetAbsentReturn() {
   Tell(Names(absent_) + " returned" + (round_.drops_at_return ? " without the held messages" : ""));
   co_await work_.Wait(timeout_ / 2);
   // A node that returns may depose the leader, and the usual rounds go on regardless.
-  if (!plan_.snapshots && round_.number > std::ssize(members())) co_return;
+  if (!plan_.snapshots && !round_.order && round_.number > std::ssize(members())) co_return;
   if (!round_.aimed.empty()) {
     // Once it serves in a bare majority, it has caught up.
     std::vector<int> order = Followers();
@@ -92,20 +109,6 @@ void LeaderScript::CountSnapshot() {
   if (!signs_ || !signs_->Seen()) return;
   ++snapshots_;
   signs_.reset();
-}
-
-void LeaderScript::LengthenAbsence() {
-  if (!lengthens_) return;
-  if (doublings_ < kMostDoublings) {
-    ++doublings_;
-  } else if (snapshots_ == 0) {
-    StopLengthening();
-  }
-}
-
-void LeaderScript::StopLengthening() {
-  lengthens_ = false;
-  doublings_ = 0;
 }
 
 }  // namespace cleave

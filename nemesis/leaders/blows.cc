@@ -53,22 +53,25 @@ asio::awaitable<StormBlows::Claim> StormBlows::ClaimServer(const Node& node) {
   co_return claim;
 }
 
-asio::awaitable<void> StormBlows::Restart(Node& node, StormBlow blow, uint64_t seed) {
+asio::awaitable<void> StormBlows::Restart(Node& node, StormBlow blow, uint64_t seed,
+                                          StormTime down) {
   if (blow == StormBlow::kNone && node.Running()) co_return;
   const Claim claim = co_await ClaimServer(node);
   if (!claim) co_return;
   if (blow != StormBlow::kNone && node.Running()) co_await Crash(node, blow, seed, std::string());
+  if (down > 0s) co_await Sleep(down);
   if (!node.Running()) co_await context_.target.Start(node);
 }
 
-asio::awaitable<void> StormBlows::RestartBeside(Node& node, uint64_t seed) {
-  co_await Restart(node, StormBlow::kPowerLoss, seed);
+asio::awaitable<void> StormBlows::RestartBeside(Victim victim, StormBlow blow, uint64_t seed) {
+  co_await Restart(*victim.node, blow, seed, victim.down);
   --striking_;
 }
 
-asio::awaitable<void> StormBlows::Blackout(std::vector<Node*> nodes, uint64_t seed) {
-  striking_ += static_cast<int>(nodes.size());
-  for (Node* node : nodes) work_.Begin(RestartBeside(*node, seed));
+asio::awaitable<void> StormBlows::CrashAll(std::vector<Victim> victims, StormBlow blow,
+                                           uint64_t seed) {
+  striking_ += static_cast<int>(victims.size());
+  for (const Victim& victim : victims) work_.Begin(RestartBeside(victim, blow, seed));
   const std::function<bool()> done = [this] { return striking_ == 0; };
   co_await work_.Wait(1h, done);
 }
@@ -87,7 +90,8 @@ asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed)
   const std::vector<std::string> probed = context_.leader_storm->probed[node.name()].Given(points);
   Claim down;
   for (int blows = 0; blows < aim.times && !lifted_ && !work_.over(); ++blows) {
-    Ambush ambush(executor, std::vector<Node*>(1, &node), TrapOf(aim, struck_[aim.blow], probed));
+    const Json trap = TrapOf(aim, struck_[{aim.blow, aim.cuts}], probed);
+    Ambush ambush(executor, std::vector<Node*>(1, &node), trap);
     while (!ambush.Settled()) co_await Sleep(2ms);
     // The trap is set first, because the calls of a recovery are points too.
     if (down) co_await context_.target.Start(node);
@@ -98,7 +102,7 @@ asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed)
     const bool spared = ambush.node() == nullptr || context_.leader_storm->taken(node);
     if (!spared) down = co_await ClaimServer(node);
     striking_ += down != nullptr;
-    if (down) co_await Strike(node, ambush, aim.blow, seed + blows);
+    if (down) co_await Strike(node, ambush, aim, seed + blows);
     ambush.Lift();
     while (!ambush.Settled()) co_await Sleep(2ms);
   }
@@ -107,11 +111,11 @@ asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed)
   --lurking_;
 }
 
-asio::awaitable<void> StormBlows::Strike(Node& node, Ambush& ambush, StormBlow blow,
-                                         uint64_t seed) {
+asio::awaitable<void> StormBlows::Strike(Node& node, Ambush& ambush, AimedBlow aim, uint64_t seed) {
   // Meanwhile the server may act on an error that it has ignored.
   constexpr auto kTimeAfterError = 300ms;
-  struck_[blow].insert(TextAt(ambush.hit(), "point"));
+  const StormBlow blow = aim.blow;
+  struck_[{blow, aim.cuts}].insert(TextAt(ambush.hit(), "point"));
   auto effect = blow == StormBlow::kKill ? PointStrike::kKill : PointStrike::kPowerLoss;
   std::string error;
   if (blow == StormBlow::kDiskError) {

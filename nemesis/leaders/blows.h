@@ -17,9 +17,13 @@ class StormBlows {
       : context_(context), work_(work), tell_(std::move(tell)) {}
 
   /// Also starts a server that has ended by itself. Spares one that another fault has taken.
-  asio::awaitable<void> Restart(Node& node, StormBlow blow, uint64_t seed);
-  /// Takes the power from all these nodes at once, and starts them again.
-  asio::awaitable<void> Blackout(std::vector<Node*> nodes, uint64_t seed);
+  asio::awaitable<void> Restart(Node& node, StormBlow blow, uint64_t seed, StormTime down = {});
+  struct Victim {
+    Node* node = nullptr;
+    StormTime down = {};  // until it starts again
+  };
+  /// Crashes all these nodes at once, and returns when they have started again.
+  asio::awaitable<void> CrashAll(std::vector<Victim> victims, StormBlow blow, uint64_t seed);
   /// Strikes in the background, if the call comes before Lift.
   void Aim(Node& node, const AimedBlow& aim, uint64_t seed);
   /// Returns when all struck servers have been started again.
@@ -34,17 +38,17 @@ class StormBlows {
   using Claim = std::shared_ptr<ActionBoard::ServerClaim>;
   /// Null if the storm is over, or another fault has taken the node.
   asio::awaitable<Claim> ClaimServer(const Node& node);
-  asio::awaitable<void> RestartBeside(Node& node, uint64_t seed);
+  asio::awaitable<void> RestartBeside(Victim victim, StormBlow blow, uint64_t seed);
   /// `place` says at which call it strikes, and may be empty.
   asio::awaitable<void> Crash(Node& node, StormBlow blow, uint64_t seed, std::string place);
   asio::awaitable<void> Lurk(Node& node, AimedBlow aim, uint64_t seed);
-  asio::awaitable<void> Strike(Node& node, Ambush& ambush, StormBlow blow, uint64_t seed);
+  asio::awaitable<void> Strike(Node& node, Ambush& ambush, AimedBlow aim, uint64_t seed);
 
   FaultContext& context_;
   StormWork& work_;
   const std::function<void(const Node&, const std::string&)> tell_;
   int lurking_ = 0, striking_ = 0;
-  std::map<StormBlow, std::set<std::string>> struck_;  // points
+  std::map<std::pair<StormBlow, bool>, std::set<std::string>> struck_;  // points; see cuts
   std::weak_ptr<ActionBoard::ServerClaim> claim_;
   bool lifted_ = false;
   int64_t kills_ = 0, power_losses_ = 0, hits_ = 0;

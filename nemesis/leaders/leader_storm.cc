@@ -17,11 +17,12 @@ constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that ta
 class LeaderStorm : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    RequireMembers(parameters,
-                   {"shape", "seed", "timeout-ms", "rounds", "without", "wide", "blackouts"});
+    RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without", "wide",
+                                "blackouts", "reorders"});
     if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
     if (!parameters.contains("seed")) {
       parameters.emplace("wide", true);
+      parameters.emplace("reorders", parameters["wide"] == true);
       const LeaderStormStage* const stage = context.leader_storm;
       if (stage != nullptr && stage->slow_disks) parameters.emplace("blackouts", true);
     }
@@ -99,6 +100,8 @@ LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
   };
   plan.wide = flag("wide");
   plan.blackouts = flag("blackouts");
+  plan.reorders = flag("reorders");
+  if (plan.reorders && !plan.wide) throw FaultError(R"("reorders" needs "wide": true)");
   const Json& rounds = At(parameters, "rounds");
   for (const Json& number : rounds) {
     if (!rounds.is_array() || !number.is_number_integer() || number < 1) {

@@ -77,6 +77,36 @@ std::vector<Op> StormLoad::DeletesOfOldKeys(Random& random) const {
   return ops;
 }
 
+std::vector<Op> StormLoad::OverwritesOfOldKeys(Random& random) {
+  constexpr int kOverwrites = 6;
+  std::vector<Op> ops;
+  if (written_.empty() || !context_.target.Traits().writes_replace) return ops;
+  for (int i = 0; i < std::min(kOverwrites, stage_.width); ++i) {
+    // The absent node has an old key in its snapshot, and a recent one in its log.
+    const size_t among = i % 2 == 0 ? written_.size() : kRecentKeysOfStorm;
+    Op write = stage_.workload.write_once();
+    write.key = ReadOfOneOfLast(among, written_, random).key;
+    const std::string key = write.key;
+    Json& first = first_values_.at(key);
+    if (first.is_null() || first == write.value) continue;
+    first = nullptr;
+    changes_.push_back(key);
+    ops.push_back(std::move(write));
+  }
+  return ops;
+}
+
+std::vector<Op> StormLoad::ReadsOfChanges(int node) {
+  constexpr int kMostReads = 16;
+  const size_t unread = changes_.size() - std::exchange(changes_read_[node], changes_.size());
+  const size_t count = std::min<size_t>(unread, std::min(kMostReads, stage_.width));
+  std::vector<Op> ops;
+  for (size_t age = 1; age <= count; ++age) {
+    ops.push_back(MakeOp("read", nullptr, changes_[changes_.size() - age]));
+  }
+  return ops;
+}
+
 Node& StormLoad::EntryFor(int node) const {
   Node* const own = context_.cluster.nodes()[node].get();
   const std::vector<Node*>& entries = context_.node_clients->nodes();
@@ -95,6 +125,7 @@ asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose)
   const bool reads = op.f == "read";
   auto& keys = op.f == "delete" ? deleted_ : done.outcome == Outcome::kOk ? written_ : doubtful_;
   if (!reads) keys.push_back(key);
+  if (op.f == "write" && done.outcome == Outcome::kOk) first_values_.emplace(key, op.value);
   // Only the final reads tell whether a missing write was lost or late.
   const bool wanted =
       reads ? done.value.is_null() : purpose != Purpose::kBulk || ++bulk_ % kBulkPerFinalRead == 0;
@@ -105,6 +136,11 @@ asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose)
 asio::awaitable<void> StormLoad::Count(int node, Op op, Purpose purpose, SharedBatch batch) {
   const Completion done = co_await Request(node, op, purpose);
   --batch->open;
+  // A deposed leader may call a write refused that is in a log. A log keeps the first of a tail.
+  constexpr int kRefusalsRead = 2;
+  if (done.outcome == Outcome::kFail && op.f == "write" && ++batch->refused <= kRefusalsRead) {
+    changes_.push_back(op.key);
+  }
   batch->written += done.outcome == Outcome::kOk && op.f == "write";
   batch->read += done.outcome == Outcome::kOk && op.f == "read";
 }

@@ -1,5 +1,5 @@
-// The requests of a storm of leaders. Each key is written only once, so no write hides a loss. The
-// run's checkers judge the responses.
+// The requests of a storm of leaders. Nearly every key is written only once, so no write hides a
+// loss. The run's checkers judge the responses.
 #pragma once
 
 #include "harness/run/fault.h"
@@ -13,7 +13,7 @@ class StormLoad {
  public:
   /// Counts the responses to some requests as they come.
   struct Batch {
-    int open = 0, written = 0, read = 0;
+    int open = 0, written = 0, read = 0, refused = 0;
   };
   using SharedBatch = std::shared_ptr<Batch>;
   /// The final reads cover only a sample of a flood or a tail, because each node must answer them.
@@ -29,6 +29,11 @@ class StormLoad {
   std::vector<Op> Reads(int count, Random& random) const;
   std::vector<Op> ReadOfNewest() const;
   std::vector<Op> DeletesOfOldKeys(Random& random) const;
+  /// No key gets a third value. Empty if the store refuses a second one.
+  std::vector<Op> OverwritesOfOldKeys(Random& random);
+  /// Reads the keys that were overwritten, or whose writes were refused, since the node last got
+  /// these reads. A random sample would miss them.
+  std::vector<Op> ReadsOfChanges(int node);
 
   /// Sends the requests at once.
   SharedBatch Send(int node, std::vector<Op> ops, Purpose purpose = Purpose::kCommit);
@@ -62,6 +67,9 @@ class StormLoad {
   StormWork& work_;
   const StormTime& election_;
   std::vector<std::string> written_, deleted_, doubtful_, lone_tails_;  // keys, the oldest first
+  std::map<std::string, Json> first_values_;  // by key; null once it is overwritten
+  std::vector<std::string> changes_;          // keys; see ReadsOfChanges
+  std::map<int, size_t> changes_read_;        // by node
   std::set<std::string> read_at_end_;
   int64_t bulk_ = 0;
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/random.h"
+#include "nemesis/leaders/fault_order.h"
 
 namespace cleave {
 namespace {
@@ -124,14 +125,45 @@ void WidenRound(RoundDice& dice, bool blackouts, DrawnTail tail, LeaderRound* ro
   round->blackout = !late && dice.Has(1, "kill") && dice.Has(1, "power-loss");
 }
 
+/// The steps that have a place in the usual order give way to the drawn one. The logs are equal, so
+/// that the first candidate wins, and a tail is always open.
+void ReorderRound(FaultOrder order, RoundDice& dice, DrawnTail tail, LeaderRound* round) {
+  if (!order.pauses && !order.struck.empty()) order.blow = dice.Crash(1, kOften);
+  order.pauses = order.pauses && dice.Allows("pause");
+  round->returns = true;
+  round->tail = dice.Allows("tail") ? tail.length : 0;
+  round->bare_majority = round->slow = round->false_start = round->pauses = false;
+  round->one_way = round->one_way && order.moment == FaultOrder::kAfterCut;
+  round->restarts.clear();
+  round->order = std::move(order);
+}
+
+/// In a cycle of a storm of snapshots, each node leads once.
+enum class SnapshotCycle : uint8_t { kAbsence, kTails, kCrashes };
+
+SnapshotCycle CycleOfRound(const LeaderStormPlan& plan, int nodes, int64_t number) {
+  using enum SnapshotCycle;
+  const int64_t cycle = (number - 1) / nodes;
+  if (cycle <= 2) return kAbsence;
+  if (!plan.reorders) return cycle % 2 == 1 ? kTails : kAbsence;
+  return std::array{kCrashes, kAbsence, kTails}[cycle % 3];
+}
+
 /// Once each node has led after an absence, some rounds go through the log in steps of one tail. So
-/// a snapshot ends within a tail that contradicts it.
-void WidenSnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
-  const auto steps = [nodes](int64_t number) {
-    const int64_t cycle = (number - 1) / nodes;
-    return cycle > 2 && cycle % 2 == 1;
+/// a snapshot ends within a tail that contradicts it. Others end with their first aimed crash.
+void WidenSnapshotRound(const LeaderStormPlan& plan, int nodes, RoundDice& dice,
+                        LeaderRound* round) {
+  const auto steps = [&](int64_t number) {
+    return CycleOfRound(plan, nodes, number) == SnapshotCycle::kTails;
   };
   if (steps(round->number + 1) && dice.Has(1, "tail")) round->tail = kLongestTail;
+  if (CycleOfRound(plan, nodes, round->number) == SnapshotCycle::kCrashes) {
+    AimedBlow aim = dice.Aim();
+    if (aim.blow == StormBlow::kNone || !dice.Allows("absence") || !dice.Allows("order")) return;
+    aim.times = 1;
+    aim.cuts = round->long_absence = true;
+    round->aimed.assign(nodes, aim);
+  }
   if (!steps(round->number)) return;
   round->outgrows_tail = dice.Has(1, "absence");
   round->drops_at_return = dice.Has(1, "reset");
@@ -154,8 +186,15 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   for (int node = 0; node < nodes; ++node) {
     round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
   }
-  if (plan.wide && !plan.snapshots) WidenRound(dice, plan.blackouts, tail, &round);
-  if (plan.wide && plan.snapshots) WidenSnapshotRound(nodes, dice, &round);
+  if (!plan.wide) return round;
+  const bool reorders = plan.reorders && dice.Allows("order");
+  if (plan.snapshots) {
+    WidenSnapshotRound(plan, nodes, dice, &round);
+  } else if (const auto order = DrawFaultOrder(plan.seed, round.number); order && reorders) {
+    ReorderRound(*order, dice, tail, &round);
+  } else {
+    WidenRound(dice, plan.blackouts, tail, &round);
+  }
   return round;
 }
 

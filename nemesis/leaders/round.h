@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -12,9 +13,9 @@ namespace cleave {
 
 /// What a storm can do without. The first seven are also faults, which a target may avoid.
 inline constexpr std::array kStormIngredients = {
-    "kill",        "power-loss", "pause",        "crash-point",    "error-point",
-    "reset",       "delay",      "absence",      "tail",           "one-way",
-    "false-start", "silence",    "late-answers", "follower-reads", "rivals"};
+    "kill",         "power-loss",     "pause",  "crash-point", "error-point", "reset",
+    "delay",        "absence",        "tail",   "one-way",     "false-start", "silence",
+    "late-answers", "follower-reads", "rivals", "order"};
 
 /// What happens to a server. It starts again at once.
 enum class StormBlow : uint8_t { kNone, kKill, kPowerLoss, kTornPowerLoss, kDiskError };
@@ -24,8 +25,28 @@ struct AimedBlow {
   StormBlow blow = StormBlow::kNone;
   std::vector<std::string> calls = {};
   int count = 1, times = 1;
+  /// The links close before the server starts again, so that no other node can repair it. It then
+  /// forms the next majority with the absent nodes.
+  bool cuts = false;
 
   bool operator==(const AimedBlow&) const = default;
+};
+
+/// When a round's pause or crash comes, whom it strikes, and who forms the next majority.
+struct FaultOrder {
+  enum Moment : uint8_t { kBeforeCut, kAfterCut, kInElection };
+  /// The candidate is the follower that speaks first in the election, or else any follower. The
+  /// voters complete its majority.
+  enum Party : uint8_t { kLeader, kCandidate, kVoters };
+
+  Moment moment = kAfterCut;
+  int messages = 0;  // of the election that arrive, each in answer to the one before
+  std::set<Party> struck = {};
+  bool pauses = false;
+  StormBlow blow = StormBlow::kNone;
+  Party left_out = kLeader;  // of the next majority
+
+  bool operator==(const FaultOrder&) const = default;
 };
 
 /// The defaults make a plain change of leader.
@@ -57,6 +78,11 @@ struct LeaderRound {
   /// The leader is paused while answers to it are in flight. It gets them after the election.
   enum LateAnswers : uint8_t { kNever, kBeforeWaking, kAfterWaking } late_answers = kNever;
 
+  /// Without it, the links close, nodes restart, and the followers elect a leader, in this order.
+  std::optional<FaultOrder> order = std::nullopt;
+
+  bool CutsAtCrash() const { return !aimed.empty() && aimed[0].cuts; }
+
   bool operator==(const LeaderRound&) const = default;
 };
 
@@ -65,9 +91,10 @@ struct LeaderStormPlan {
   bool snapshots = false;
   std::set<std::string> without = {};  // of kStormIngredients
   std::vector<int64_t> rounds = {};    // only these numbers, again and again; empty: all
-  /// A stored schedule that lacks this must go on playing the rounds that it was shrunk to.
+  /// A stored schedule that lacks a flag must go on playing the rounds that it was shrunk to.
   bool wide = false;
   bool blackouts = false;  // more of them, because the run has slow disks
+  bool reorders = false;   // Some rounds draw their order, and absences overwrite old keys.
 };
 
 /// The round at this place, from 0 on. The first `nodes` rounds are plain. They show which

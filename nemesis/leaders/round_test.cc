@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "nemesis/choice.h"
+#include "nemesis/leaders/absence_length.h"
 #include "nemesis/leaders/leader_storm.h"
 #include "nemesis/leaders/switched_links.h"
 
@@ -99,10 +100,117 @@ TEST(LeaderRounds, RivalsMeetOnlyEqualLogs) {
   EXPECT_GT(rounds, 5);
 }
 
+TEST(LeaderRounds, DrawnOrdersChangeNoOtherRoundAndNoStoredSchedule) {
+  for (uint64_t seed = 0; seed < 20; ++seed) {
+    LeaderStormPlan stored = ReadLeaderStorm({{"seed", seed}, {"wide", true}}), fresh = stored;
+    fresh.reorders = true;
+    LeaderStormPlan without = fresh;
+    without.without = {"order"};
+    for (int place = 0; place < 60; ++place) {
+      const LeaderRound old = DrawLeaderRound(stored, 3, place);
+      const LeaderRound round = DrawLeaderRound(fresh, 3, place);
+      EXPECT_FALSE(old.order);
+      EXPECT_EQ(round.order.has_value(), place % 10 >= 6);
+      EXPECT_TRUE(round.order || round == old);
+      EXPECT_EQ(DrawLeaderRound(without, 3, place), old);
+    }
+  }
+}
+
+std::vector<FaultOrder> OrdersOfStorm(LeaderStormPlan plan, int rounds) {
+  plan.wide = plan.reorders = true;
+  std::vector<FaultOrder> orders;
+  for (int place = 0; place < rounds; ++place) {
+    if (const auto order = DrawLeaderRound(plan, 3, place).order) orders.push_back(*order);
+  }
+  return orders;
+}
+
+TEST(LeaderRounds, FortyRoundsStrikeEachPartyInAnElectionAndPauseALeaderBeforeItsCut) {
+  using enum FaultOrder::Party;
+  for (uint64_t seed = 0; seed < 100; ++seed) {
+    std::set<FaultOrder::Party> in_election;
+    std::set<int> messages;
+    int early_pauses = 0;
+    for (const FaultOrder& order : OrdersOfStorm({.seed = seed}, 40)) {
+      early_pauses += order.moment == FaultOrder::kBeforeCut && order.pauses &&
+                      order.struck == std::set{kLeader} && order.left_out == kLeader;
+      if (order.moment != FaultOrder::kInElection) continue;
+      in_election.insert(order.struck.begin(), order.struck.end());
+      messages.insert(order.messages);
+    }
+    EXPECT_EQ(early_pauses, 2);
+    EXPECT_EQ(in_election, (std::set{kLeader, kCandidate, kVoters}));
+    EXPECT_EQ(messages, (std::set{1, 2, 3, 4}));
+  }
+}
+
+TEST(LeaderRounds, AnyMajorityMayFollowAnyMomentAndNoAvoidedFaultComes) {
+  std::set<std::pair<int, int>> seen;
+  for (const FaultOrder& order : OrdersOfStorm({.without = {"kill", "pause"}}, 2000)) {
+    seen.emplace(order.moment, order.left_out);
+    EXPECT_TRUE(!order.pauses && order.blow == StormBlow::kNone);
+  }
+  EXPECT_EQ(seen.size(), 9U);
+}
+
+TEST(LeaderRounds, SomeAbsencesEndWithTheirFirstCrashUnlessKillsAreAvoided) {
+  const auto course = [](std::set<std::string> without) {
+    const LeaderStormPlan plan = {
+        .snapshots = true, .without = std::move(without), .wide = true, .reorders = true};
+    std::string text;
+    for (int place = 0; place < 22; ++place) {
+      const LeaderRound round = DrawLeaderRound(plan, 3, place);
+      text += round.CutsAtCrash()   ? 'c'
+              : round.long_absence  ? 'A'
+              : round.outgrows_tail ? 't'
+                                    : '.';
+    }
+    return text;
+  };
+  EXPECT_EQ(course({}), "...A..A..cccA..tttcccA");
+  EXPECT_EQ(course({"kill"}), "...A..A..A..A..tttA..A");
+}
+
 TEST(LeaderRounds, WrongParametersAreRefused) {
-  for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})"}) {
+  for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})",
+                           R"({"reorders": true})", R"({"wide": true, "reorders": 1})"}) {
     EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;
   }
+}
+
+/// The writes of each absence, if the disks show a snapshot at every multiple of `threshold`.
+std::vector<int> AbsencesAtThreshold(int threshold, int count) {
+  AbsenceLength length(true, false);
+  std::vector<int> absences;
+  for (int log = 0; std::ssize(absences) < count; log += absences.back()) {
+    int written = 0;
+    const auto shown = [&] { return (log + written) / threshold > log / threshold; };
+    while (!length.Suffices(written, shown())) written += 10;
+    length.Learn(written, shown(), false);
+    absences.push_back(written);
+  }
+  return absences;
+}
+
+TEST(AbsenceLength, ItIsJustLongEnoughForASnapshot) {
+  for (int threshold = 50; threshold <= AbsenceLength::kLongest; threshold += 350) {
+    const int enough = std::max(threshold, AbsenceLength::kShortest);
+    EXPECT_EQ(AbsencesAtThreshold(threshold, 4), std::vector(4, enough));
+  }
+}
+
+TEST(AbsenceLength, AStoreWithoutSnapshotsCostsOneLongAbsence) {
+  EXPECT_EQ(AbsencesAtThreshold(1'000'000, 3), (std::vector{19'200, 300, 300}));
+}
+
+TEST(AbsenceLength, ItDoublesOnlyUntilTheMarkerHasShownOnce) {
+  AbsenceLength length(true, true);
+  length.Learn(300, false, false);
+  length.Learn(600, true, false);
+  length.Learn(600, false, false);
+  EXPECT_FALSE(length.Suffices(599, false));
+  EXPECT_TRUE(length.Suffices(600, false));
 }
 
 TEST(KnownMajorities, NoneMustServeUntilTheStoreHasDoneWithoutEachNode) {
@@ -157,6 +265,29 @@ TEST(SwitchedLinks, OtherGroupsStayConnectedUntilTheAbsentNodesAreCutOff) {
   EXPECT_FALSE(links.Admit({2, 3}, 10, 1, 1));
   EXPECT_TRUE(links.Admit({3, 4}, 10, 1, 1));
   EXPECT_TRUE(links.Admit({3, 0}, 10, 1, 1));
+}
+
+TEST(SwitchedLinks, TheAnswerToTheLastMessageClosesThemWhateverElseIsSent) {
+  constexpr int64_t kLater = INT64_MAX / 2;
+  for (int messages = 1; messages <= 4; ++messages) {
+    SwitchedLinks links;
+    links.Connect({0, 1, 2});
+    links.CloseAfter(messages);
+    const auto passes = [&](int number, int voter) {
+      return links.Admit(number % 2 == 1 ? Link(2, voter) : Link(voter, 2), 50, kLater, kLater);
+    };
+    EXPECT_TRUE(links.Admit({1, 2}, 50, 1, kLater));  // It was held before.
+    for (int number = 1; number <= messages; ++number) {
+      EXPECT_TRUE(links.Admit({0, 2}, 1, kLater, kLater));
+      for (const int voter : {0, 0, 1}) EXPECT_TRUE(passes(number, voter));
+    }
+    EXPECT_EQ(links.Interrupted(), std::nullopt);
+    EXPECT_FALSE(passes(messages + 1, 0));
+    EXPECT_FALSE(passes(messages, 1));
+    EXPECT_EQ(links.Interrupted(), 2);
+    links.Connect({0, 2});
+    EXPECT_TRUE(passes(messages + 1, 0));
+  }
 }
 
 TEST(SwitchedLinks, AReleaseDeliversOnlyTheOldMessagesOfOneLink) {

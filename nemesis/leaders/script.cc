@@ -1,5 +1,5 @@
 // The steps of a round. service.cc waits for a leader, and absence.cc makes snapshots happen.
-// stale_reads.cc has the steps that aim at reads.
+// stale_reads.cc has the steps that aim at reads, and reordered.cc those in a drawn order.
 #include "nemesis/leaders/script.h"
 
 #include "harness/base/words.h"
@@ -54,10 +54,7 @@ LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& e
       work_(executor, [this] { return ended_ || context_.actions->scene_held; }),
       load_(context, work_, timeout_),
       blows_(context, work_,
-             [this](const Node& node, const std::string& words) {
-               if (signs_) signs_->Restarts(node);
-               steps_.push_back(words);
-             }),
+             [this](const Node& node, const std::string& words) { NoteCrash(node, words); }),
       nodes_(NodesOfStorm(context)),
       file_(context.directory / kRoundsFile, std::ios::app) {
   PlayAmong(nodes_);
@@ -140,6 +137,7 @@ asio::awaitable<void> LeaderScript::Play() {
   random_ = Random(round_.seed);
   absent_ = Absent();
   steps_.clear();
+  crashed_.reset();
   stage_.in_first_rounds = played_ < std::ssize(members());
   Mark(StormStep::kRound);
   // A store that logs its reads would lengthen a tail of one entry.
@@ -148,16 +146,15 @@ asio::awaitable<void> LeaderScript::Play() {
   }
   if (round_.long_absence && !absent_.empty()) co_await LetAbsentFallBehind();
   if (round_.outgrows_tail && !round_.long_absence && !absent_.empty()) co_await OutgrowTail();
-  if (leader_ >= 0 && round_.returns && !absent_.empty()) co_await LetAbsentReturn();
+  if (leader_ >= 0 && round_.returns && !absent_.empty() && !crashed_) co_await LetAbsentReturn();
   co_await blows_.Lift();
-  if (leader_ >= 0) {
+  if (crashed_) {
+    co_await RelyOnCrashed(*crashed_);
+  } else if (leader_ >= 0) {
     co_await Commit();
     last_tail_ = round_.tail;
-    if (round_.late_answers != LeaderRound::kNever) co_await PauseAmidAnswers();
-    co_await CollectTail();
-    if (round_.blackout) co_await CutPower();
-    if (round_.rivals) co_await LetRivalsAskForVotes();
-    co_await Elect();
+    auto rest = round_.order ? PlayInDrawnOrder() : PlayInUsualOrder();
+    co_await std::move(rest);
   }
   if (steps_.empty() && leader_ >= 0) steps_.push_back(NodeAt(leader_).name() + " served");
   const std::string story = (group_.empty() ? "" : "in " + group_ + ", ") + Join(steps_, "; ");
@@ -171,6 +168,14 @@ asio::awaitable<void> LeaderScript::Play() {
   if (++stage_.rounds == stage_.most_rounds) stage_.winds_down = true;
 }
 
+asio::awaitable<void> LeaderScript::PlayInUsualOrder() {
+  if (round_.late_answers != LeaderRound::kNever) co_await PauseAmidAnswers();
+  co_await CollectTail();
+  if (round_.blackout) co_await CutPower();
+  if (round_.rivals) co_await LetRivalsAskForVotes();
+  co_await Elect();
+}
+
 asio::awaitable<void> LeaderScript::Commit() {
   // AwaitLeader has made the first write.
   std::vector<Op> ops = load_.Reads(round_.reads, random_);
@@ -179,6 +184,10 @@ asio::awaitable<void> LeaderScript::Commit() {
   written += co_await load_.Ask(leader_, ops);
   co_await FindLeaderBehindFollowers();
   led_in_[leader_] = played_ + 1;
+  if (plan_.reorders) {
+    ops = load_.ReadsOfChanges(leader_);
+    co_await load_.Ask(leader_, ops);
+  }
   AskFollowers();
 
   // A read may lengthen the leader's log, so the next leader gets its connections as a follower.
@@ -224,9 +233,9 @@ asio::awaitable<void> LeaderScript::CollectTail() {
 }
 
 asio::awaitable<void> LeaderScript::CutPower() {
-  std::vector<Node*> nodes;
-  for (const int node : has_last_write_) nodes.push_back(&NodeAt(node));
-  co_await blows_.Blackout(nodes, random_.Next());
+  std::vector<StormBlows::Victim> victims;
+  for (const int node : has_last_write_) victims.push_back({&NodeAt(node)});
+  co_await blows_.CrashAll(victims, StormBlow::kPowerLoss, random_.Next());
 }
 
 asio::awaitable<void> LeaderScript::Elect() {
@@ -294,6 +303,14 @@ void LeaderScript::Connect(const NodeGroup& group, const std::set<Link>& further
   }
   const std::string before = std::exchange(marked_links_, text);
   if (!before.empty() && before != text) Mark(StormStep::kLinks, absent, text);
+}
+
+void LeaderScript::NoteCrash(const Node& node, const std::string& words) {
+  if (signs_) signs_->Restarts(node);
+  steps_.push_back(words);
+  if (!std::exchange(cuts_at_crash_, false)) return;
+  crashed_ = NodeIndex(context_.cluster, node.name());
+  Connect({});
 }
 
 void LeaderScript::Pause(int node, const std::string& circumstance) {

@@ -8,6 +8,7 @@
 
 #include "harness/history/faults/storm_steps.h"
 #include "nemesis/disk/snapshot_signs.h"
+#include "nemesis/leaders/absence_length.h"
 #include "nemesis/leaders/blows.h"
 #include "nemesis/leaders/load.h"
 #include "nemesis/leaders/switched_links.h"
@@ -47,11 +48,28 @@ class LeaderScript {
   asio::awaitable<void> Reunite();
   asio::awaitable<void> Play();
   asio::awaitable<void> Commit();
+  asio::awaitable<void> PlayInUsualOrder();
   asio::awaitable<void> CollectTail();
   asio::awaitable<void> Elect();
   asio::awaitable<void> CutPower();
   asio::awaitable<void> LetRivalsAskForVotes();
 
+  asio::awaitable<void> PlayInDrawnOrder();
+  /// `followers` begins with the candidate, and goes on with its voters.
+  NodeGroup NodesOf(FaultOrder::Party party, const std::vector<int>& followers) const;
+  /// Moves the node that has spoken first to the front.
+  asio::awaitable<void> InterruptElection(std::vector<int>* followers);
+  asio::awaitable<void> Strike(FaultOrder order, std::vector<int> followers,
+                               std::string circumstance);
+  asio::awaitable<void> RelyOnCrashed(int crashed);
+  /// Connects a bare majority from the front of `preferred`, and waits for its leader.
+  asio::awaitable<void> LetMajorityServe(std::vector<int> preferred);
+
+  /// Long enough for a request or a message to arrive.
+  StormTime Moment() const {
+    return std::max<StormTime>(timeout_ / 10, std::chrono::milliseconds(10));
+  }
+  asio::awaitable<void> WakeWithRead(int node, std::string circumstance);
   asio::awaitable<void> PauseAmidAnswers();
   asio::awaitable<void> WakeWithLateAnswers(int old);
   void AskFollowers();
@@ -76,10 +94,10 @@ class LeaderScript {
   asio::awaitable<void> LetAbsentReturn();
   void AimAt(const NodeGroup& nodes);
   void CountSnapshot();
-  void LengthenAbsence();
-  void StopLengthening();
+  asio::awaitable<std::string> ChangeOldKeys();
 
   void Connect(const NodeGroup& group, const std::set<Link>& further = {});
+  void NoteCrash(const Node& node, const std::string& words);
   void Pause(int node, const std::string& circumstance = "");
   void ResumeAll(const std::string& circumstance = "");
   NodeGroup Absent() const;
@@ -128,9 +146,13 @@ class LeaderScript {
   StormClock::time_point answered_until_;  // Later messages to a paused leader may name a new one.
   std::vector<StormLoad::SharedBatch> asked_followers_;  // in the first rounds
 
-  bool lengthens_ = plan_.snapshots;
-  int doublings_ = 0;        // of the shortest absence
-  int longest_absence_ = 0;  // writes
+  bool cuts_at_crash_ = false;      // The next crash closes all links.
+  std::optional<int> crashed_;      // the node whose crash has done that in this round
+  int absences_without_crash_ = 0;  // in a row, of those that were to end with one
+
+  AbsenceLength absence_{plan_.snapshots, !stage_.snapshots.marker.empty()};
+  int last_absence_ = 0, longest_absence_ = 0;  // writes
+  bool absence_timed_out_ = false;              // the last one
   int64_t snapshots_ = 0;
   std::optional<SnapshotSigns> signs_;  // since the last long absence began, until they show one
   Json unavailable_;                    // the first majority that has failed

@@ -24,6 +24,8 @@ struct LeaderScript::Patience {
   }
   bool GivesUp() {
     constexpr int kSlowTimeouts = 12, kHalfCutTimeouts = 4, kUsualTimeouts = 4;
+    // The crash that ends an absence has closed all links.
+    if (script.connected_.empty()) return true;
     const auto now = StormClock::now();
     const auto after = [&](int timeouts) {
       return now - began > std::min(limit, timeouts * script.timeout_);
@@ -66,7 +68,7 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
   leader_ = co_await load_.AwaitService(connected_, gives_up);
   served_at_ = StormClock::now();
   std::optional<Served> served;
-  if (leader_ >= 0) {
+  if (leader_ >= 0 && !connected_.empty()) {
     if (OnlyLeaderServes()) MarkLeader(false);
     longest_wait_ = std::max(longest_wait_, patience.waited());
     served = co_await AwaitOtherKeys(&patience);
@@ -77,6 +79,7 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
   links_->EndDelay();
   links_->TakeLoudest();
 
+  if (connected_.empty()) co_return;
   if (leader_ < 0 && connected_ == members() && !must) co_return Tell("no node served");
   if (!served) {
     const StormTime waited = wait_was_hindered_ ? served_at_ - patience.began : patience.waited();

@@ -28,9 +28,17 @@ asio::awaitable<void> LeaderScript::PauseAmidAnswers() {
   answered_until_ = StormClock::now() + timeout_ / 2;
 }
 
+/// The node may handle the read before its timers.
+asio::awaitable<void> LeaderScript::WakeWithRead(int node, std::string circumstance) {
+  load_.Send(node, load_.ReadOfNewest());
+  co_await work_.Wait(Moment());
+  ResumeAll(circumstance);
+  Tell(NodeAt(node).name() + " woke up" + circumstance);
+}
+
 /// The links deliver in turn, so that one follower's answer can meet another's repeated request.
 asio::awaitable<void> LeaderScript::WakeWithLateAnswers(int old) {
-  const StormTime moment = std::max<StormTime>(timeout_ / 10, 10ms);
+  const StormTime moment = Moment();
   std::vector<int> others(members().begin(), members().end());
   std::erase(others, old);
   random_.Shuffle(others);
@@ -38,11 +46,7 @@ asio::awaitable<void> LeaderScript::WakeWithLateAnswers(int old) {
     for (const int node : others) links_->Release({node, old}, answered_until_);
     co_await work_.Wait(moment);
   }
-  load_.Send(old, load_.ReadOfNewest());
-  co_await work_.Wait(moment);
-  const std::string circumstance = " cut off, and got its followers' old answers";
-  ResumeAll(circumstance);
-  Tell(NodeAt(old).name() + " woke up" + circumstance);
+  co_await WakeWithRead(old, " cut off, and got its followers' old answers");
   for (const int node : others) {
     co_await work_.Wait(moment);
     if (work_.over()) co_return;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <mutex>
+#include <optional>
 
 #include "harness/run/cluster.h"
 #include "harness/run/faults/link_gate.h"
@@ -32,6 +33,18 @@ class SwitchedLinks : public LinkGate {
     absent_cut_off_ = false;
     released_until_.clear();
     held_.clear();
+    exchange_.reset();
+  }
+  /// Until the next Connect, so many messages pass of which each answers the one before. The answer
+  /// to the last one closes all links. Only the gate is quick enough for that.
+  void CloseAfter(int messages) {
+    const std::lock_guard lock(mutex_);
+    exchange_ = Exchange{messages, std::chrono::steady_clock::now().time_since_epoch().count()};
+  }
+  /// The node that has begun those messages, once the links have closed.
+  std::optional<int> Interrupted() {
+    const std::lock_guard lock(mutex_);
+    return exchange_ && group_.empty() ? exchange_->first : std::nullopt;
   }
   /// Until the next Connect, a closed link passes what has come before this time.
   void Release(Link link, std::chrono::steady_clock::time_point until) {
@@ -84,6 +97,10 @@ class SwitchedLinks : public LinkGate {
     const bool closed = !within && !further_.contains(link);
     if (closed) held_.insert(link);
     if (closed || now < came + delay_) return false;
+    if (exchange_ && !exchange_->Passes(link, bytes, came)) {
+      group_.clear();
+      return false;
+    }
     // What was held for long says only who has led before.
     if (now < came + delay_ + 5 * kPoll.count()) bytes_[link.first] += bytes;
     return true;
@@ -92,7 +109,26 @@ class SwitchedLinks : public LinkGate {
  private:
   static constexpr std::chrono::nanoseconds kPoll = std::chrono::milliseconds(3);
 
+  /// Counts messages as Lamport's clocks do, so further packets and further voters add nothing.
+  struct Exchange {
+    bool Passes(Link link, size_t bytes, int64_t came) {
+      constexpr size_t kSmallestMessage = 8;  // A shorter packet only keeps a connection alive.
+      if (bytes < kSmallestMessage || came < since) return true;
+      if (!first) first = link.first;
+      const int number = heard[link.first] + 1;
+      if (number > most) return false;
+      heard[link.second] = std::max(heard[link.second], number);
+      return true;
+    }
+
+    int most;
+    int64_t since;
+    std::optional<int> first = std::nullopt;
+    std::map<int, int> heard = {};  // the highest number that has reached each node
+  };
+
   std::mutex mutex_;
+  std::optional<Exchange> exchange_;
   NodeGroup group_, outsiders_;
   bool absent_cut_off_ = false;
   std::set<Link> further_, held_;
