@@ -10,6 +10,7 @@
 #include "harness/run/final/settling.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/record/run_effort.h"
+#include "harness/run/record/summary_record.h"
 #include "harness/run/sleep.h"
 
 namespace cleave {
@@ -21,17 +22,27 @@ using Handover = AuditPlan::Handover;
 constexpr int64_t kTimeToReadReplica = 10 * kSecond;
 constexpr int64_t kElectionsAwaited = 4;
 constexpr int64_t kShortestWaitForLeader = 4 * kSecond, kLongestWaitForLeader = 40 * kSecond;
-/// Chance decides each election if all nodes must be back before the leader shows.
+/// Chance decides each election if all nodes must be back before the leader shows. It also decides
+/// many if several groups elect at once.
 constexpr size_t kTurnsPerNode = 2, kTurnsPerNodeByChance = 4;
+
+std::string GroupsInWords(const std::vector<std::string>& groups) {
+  constexpr size_t kMostNamed = 3;
+  if (groups.size() <= kMostNamed) return JoinWithAnd(groups);
+  return groups.front() + " and " + CountOf(groups.size() - 1, "more group");
+}
 
 class TourOfLeaders {
  public:
-  /// `group` is the replica group of the nodes; "" if the store has none.
-  TourOfLeaders(const LeaderTour& tour, std::string group, std::vector<Node*> nodes)
-      : tour_(tour), group_(std::move(group)), nodes_(std::move(nodes)) {}
+  /// `groups` are the replica groups that have just these nodes; "" if the store has none.
+  TourOfLeaders(const LeaderTour& tour, const std::vector<std::string>& groups,
+                std::vector<Node*> nodes)
+      : tour_(tour), first_group_(groups.front()), nodes_(std::move(nodes)) {
+    for (const std::string& group : groups) visits_[group];
+  }
 
   asio::awaitable<bool> Applies() const {
-    if (!group_.empty() || followers_refuse_) co_return true;
+    if (grouped_ || followers_refuse_) co_return true;
     if (view_.HasLeader() || !CanHandOver()) co_return view_.HasLeader();
     // The faults may have hidden the leader for most of the run.
     const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
@@ -39,33 +50,26 @@ class TourOfLeaders {
   }
 
   asio::awaitable<void> VisitAll() {
-    if (!CanHandOver() && followers_refuse_) {
-      for (const Node* node : nodes_) {
-        if (AnswersThrough(node) > 0) answers_[node] = AnswersThrough(node);
-      }
-      why_not_ = "a follower answers no reads, and this run cannot make it lead";
-      co_return;
-    }
-    if (!CanHandOver()) {
-      const Node* const leader = group_.empty() ? view_.leader().node : LeaderOfGroup();
-      if (leader != nullptr) answers_[leader] = phase_.calls.reads().size();
-      Attribute(leader);
-      why_not_ = "a follower may pass its reads on, and this run cannot make it lead";
-      co_return;
-    }
+    if (!CanHandOver()) co_return NoteWhatWasRead();
     Attribute(nullptr);
-    Node* leader = co_await AwaitLeader();
-    const size_t turns = nodes_.size() * (by_guess_ ? kTurnsPerNodeByChance : kTurnsPerNode);
-    for (size_t turn = 0; leader != nullptr && turn < turns; ++turn) {
-      why_not_ = "several elections brought no lasting lead there";
-      if (!answers_.contains(leader)) co_await ReadOn(leader);
-      if (tour_.stop() || answers_.size() == nodes_.size()) co_return;
-      // If it has not been read, it has lost the lead by itself.
-      auto next = answers_.contains(leader) ? Replace(leader) : AwaitLeader();
-      leader = co_await std::move(next);
-      if (leader == nullptr) why_not_ = "no other node took the lead within " + Duration(patience_);
+    Leaders leaders = co_await AwaitLeaders();
+    GiveUpWithout(leaders, "a follower may pass its reads on, and no leader showed at the end");
+    const bool by_chance = by_guess_ || visits_.size() > 1;
+    const size_t turns = nodes_.size() * (by_chance ? kTurnsPerNodeByChance : kTurnsPerNode);
+    for (size_t turn = 0; !leaders.empty() && turn < turns; ++turn) {
+      for (Node* node : nodes_) {
+        if (CountLed(node, leaders, false) > 0 && !tour_.stop()) co_await ReadOn(node, leaders);
+      }
+      std::erase_if(leaders, [this](const auto& led) { return !IsOpen(visits_.at(led.first)); });
+      if (tour_.stop() || leaders.empty()) co_return;
+      Node* const old =
+          std::ranges::max(nodes_, {}, [&](Node* node) { return CountLed(node, leaders, true); });
+      // If no leader has been read, each has lost the lead by itself.
+      auto next = CountLed(old, leaders, true) > 0 ? Replace(old, leaders) : AwaitLeaders();
+      leaders = co_await std::move(next);
+      GiveUpWithout(leaders, "no other node took the lead within " + Duration(patience_));
     }
-    if (leader == nullptr && struck_) co_await FindHaltedNodes();
+    if (leaders.empty() && struck_) co_await FindHaltedNodes();
   }
 
   asio::awaitable<void> Heal() {
@@ -78,16 +82,24 @@ class TourOfLeaders {
     co_await AwaitService();
   }
 
+  /// Groups with the same outcome are named together.
   void Report(AuditRecord* record) const {
-    std::vector<std::string> read, unread;
+    using Names = std::vector<std::string>;
+    std::map<Names, Names> by_read;
+    std::map<std::pair<Names, std::string>, Names> by_unread;
     size_t fewest = SIZE_MAX;
-    for (const Node* node : nodes_) {
-      (answers_.contains(node) ? read : unread).push_back(node->name());
-      if (answers_.contains(node)) fewest = std::min(fewest, answers_.at(node));
+    for (const auto& [node, answers] : answers_) fewest = std::min(fewest, answers);
+    for (const auto& [group, visit] : visits_) {
+      Names read, unread;
+      for (const Node* node : nodes_) {
+        (visit.read.contains(node) ? read : unread).push_back(node->name());
+      }
+      if (read.size() > 1 && CanHandOver()) by_read[read].push_back(group);
+      if (!unread.empty()) by_unread[{unread, visit.why_not}].push_back(group);
     }
-    if (read.size() > 1 && CanHandOver()) {
-      record->Passed(Join(read) + " led " + (group_.empty() ? "" : group_ + " ") + "in turn" +
-                     (by_guess_ ? ", as their packets suggest" : "") +
+    for (const auto& [read, groups] : by_read) {
+      record->Passed(Join(read) + " led " + (grouped_ ? GroupsInWords(groups) + " " : "") +
+                     "in turn" + (by_guess_ ? ", as their packets suggest" : "") +
                      ", and each answered " + CountOf(fewest, "final read"));
     }
     if (!halted_.empty()) {
@@ -95,11 +107,50 @@ class TourOfLeaders {
                          "a majority serves only if it does not need that node, which may have "
                          "halted, or have no vote");
     }
-    const std::string of_group = group_.empty() ? "" : group_ + " on ";
-    if (!unread.empty()) record->NotOffered("the data of " + of_group + Join(unread), why_not_);
+    for (const auto& [unread, groups] : by_unread) {
+      const std::string of_groups = grouped_ ? GroupsInWords(groups) + " on " : "";
+      record->NotOffered("the data of " + of_groups + Join(unread.first), unread.second);
+    }
   }
 
  private:
+  using Leaders = std::map<std::string, Node*>;  // by group; it lacks those without one
+  /// The tour as one group has seen it.
+  struct Visit {
+    std::set<const Node*> read;  // while they led
+    std::string why_not = "several elections brought no lasting lead there";
+    bool given_up = false;
+  };
+
+  bool IsOpen(const Visit& visit) const {
+    return !visit.given_up && visit.read.size() < nodes_.size();
+  }
+  void GiveUpWithout(const Leaders& leaders, const std::string& why) {
+    for (auto& [group, visit] : visits_) {
+      if (IsOpen(visit) && !leaders.contains(group)) visit = {visit.read, why, true};
+    }
+  }
+  /// The groups that the node leads, and in which it has been read, or has not.
+  ptrdiff_t CountLed(const Node* node, const Leaders& leaders, bool read) const {
+    return std::ranges::count_if(leaders, [&](const auto& led) {
+      return led.second == node && visits_.at(led.first).read.contains(node) == read;
+    });
+  }
+
+  /// Without a handover, the final reads are all that the run has.
+  void NoteWhatWasRead() {
+    for (auto& [group, visit] : visits_) {
+      for (const Node* node : nodes_) {
+        const Node* const leader = grouped_ ? LeaderOfGroup(group) : view_.leader().node;
+        if (followers_refuse_ ? AnswersThrough(node) > 0 : node == leader) visit.read.insert(node);
+      }
+      visit.why_not =
+          followers_refuse_ ? "a follower answers no reads" : "a follower may pass its reads on";
+      visit.why_not += ", and this run cannot make it lead";
+    }
+    Attribute(view_.leader().node);
+  }
+
   /// Fewer than three nodes have no majority without their leader.
   bool CanHandOver() const { return tour_.how != Handover::kNone && nodes_.size() >= 3; }
   size_t AnswersThrough(const Node* node) const {
@@ -108,7 +159,7 @@ class TourOfLeaders {
   bool FollowersRefuse() const {
     const Target& target = tour_.setup.target;
     if (target.ClientsFollowLeader() || target.Traits().client_chooses_node) return false;
-    if (!group_.empty()) return false;  // A node may answer for another group.
+    if (grouped_) return false;  // A node may answer for another group.
     const auto answered = [this](const Node* node) { return AnswersThrough(node) > 0; };
     return view_.serving() == StoreView::Serving::kLeaderOnly ||
            std::ranges::count_if(nodes_, answered) == 1;
@@ -124,32 +175,45 @@ class TourOfLeaders {
   void Attribute(const Node* leader) const {
     if (followers_refuse_) return;
     // The leader of a group answers only for the keys of that group.
-    const bool known = leader != nullptr && group_.empty();
+    const bool known = leader != nullptr && !grouped_;
     tour_.setup.mark(kAnsweredByMark, {{"node", known ? Json(leader->name()) : Json()}});
   }
-  const ReplicaGroup* Group() const { return view_.groups().shape().Find(group_); }
-  Node* LeaderOfGroup() const {
-    const auto leader = std::ranges::find(nodes_, Group() ? Group()->leader : "", &Node::name);
+  const ReplicaGroup* Group(const std::string& name) const {
+    return view_.groups().shape().Find(name);
+  }
+  Node* LeaderOfGroup(const std::string& name) const {
+    const ReplicaGroup* const group = Group(name);
+    const auto leader = std::ranges::find(nodes_, group ? group->leader : "", &Node::name);
     return leader == nodes_.end() ? nullptr : *leader;
   }
-  asio::awaitable<Node*> AskForLeader() const {
-    if (group_.empty()) {
+  /// Of the open groups, and only nodes that are present.
+  asio::awaitable<Leaders> AskForLeaders() const {
+    Leaders leaders;
+    if (grouped_) {
+      co_await view_.groups().Ask();
+      for (const auto& [group, visit] : visits_) {
+        if (IsOpen(visit)) leaders[group] = LeaderOfGroup(group);
+      }
+    } else {
       const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
-      co_return leader.node;
+      leaders[""] = leader.node;
     }
-    co_await view_.groups().Ask();
-    co_return LeaderOfGroup();
+    const std::vector<Node*> present = Present();
+    std::erase_if(leaders,
+                  [&](const auto& led) { return !std::ranges::count(present, led.second); });
+    co_return leaders;
   }
   /// Whether each group keeps its majority if this node leaves too.
   bool MayLeave(const Node& node) const {
-    if (group_.empty()) return std::ssize(away_) < MinorityOf(static_cast<int>(nodes_.size()));
+    if (!grouped_) return std::ssize(away_) < MinorityOf(static_cast<int>(nodes_.size()));
     NodeSet away = {node.name()};
     for (const Node* other : away_) away.insert(other->name());
     return view_.groups().shape().LosesMajority(away) == nullptr;
   }
 
-  /// The node counts as read if it has led until all reads were answered, or their time was over.
-  asio::awaitable<void> ReadOn(Node* node) {
+  /// The node counts as read in each group that it has led until all reads were answered, or their
+  /// time was over.
+  asio::awaitable<void> ReadOn(Node* node, Leaders before) {
     const std::vector<Node*> one(1, node);
     const std::vector<Op> reads =
         followers_refuse_ ? phase_.calls.UnreadOn(*node) : phase_.calls.reads();
@@ -158,11 +222,14 @@ class TourOfLeaders {
         co_await phase_.clients.AskEach(one, reads, kTimeToReadReplica, Recorded::kYes);
     const bool whole = ok.size() == reads.size() || (!ok.empty() && phase_.runner.Now() >= end);
     co_await AwaitMissedWrites(phase_, Present());
-    const Node* leader = node;
-    if (!followers_refuse_) leader = co_await AwaitLeader();
-    Attribute(leader == node ? node : nullptr);
-    if (!whole || leader != node) co_return;
+    Leaders after = before;
+    if (!followers_refuse_) after = co_await AwaitLeaders();
+    std::erase_if(after,
+                  [&](const auto& led) { return led.second != node || before[led.first] != node; });
+    Attribute(after.empty() ? nullptr : node);
+    if (!whole || after.empty()) co_return;
     answers_[node] = followers_refuse_ ? AnswersThrough(node) : ok.size();
+    for (const auto& [group, leader] : after) visits_.at(group).read.insert(node);
   }
 
   /// Returns a node that is not away and answers a read; nullptr if none does in time.
@@ -187,31 +254,50 @@ class TourOfLeaders {
     co_return nullptr;
   }
 
-  asio::awaitable<Node*> AwaitLeader() {
+  /// Waits until each open group has a leader, and returns those that have one in time.
+  asio::awaitable<Leaders> AwaitLeaders() {
+    const auto open =
+        std::ranges::count_if(visits_, [this](const auto& visit) { return IsOpen(visit.second); });
+    Leaders leaders;
     for (const int64_t since = phase_.runner.Now(); Waits(since);) {
       Node* const serving = co_await AwaitService();
-      if (followers_refuse_ || serving == nullptr) co_return serving;
-      Node* const leader = co_await AskForLeader();
-      if (std::ranges::count(Present(), leader) > 0) co_return leader;
+      if (serving == nullptr) co_return Leaders();
+      if (followers_refuse_) {
+        leaders[""] = serving;
+        break;
+      }
+      leaders = co_await AskForLeaders();
+      if (std::ssize(leaders) == open) break;
       if (by_guess_ && !struck_) break;  // The view has waited, and no election is under way.
       co_await Sleep(50ms);
     }
-    co_return nullptr;
+    co_return leaders;
   }
 
-  /// Returns the next leader; nullptr if there is none in time.
-  asio::awaitable<Node*> Replace(Node* old) {
+  /// Returns the next leaders. `before` are the last ones.
+  asio::awaitable<Leaders> Replace(Node* old, Leaders before) {
     co_await TakeAway(old);
     if (serves_without_election_) co_await Sleep(std::chrono::nanoseconds(patience_));
-    auto wait = by_guess_ ? AwaitService() : AwaitLeader();
-    Node* const found = co_await std::move(wait);
-    if (followers_refuse_ || (found != nullptr && !by_guess_)) co_return found;
+    Leaders leaders;
+    bool served = false;
+    if (by_guess_) {
+      const Node* const serving = co_await AwaitService();
+      served = serving != nullptr;
+    } else {
+      leaders = co_await AwaitLeaders();
+      if (followers_refuse_ || leaders.size() == before.size()) co_return leaders;
+    }
     // Packets show a leader only among three nodes, and a probe may believe one that is cut off.
     while (!away_.empty()) co_await BringBack();
-    Node* const leader = co_await AwaitLeader();
-    if (leader != old) co_return leader;
-    if (found == nullptr || std::exchange(serves_without_election_, true)) co_return nullptr;
-    co_return old;
+    leaders = co_await AwaitLeaders();
+    const auto stays = [&](const auto& led) {
+      return led.second == old && before[led.first] == old;
+    };
+    const bool none_moved = std::ranges::count_if(leaders, stays) >= CountLed(old, before, true);
+    if (none_moved && (!served || std::exchange(serves_without_election_, true))) {
+      std::erase_if(leaders, stays);
+    }
+    co_return leaders;
   }
 
   /// No other node has taken the lead. That is by design if the store has a fixed primary. But a
@@ -223,8 +309,10 @@ class TourOfLeaders {
     while (!away_.empty()) co_await BringBack();
     const RecoveryPhase& with = phase_.recovery;
     co_await WaitUntilReady(with.cluster, with.target, patience_, with.give_up, true);
-    Node* const leader = co_await AwaitLeader();
-    if (leader == nullptr) co_return;
+    visits_.at(first_group_).given_up = false;  // Its leader is needed once more.
+    const Leaders leaders = co_await AwaitLeaders();
+    if (leaders.empty()) co_return;
+    Node* const leader = leaders.begin()->second;
     std::vector<Node*> followers = nodes_;
     std::erase(followers, leader);
     std::vector<Node*> suspects = followers;
@@ -286,26 +374,27 @@ class TourOfLeaders {
   }
 
   const LeaderTour& tour_;
-  const std::string group_;
+  const std::string first_group_;
+  const bool grouped_ = !first_group_.empty();
   const std::vector<Node*> nodes_;
   const LastPhase& phase_ = tour_.phase;
   StoreView& view_ = *tour_.setup.view;
   const int64_t patience_ = std::clamp(kElectionsAwaited * view_.election_time(),
                                        kShortestWaitForLeader, kLongestWaitForLeader);
   const bool followers_refuse_ = FollowersRefuse();
-  const bool by_guess_ =
-      group_.empty() ? !followers_refuse_ && view_.guesses() : Group() && Group()->guessed;
+  const bool by_guess_ = grouped_ ? Group(first_group_) && Group(first_group_)->guessed
+                                  : !followers_refuse_ && view_.guesses();
   Handover how_ = tour_.how;
   std::vector<std::string> halted_;
   std::deque<Node*> away_;                 // in the order in which they left
   std::map<const Node*, size_t> answers_;  // of the nodes that have been read
-  std::string why_not_ = "a follower may pass its reads on, and no leader showed at the end";
+  std::map<std::string, Visit> visits_;    // by group
   bool struck_ = false, serves_without_election_ = false;
 };
 
-asio::awaitable<void> VisitGroup(const LeaderTour& tour, std::string group,
-                                 std::vector<Node*> nodes, AuditRecord* record) {
-  TourOfLeaders leaders(tour, std::move(group), std::move(nodes));
+asio::awaitable<void> VisitGroups(const LeaderTour& tour, std::vector<std::string> groups,
+                                  std::vector<Node*> nodes, AuditRecord* record) {
+  TourOfLeaders leaders(tour, groups, std::move(nodes));
   const bool applies = co_await leaders.Applies();
   if (!applies) co_return;
   std::exception_ptr error;
@@ -325,15 +414,23 @@ asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* reco
   if (tour.phase.calls.reads().empty()) co_return;
   const StoreShape shape = tour.setup.view->groups().shape();
   if (!shape.grouped() && tour.phase.nodes.size() < 2) co_return;
-  if (!shape.grouped()) co_return co_await VisitGroup(tour, "", tour.phase.nodes, record);
+  const std::vector<std::string> no_group(1);
+  if (!shape.grouped()) co_return co_await VisitGroups(tour, no_group, tour.phase.nodes, record);
   if (tour.setup.target.Traits().leader.none) co_return;
+  // A guessed leader shows in another way.
+  std::map<std::pair<NodeSet, bool>, std::vector<std::string>> tours;
   for (const ReplicaGroup& group : shape.groups) {
+    tours[{group.members, group.guessed}].push_back(group.name);
+  }
+  for (const auto& [alike, groups] : tours) {
+    const NodeSet& names = alike.first;
     std::vector<Node*> members = tour.phase.nodes;
-    std::erase_if(members, [&](Node* node) { return !group.members.contains(node->name()); });
-    if (std::ssize(members) < group.size()) {
-      record->NotOffered("the replicas of " + group.name, "some of them take no requests");
+    std::erase_if(members, [&names](Node* node) { return !names.contains(node->name()); });
+    if (members.size() < names.size()) {
+      record->NotOffered("the replicas of " + GroupsInWords(groups),
+                         "some of them take no requests");
     } else if (members.size() > 1 && !tour.stop()) {
-      co_await VisitGroup(tour, group.name, members, record);
+      co_await VisitGroups(tour, groups, members, record);
     }
   }
 }

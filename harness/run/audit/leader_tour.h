@@ -1,6 +1,7 @@
 // Reads every replica of a store that has a leader and no dump. Its followers refuse reads, or may
 // pass them on. So the tour takes one leader after the other away, and repeats the final reads on
-// each new one. It visits one replica group after the other.
+// each new one. Replica groups with the same members share a tour, because a node that leaves
+// gives up the lead of them all.
 //
 // - It writes nothing, and strikes only nodes that it has read, because both may repair damage.
 // - If possible, a node returns only when the next one leaves. It has missed an election by then,
