@@ -83,9 +83,11 @@ class Explorer : public RunSearch {
     // Sequences wait for the store, and one that recovers slowly must not use up a short search.
     const double longest = std::max({120.0, 30 * memory_.failover, seconds_left / 6});
     const double limit = std::clamp(most, 1.0, longest);
+    // Even with one job, a short search has time for each storm and for the first sequences.
+    const double of_storm = std::max({50.0, 30 * memory_.failover, seconds_left / 4});
     Random random = Random::For(seed, "explore");
     for (int attempts = 1;; ++attempts) {
-      ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, limit, random);
+      ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, limit, random, of_storm);
       if (go_on_ && !space_.Fixed("keep-going")) trial.options.Set(&TestOptions::keep_going, true);
       SkipKnownRequests(random, &trial.options);
       ExploredRun run{trial.options.Words(), trial.chosen};

@@ -26,13 +26,14 @@ const SearchPreferences& PreferencesOfSearch() {
                 kLeadersKind,     kRandomKind,      kPointsKind,     kMixedStormKind,
                 kCalmKind,        kLeadersKind,     kRecoveryKind,   kLateRequestsKind,
                 kLastReplicaKind},
-      // Three take a second each, and show whether a store keeps its basic promises. Two reach code
-      // that short searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Four
-      // strike where no other replica repairs the damage. Then each other sequence runs once, and
-      // last of all those that ask for more load or nodes.
-      .first_sequences = {"blackout", "crash-all", "isolate-leader", "snapshot-then-crash",
-                          "torn-writes", "crash-on-full-disks", "leader-returns-last",
-                          "unreadable-at-start", "voter-restarts"},
+      // Six take a few seconds each, and show whether a store keeps its basic promises. They fill
+      // the first run, because a short search may have no second. Two reach code that short
+      // searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Three strike
+      // where no other replica repairs the damage. Then each other sequence runs once, and last of
+      // all those that ask for more load or nodes.
+      .first_sequences = {"blackout", "crash-all", "isolate-leader", "pause-leader", "lease-clock",
+                          "voter-restarts", "snapshot-then-crash", "torn-writes",
+                          "crash-on-full-disks", "leader-returns-last", "unreadable-at-start"},
       // Most bugs show within seconds under the right options, so early runs try many options.
       // Later runs are longer, and lose less time to their start and their audit.
       .early_runs = 30,
@@ -41,14 +42,14 @@ const SearchPreferences& PreferencesOfSearch() {
                 .seconds_at_points = 7,
                 .most_seconds = 10,
                 .work_per_overhead = 0.5,
-                .sequences = 3,
+                .sequences = 6,
                 .composed = 2,
                 .rounds = 40},
       .late = {.seconds = 10,
                .seconds_at_points = 24,
                .most_seconds = 75,
                .work_per_overhead = 3,
-               .sequences = 5,
+               .sequences = 6,
                .composed = 5,
                .rounds = 100},
       // Restarts, absences and admin operations make nodes need snapshots. The others keep the

@@ -265,8 +265,9 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
 }
 
 ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, ChoiceTurns& turns,
-                          double most, Random& random) {
+                          double most, double most_of_storm, Random& random) {
   const std::string kind = PickKind(space, turns);
+  if (turns.kind().SendsOwnRequests()) most = std::min(most, most_of_storm);
   const SearchSpace* single = space.single();
   const bool alone =
       single != nullptr && turns.aim().empty() && (kind.empty() || single->Has("order", kind)) &&
@@ -285,11 +286,15 @@ ChosenTrial ChooseInSpace(const SearchSpace& space, const SearchMemory& memory, 
 }  // namespace
 
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
-                        const ChoiceCounts& tonight, double most, Random& random) {
+                        const ChoiceCounts& tonight, double most, Random& random,
+                        double most_of_storm) {
   ChoiceTurns turns(memory, tonight, random);
   const std::string rare = turns.IsEarly() ? "" : turns.Pick(space, "rare-variant");
-  if (rare.empty() || rare == "none") return ChooseInSpace(space, memory, turns, most, random);
-  ChosenTrial trial = ChooseInSpace(space.WithRareVariant(rare), memory, turns, most, random);
+  const auto choose_in = [&](const SearchSpace& some) {
+    return ChooseInSpace(some, memory, turns, most, most_of_storm, random);
+  };
+  if (rare.empty() || rare == "none") return choose_in(space);
+  ChosenTrial trial = choose_in(space.WithRareVariant(rare));
   trial.options = space.RareVariant(rare).With(trial.options);
   return trial;
 }

@@ -2,6 +2,8 @@
 // the store down and hide each other.
 #pragma once
 
+#include <cmath>
+
 #include "harness/explore/turns.h"
 
 namespace cleave {
@@ -11,9 +13,10 @@ struct ChosenTrial {
   std::vector<std::string> chosen;
 };
 
-/// The main phase takes `most` seconds at the most, unless the user has fixed it. `cleave test` may
-/// refuse the combination.
+/// The main phase takes `most` seconds at the most, unless the user has fixed it. A storm that sends
+/// its own requests also keeps to `most_of_storm`. `cleave test` may refuse the combination.
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
-                        const ChoiceCounts& tonight, double most, Random& random);
+                        const ChoiceCounts& tonight, double most, Random& random,
+                        double most_of_storm = HUGE_VAL);
 
 }  // namespace cleave

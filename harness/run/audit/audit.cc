@@ -10,6 +10,8 @@
 namespace cleave {
 namespace {
 
+constexpr char kOverBudget[] = "the search had used up its budget";
+
 bool HasFailedOtherwise(const TestOutcome& outcome, bool unless_unready = false) {
   const Recovery& recovery = outcome.recovery;
   return outcome.interrupted || !outcome.violation.empty() || !outcome.error.empty() ||
@@ -53,6 +55,16 @@ std::string Audit::WaitsFor() const {
   return working_ ? steps_->WaitsFor() : "";
 }
 
+/// A budget that does not even cover a run's start asks for one whole run.
+asio::awaitable<void> Audit::BeforeClients() {
+  began_in_budget_ = setup_.search_ends > std::chrono::steady_clock::now();
+  co_return;
+}
+
+bool Audit::IsOverBudget() const {
+  return began_in_budget_ && setup_.search_ends < std::chrono::steady_clock::now();
+}
+
 asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome) {
   // The shrinker plays many lists of requests in one run. A list that keeps a node from becoming
   // ready must not hide what the others have done.
@@ -73,7 +85,9 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
     steps_ = StepsOfAudit(plan_, setup_, memory_, phase, outcome->interrupted);
     working_ = true;
     co_await steps_->Look();
-    touring_ = plan_.reads_replicas;
+    touring_ = plan_.reads_replicas && !IsOverBudget();
+    if (plan_.reads_replicas && !touring_)
+      steps_->record()->NotOffered("each replica", kOverBudget);
     if (touring_) co_await ReadEveryReplica(tour, steps_->record());
     touring_ = false;
     working_ = false;
@@ -95,7 +109,7 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
 asio::awaitable<void> Audit::AfterLastWrites(const LastPhase& phase, TestOutcome* outcome) {
   if (steps_ && !HasFailedOtherwise(*outcome) && !*phase.recovery.give_up) {
     working_ = true;
-    co_await steps_->RestoreAndRestart();
+    co_await steps_->RestoreAndRestart(IsOverBudget() ? kOverBudget : "");
     working_ = false;
     outcome->audit = steps_->Record();
   }

@@ -21,6 +21,7 @@ class Audit : public RunPart {
     memory_.Take(event, phase == RunPhase::kFinal);
   }
   void TakeUnrecorded(const Event& event) override { memory_.Take(event, false); }
+  asio::awaitable<void> BeforeClients() override;
   /// Sets `outcome->audit`, unless there is nothing to audit or the run has failed already.
   asio::awaitable<void> AtRest(const LastPhase& phase, Rest rest, TestOutcome* outcome) override {
     return rest == kBeforeLastWrites ? BeforeLastWrites(phase, outcome)
@@ -33,12 +34,15 @@ class Audit : public RunPart {
   asio::awaitable<void> BeforeLastWrites(const LastPhase& phase, TestOutcome* outcome);
   /// The restart comes after all else, so that it cannot cure what the other checks look for.
   asio::awaitable<void> AfterLastWrites(const LastPhase& phase, TestOutcome* outcome);
+  /// Whether the run belongs to a search that has used up its budget meanwhile. It then begins no
+  /// step that strikes nodes, because those take long.
+  bool IsOverBudget() const;
 
   const AuditPlan plan_;
   const TestSetup& setup_;
   RunMemory memory_;
   std::shared_ptr<AuditSteps> steps_;
-  bool working_ = false, touring_ = false;
+  bool working_ = false, touring_ = false, began_in_budget_ = false;
 };
 
 }  // namespace cleave

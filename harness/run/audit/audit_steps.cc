@@ -49,7 +49,7 @@ class StepsOnStore : public AuditSteps {
     if (plan_.integrity) co_await CheckIntegrity();
   }
 
-  asio::awaitable<void> RestoreAndRestart() override {
+  asio::awaitable<void> RestoreAndRestart(std::string why_not) override {
     if (HasteOfAudits() < plan_.patience && record_.json().contains("findings")) co_return;
     const bool asked = setup_.options.audit;
     const AuditPlan::Restart restart = HowToRestart(plan_, setup_, memory_.restart());
@@ -57,6 +57,11 @@ class StepsOnStore : public AuditSteps {
     if (asked && restart == AuditPlan::kNever)
       record_.NotOffered("a restart", "the store does not survive one");
     if (!at_rest_ || (!backups && restart == AuditPlan::kNever)) co_return;
+    if (!why_not.empty()) {
+      if (backups) record_.NotOffered("the backups", why_not);
+      if (restart != AuditPlan::kNever) record_.NotOffered("a restart", why_not);
+      co_return;
+    }
     if (!dumps_.empty()) at_rest_ = co_await CompareReplicas(true);
     if (!at_rest_) co_return;
     left_out_.AddPatterns(plan_.not_kept);

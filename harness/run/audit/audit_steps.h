@@ -12,7 +12,8 @@ class AuditSteps {
   virtual ~AuditSteps() = default;
   /// Compares the replicas, and runs the store's integrity check.
   virtual asio::awaitable<void> Look() = 0;
-  virtual asio::awaitable<void> RestoreAndRestart() = 0;
+  /// With a `why_not`, it only records that reason for the steps that were due.
+  virtual asio::awaitable<void> RestoreAndRestart(std::string why_not) = 0;
   /// See audit_record.h. An audit that was cut short shows nothing but what it has found.
   virtual Json Record() const = 0;
   virtual std::string WaitsFor() const = 0;

@@ -14,6 +14,20 @@ TEST_F(Exploring, ItBeginsWithAStormOfLeadersAndSoonTakesThePower) {
   EXPECT_THAT(Trials("etcd", 1), HasSubstr("--storm-without pause,power-loss"));
 }
 
+TEST_F(Exploring, TheStormsOfAShortSearchLeaveTimeForTheShortSequences) {
+  const auto search = Search("etcd");
+  std::string words;
+  double left = 180;
+  for (uint64_t seed = 0; seed < 4; ++seed) {
+    const std::vector<std::string> run = search->Next(seed, left).value().words;
+    const TestOptions options = ParseTestWords(run).options();
+    left -= options.sequences.empty() ? static_cast<double>(options.time_limit) / 1e9 : 30;
+    words += Join(run, " ") + "\n";
+  }
+  EXPECT_THAT(words, ContainsRegex("leaders.*pause-leader.*voter-restarts.*snapshots.*leaders"));
+  EXPECT_GE(left, 0);
+}
+
 TEST_F(Exploring, ItsStormsSoonGetTheOrdinaryFaultsThatTheStoreMustSurvive) {
   for (const std::string fault : {"disk-slow", "clock", "pause", "disk-errors"}) {
     const auto joins = ContainsRegex("storm:(leaders|snapshots),[^ ]*" + fault);
