@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 
 constexpr int kWritesAtOnce = 30;
 constexpr StormTime kMostTimeOfAbsence = 20s;
-/// Each blow takes a new point, so after so many misses none is left.
+/// After so many misses in a row, the store has no point that a blow could hit.
 constexpr int kMostAbsencesWithoutCrash = 3;
 
 }  // namespace
@@ -45,12 +45,19 @@ asio::awaitable<void> LeaderScript::LetAbsentFallBehind() {
     if (batch->written == 0 && !crashed_) co_await AwaitLeader();
     CountSnapshot();
   }
-  if (cuts) co_await blows_.Lift();
-  if (cuts) absences_without_crash_ = crashed_ ? 0 : absences_without_crash_ + 1;
+  if (cuts) {
+    co_await blows_.Lift();
+    absences_without_crash_ = crashed_ ? 0 : absences_without_crash_ + 1;
+    if (!crashed_) {
+      blows_.ForgetCuts();
+      round_.aimed.clear();
+    }
+  }
   cuts_at_crash_ = false;
   last_absence_ = written;
   longest_absence_ = std::max(longest_absence_, written);
   for (const int node : absent_) led_in_[node] = -played_;  // It is the next to lead.
+  if (written == 0 && crashed_) co_return;
   steps_.insert(steps_.begin(), Names(absent_) + " missed " + CountOf(written, "write") + changes);
 }
 

@@ -90,7 +90,7 @@ asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed)
   const std::vector<std::string> probed = context_.leader_storm->probed[node.name()].Given(points);
   Claim down;
   for (int blows = 0; blows < aim.times && !lifted_ && !work_.over(); ++blows) {
-    const Json trap = TrapOf(aim, struck_[{aim.blow, aim.cuts}], probed);
+    const Json trap = TrapOf(aim, PointsHitBy(aim), probed);
     Ambush ambush(executor, std::vector<Node*>(1, &node), trap);
     while (!ambush.Settled()) co_await Sleep(2ms);
     // The trap is set first, because the calls of a recovery are points too.
@@ -115,7 +115,7 @@ asio::awaitable<void> StormBlows::Strike(Node& node, Ambush& ambush, AimedBlow a
   // Meanwhile the server may act on an error that it has ignored.
   constexpr auto kTimeAfterError = 300ms;
   const StormBlow blow = aim.blow;
-  struck_[{blow, aim.cuts}].insert(TextAt(ambush.hit(), "point"));
+  PointsHitBy(aim).insert(TextAt(ambush.hit(), "point"));
   auto effect = blow == StormBlow::kKill ? PointStrike::kKill : PointStrike::kPowerLoss;
   std::string error;
   if (blow == StormBlow::kDiskError) {

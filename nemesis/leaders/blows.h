@@ -28,6 +28,8 @@ class StormBlows {
   void Aim(Node& node, const AimedBlow& aim, uint64_t seed);
   /// Returns when all struck servers have been started again.
   asio::awaitable<void> Lift();
+  /// Blows that cut may hit each point once more.
+  void ForgetCuts() { cut_at_.clear(); }
 
   bool Striking() const { return striking_ > 0; }
   int64_t hits() const { return hits_; }
@@ -41,6 +43,10 @@ class StormBlows {
   asio::awaitable<void> RestartBeside(Victim victim, StormBlow blow, uint64_t seed);
   /// `place` says at which call it strikes, and may be empty.
   asio::awaitable<void> Crash(Node& node, StormBlow blow, uint64_t seed, std::string place);
+  /// A blow that cuts takes a whole round, so all kinds of them go through the points together.
+  std::set<std::string>& PointsHitBy(const AimedBlow& aim) {
+    return aim.cuts ? cut_at_ : struck_[aim.blow];
+  }
   asio::awaitable<void> Lurk(Node& node, AimedBlow aim, uint64_t seed);
   asio::awaitable<void> Strike(Node& node, Ambush& ambush, AimedBlow aim, uint64_t seed);
 
@@ -48,7 +54,8 @@ class StormBlows {
   StormWork& work_;
   const std::function<void(const Node&, const std::string&)> tell_;
   int lurking_ = 0, striking_ = 0;
-  std::map<std::pair<StormBlow, bool>, std::set<std::string>> struck_;  // points; see cuts
+  std::map<StormBlow, std::set<std::string>> struck_;  // points
+  std::set<std::string> cut_at_;
   std::weak_ptr<ActionBoard::ServerClaim> claim_;
   bool lifted_ = false;
   int64_t kills_ = 0, power_losses_ = 0, hits_ = 0;
