@@ -69,6 +69,15 @@ class Replicas(BareCase):
             self.assertEqual({mark["fault"] for mark in self.values("handover")}, {fault})
             self.assertEqual(len(json.loads(self.stored("schedule.json"))["faults"]), 2)
 
+    def test_no_tour_begins_once_the_search_has_used_up_its_budget(self):
+        self.cleave(0, "explore", self.write("store.json", self.raft()), "--nemesis", "partition",
+                    "--workload", "register", "--nemesis-interval", "1s", "--rate", "50",
+                    "--time-limit", "1h", "--budget", "20s", "--jobs", "1", "--output", "out")
+        [log] = self.folder.glob("out/runs/*/*/harness.log")
+        self.assertNotIn("handover", log.read_text())
+        self.assertIn("the search had used up its budget",
+                      log.with_name("results.json").read_text())
+
     def test_early_writes_that_only_the_followers_have_lost_are_noticed(self):
         lossy = ("if entry.value is not None:",
                  'if entry.value is not None and (self.role == "leader" or self.applied > 60):')

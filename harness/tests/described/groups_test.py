@@ -1,5 +1,6 @@
 """groups_test.py CLEAVE CLASS: stores with replica groups, or without a leader."""
 import json
+import tempfile
 
 from bare_test import CALM, HTTP
 
@@ -97,6 +98,23 @@ class Faults(GroupCase):
             self.assertEqual(event["output"], f"{told['from']} {told['to']} {node} {told['key']}")
         self.assertEqual(second["move"]["from"], first["move"]["to"])
         self.assertTrue(self.values("start-kill"))
+
+
+class Audits(GroupCase):
+    def tour(self, code, *habits):
+        start = [str(HERE / "shared_leaders_store.py"), "{port}", tempfile.mkdtemp(dir=self.folder)]
+        store = self.bare([*start, "12", *habits],
+                          {"method": "PUT", "url": HTTP, "body": "{value}"},
+                          {"url": HTTP, "answers": [{"status": 404, "means": "absent"}]},
+                          groups=PROBE)
+        return self.strike(code, store, "pause", {"nodes": ["n1"]})
+
+    def test_groups_with_the_same_members_share_one_tour(self):
+        self.assertIn("n1, n2, n3 led g0 and 11 more groups in turn", self.tour(0))
+        self.assertLessEqual(len(self.values("handover")), 9)
+
+    def test_that_tour_reads_each_replica_of_each_group(self):
+        self.assertIn("linearizable: invalid", self.tour(1, "loses"))
 
 
 class Inits(GroupCase):

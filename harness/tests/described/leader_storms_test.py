@@ -23,6 +23,14 @@ PLANTED = {
     "early-answer": [("            if self.log[after + 1:end + 1] != new:\n",
                       '            self.send(peer, "appended", end=end)\n'
                       "            if self.log[after + 1:end + 1] != new:\n")],
+    "unsaved-vote": [("self.save_vote(self.term, peer)", "self.vote = peer")],
+    "false-refusal": [('(500, "outcome unknown")', '(421, "refused")')],
+    # It stands for a snapshot that is merged into the old data.
+    "merged-backlog": [
+        ("        while self.applied < commit:\n",
+         "        merges = commit - self.applied > 50\n        while self.applied < commit:\n"),
+        ("if entry.value is not None:",
+         "if entry.value is not None and not (merges and entry.key in self.data):")],
     "wall-clock": [("time.monotonic()", "time.time()")],
     "late-lease": [
         ("        self.role = role\n", "        self.role, self.heard = role, 0.0\n"),
@@ -104,6 +112,36 @@ class Leader(StormCase):
             self.assertIn(why, self.cleave(254, "test", "raft", "--nemesis", *words.split()))
 
 
+class Reordered(StormCase):
+    """With the seed 1, round 7 gives the old leader back to a follower. Round 8 restarts a voter
+    after its vote, and round 9 pauses the leader before the cut."""
+
+    def repeat(self, code, store, rounds, *arguments):
+        storm = {"shape": "leaders", "seed": 1, "wide": True, "reorders": True, "rounds": rounds}
+        schedule = self.write("storm.json", {"faults": [
+            {"at": 0.5, "f": "start-storm", "value": storm}]})
+        return self.run_store(code, store, "--schedule", schedule, "--time-limit", "3m",
+                              "--rate", "100", "--no-audit", *arguments)
+
+    def test_a_leader_is_paused_before_the_cut_and_wakes_up_with_a_read_waiting(self):
+        self.storm(0, self.raft(QUICK), "leaders", "--rounds", "30", "--no-audit",
+                   "--storm-without", "kill,absence,false-start,silence")
+        self.assertRegex(self.stored("rounds.jsonl"),
+                         r"(n.) was paused before the cut; .* \1 woke up cut off, with a read")
+
+    def test_a_refused_write_that_the_old_leader_commits_later_is_read(self):
+        store = self.raft(QUICK, *PLANTED["false-refusal"])
+        refusal = {"status": 421, "means": "temporarily-unavailable"}
+        store["client"]["register"]["write"]["answers"] = [refusal]
+        self.assertIn("linearizable: invalid", self.repeat(1, store, [7]))
+
+    def test_a_voter_that_restarts_after_its_vote_elects_a_second_leader(self):
+        store = self.raft(QUICK, *PLANTED["unsaved-vote"])
+        store["facts"] = [{"log": "(?P<role>follower|candidate|leader) in term (?P<term>[0-9]+)"}]
+        self.assertIn("two-leaders", self.repeat(1, store, [8]))
+        self.assertIn("whose links closed after 2 messages", self.stored("rounds.jsonl"))
+
+
 class Joined(StormCase):
     def test_a_correct_store_survives_ordinary_faults_in_a_storm(self):
         faults = ["disk-slow", "clock", "pause#short", "kill"]
@@ -142,6 +180,25 @@ class Snapshot(StormCase):
         self.assertGreater(evidence["snapshots"], 0)
         self.assertGreater(evidence["points"], 0)
         self.assertIsNone(self.check("snapshots"))
+
+    def test_a_snapshot_that_is_renamed_over_its_log_keeps_the_absences_short(self):
+        often = (COMPACTS[0], COMPACTS[1].replace("700", "100"))
+        self.storm(0, self.raft(QUICK, often), "snapshots", "--rounds", "7",
+                   "--storm-without", "kill", "--no-audit")
+        self.assertEqual(self.evidence()["snapshots"], 2)
+        self.assertLessEqual(self.evidence()["longest-absence"], 600)
+
+    def test_a_node_that_keeps_its_old_values_after_an_absence_is_found(self):
+        said = self.storm(1, self.raft(QUICK, *PLANTED["merged-backlog"]), "snapshots",
+                          "--storm-without", "kill,tail", "--no-audit")
+        self.assertIn("linearizable: invalid", said)
+        self.assertRegex(self.stored("rounds.jsonl"), r"new values of \d old key")
+
+    def test_a_crash_that_ends_an_absence_leaves_its_node_alone_with_the_absent_one(self):
+        often = (COMPACTS[0], COMPACTS[1].replace("700", "100"))
+        self.storm(0, self.raft(QUICK, often), "snapshots", "--rounds", "12",
+                   "--storm-without", "error-point", "--no-audit")
+        self.assertRegex(self.stored("rounds.jsonl"), "all links closed before it started again")
 
     def test_a_storm_or_a_sequence_that_shows_no_snapshot_says_so(self):
         self.storm(0, self.raft(), "snapshots", "--rounds", "2")
