@@ -13,8 +13,8 @@ struct ChosenTrial {
   std::vector<std::string> chosen;
 };
 
-/// The main phase takes `most` seconds at the most, unless the user has fixed it. A storm that sends
-/// its own requests also keeps to `most_of_storm`. `cleave test` may refuse the combination.
+/// The main phase takes `most` seconds at the most, unless the user has fixed it. A storm that
+/// sends its own requests also keeps to `most_of_storm`. `cleave test` may refuse the combination.
 ChosenTrial ChooseTrial(const SearchSpace& space, const SearchMemory& memory,
                         const ChoiceCounts& tonight, double most, Random& random,
                         double most_of_storm = HUGE_VAL);

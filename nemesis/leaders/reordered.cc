@@ -32,7 +32,7 @@ asio::awaitable<void> LeaderScript::PlayInDrawnOrder() {
     co_await work_.Wait(timeout_ * random_.Between(10, 20) / 10);
   }
 
-  // Nodes outside all parties have seen nothing of the election, so they come after those that have.
+  // Nodes outside all parties have seen nothing of the election, so they come after the others.
   std::vector<int> preferred = followers;
   preferred.insert(preferred.begin(), old);
   const NodeGroup left_out = NodesOf(order.left_out, followers);
