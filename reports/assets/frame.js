@@ -1,5 +1,5 @@
 // What every page has: the switch between light and dark, a button that copies each command,
-// links into folded parts, and the filter of a list of tests.
+// links into folded parts, the view of wide diagrams, and the filter of a list of tests.
 const themeButton = document.getElementById('theme');
 themeButton.hidden = false;
 themeButton.addEventListener('click', () => {
@@ -37,6 +37,30 @@ const unfoldTarget = () => {
 };
 addEventListener('hashchange', unfoldTarget);
 unfoldTarget();
+
+// Scrolls wide diagrams so that the accused operation is in view.
+const showAccused = () => {
+  for (const box of document.querySelectorAll('.scroll')) {
+    const accused = box.querySelector('.accused')?.getBoundingClientRect(), frame = box.getBoundingClientRect();
+    if (!accused || accused.right <= frame.right) continue;
+    box.scrollLeft += Math.min(accused.right - frame.right + 8, accused.left - frame.left - 8);
+  }
+};
+
+// Keeps the name of each row of a diagram in sight while it scrolls.
+const keepNames = ({target: box}) => {
+  for (const name of box.querySelectorAll?.(':scope > .spacetime > .who') ?? []) {
+    const picture = name.closest('svg');
+    const scale = picture.getBoundingClientRect().width / picture.viewBox.baseVal.width;
+    const hidden = box.scrollLeft / scale - name.getAttribute('x');
+    const alone = box.querySelectorAll(`.who[y="${name.getAttribute('y')}"]`).length === 1;
+    name.setAttribute('dx', alone ? Math.max(hidden, 0) : 0);
+  }
+};
+
+addEventListener('scroll', keepNames, true);
+addEventListener('toggle', showAccused, true);  // a diagram that was collapsed had no size
+showAccused();
 
 const testFilter = document.getElementById('filter');
 if (testFilter instanceof HTMLInputElement) {

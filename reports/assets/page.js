@@ -286,24 +286,6 @@ const startTheme = () => {
   addEventListener('afterprint', () => { root.classList.remove('printing'); paintEverything(); });
 };
 
-// Scrolls wide diagrams so that the accused operation is in view.
-const showAccused = () => {
-  for (const box of document.querySelectorAll('.scroll')) {
-    const accused = box.querySelector('.accused')?.getBoundingClientRect(), frame = box.getBoundingClientRect();
-    if (!accused || accused.right <= frame.right) continue;
-    box.scrollLeft += Math.min(accused.right - frame.right + 8, accused.left - frame.left - 8);
-  }
-};
-
-// Keeps the name of each row of a diagram in sight while it scrolls.
-const keepNames = ({target: box}) => {
-  for (const name of box.querySelectorAll?.(':scope > .spacetime > .who') ?? []) {
-    const hidden = box.scrollLeft - name.getAttribute('x');
-    const alone = box.querySelectorAll(`.who[y="${name.getAttribute('y')}"]`).length === 1;
-    name.setAttribute('dx', alone ? Math.max(hidden, 0) : 0);
-  }
-};
-
 // The first screen has room for a few lines of a crash: the top of its backtrace, or else its last words.
 const showCrash = () => {
   const quote = document.querySelector('#first pre');
@@ -343,10 +325,7 @@ const start = async () => {
   const began = performance.now(), root = document.documentElement;
   readPalette();
   startTheme();
-  addEventListener('scroll', keepNames, true);
-  showAccused();
   showCrash();
-  addEventListener('toggle', showAccused, true);  // a diagram that was collapsed had no size
   try {
     followMovedRun();
     await loadColumns();

@@ -6,6 +6,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/suite/pages/folding.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -114,12 +115,13 @@ std::string FindingTableHtml(const NightDigest& digest) {
                   Escape(DifferingCells(other, row)) + ": " + HappenedHtml(other) + "</div>";
     }
     const std::string name = "<b>" + Escape(row.name) + "</b>";
-    rows.push_back({name, happened, row.runs, Escape(row.faults), Escape(row.known)});
+    rows.push_back({name, happened, Labelled("Runs", row.runs),
+                    Labelled("After", Escape(row.faults)), Labelled("Known", Escape(row.known))});
   }
   if (rows.empty()) return "";
   const Row header = {"Finding", "What happened", "Runs", "After", "Known"};
-  return "<div class=\"findings\">" + Table(header, rows, "The worst finding comes first") +
-         "</div>";
+  return "<div class=\"findings\">" +
+         AsCards(Table(header, rows, "The worst finding comes first")) + "</div>";
 }
 
 std::string FindingTableText(const NightDigest& digest, bool terminal) {

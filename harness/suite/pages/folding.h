@@ -35,6 +35,16 @@ std::string InParts(const std::vector<Item>& items, size_t open, const Render& r
   return html;
 }
 
+/// On a phone, each row of the table is a card, so that no column is out of sight.
+inline std::string AsCards(const std::string& table) {
+  return "<div class=\"cards\">" + table + "</div>";
+}
+
+/// A cell that begins with its column's heading when it is in a card.
+inline std::string Labelled(const std::string& heading, const std::string& html) {
+  return html.empty() ? "" : "<span data-label=\"" + Escape(heading) + "\"></span>" + html;
+}
+
 /// A table with a row for each test.
 inline std::string TableOfTests(const Row& header, const std::vector<Row>& rows,
                                 const std::string& caption) {

@@ -156,10 +156,10 @@ std::string SightingsTable(const SearchFinding& finding) {
   rows.reserve(finding.sightings.size());
   for (const Sighting& one : finding.sightings) {
     rows.push_back({Escape(one.anomaly->kind), Escape(SentenceOf(*one.anomaly)),
-                    LinkTo(one.Link(), std::to_string(one.run->seed))});
+                    Labelled("Report", LinkTo(one.Link(), std::to_string(one.run->seed)))});
   }
   if (rows.size() < 2) return "";
-  return Table({"Seen as", "Example", "Report"}, rows, "One bug can cause all of these");
+  return AsCards(Table({"Seen as", "Example", "Report"}, rows, "One bug can cause all of these"));
 }
 
 std::string LinkIfAddress(const std::string& text) {
@@ -242,12 +242,13 @@ std::string AllTests(std::vector<TestDigest> tests) {
     const RunStatus status = shown ? RunStatus::kPassed : test.worst();
     rows.push_back({Span(StatusStyle(status), test.runs.empty() ? "not run" : StatusName(status)),
                     Span("test-name", test.test->name),
-                    Grouped(passed) + " of " + Grouped(test.runs.size()),
-                    test.not_run.empty() ? "" : Grouped(test.not_run.size()),
-                    Escape(Join(test.test->expect, " or ")), SeedLinks(test, nullptr)});
+                    Labelled("Passed", Grouped(passed) + " of " + Grouped(test.runs.size())),
+                    Labelled("Not run", test.not_run.empty() ? "" : Grouped(test.not_run.size())),
+                    Labelled("Expected", Escape(Join(test.test->expect, " or "))),
+                    Labelled("Reports", SeedLinks(test, nullptr))});
   }
-  return TableOfTests({"Result", "Test", "Passed", "Not run", "Expected", "Reports, by seed"}, rows,
-                      "The worst results come first");
+  const Row header = {"Result", "Test", "Passed", "Not run", "Expected", "Reports, by seed"};
+  return AsCards(TableOfTests(header, rows, "The worst results come first"));
 }
 
 }  // namespace
