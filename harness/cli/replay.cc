@@ -152,9 +152,9 @@ int CountFailures(const Original& original, const Rerun& rerun, SuiteConsole& co
   }
 
   const size_t runs = replays.trials().runs();
-  console.Print(ReplayEnding(replays.ends, runs, planned) + "  runs: " + rerun.output.string() +
-                "\n");
-  if (!replays.example.empty()) console.Print("  report: " + replays.example + "\n");
+  PrintFitted(console, ReplayEnding(replays.ends, runs, planned) +
+                           "  runs: " + rerun.output.string() + "\n");
+  if (!replays.example.empty()) PrintFitted(console, "  report: " + replays.example + "\n");
   if (replays.example.empty() && runs > 0 && !original.result.anomalies.empty()) {
     say("  A rare failure may still be there: `cleave shrink` tries harder to bring it back.");
   }
@@ -273,12 +273,13 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
     const size_t done = build.Decided();
     return ReplayEnding(build.ends, done, cut ? std::max(done, planned) : done);
   };
-  console.Print(OtherFailureInWords(original, old_build, new_build));
-  console.Print("old build: " + ending(comparison.old_build) + "new build: " +
-                ending(comparison.new_build) + verdict.Word() + ": " + verdict.reason +
-                AdviceOnComparison(verdict, cut) + "\n  runs: " + rerun.output.string() + "\n");
+  PrintFitted(console, OtherFailureInWords(original, old_build, new_build));
+  PrintFitted(console, "old build: " + ending(comparison.old_build) +
+                           "new build: " + ending(comparison.new_build) + verdict.Word() + ": " +
+                           verdict.reason + AdviceOnComparison(verdict, cut) +
+                           "\n  runs: " + rerun.output.string() + "\n");
   CommandEnd& all = new_build.all;
-  if (!all.report.empty()) console.Print("  report: " + all.report.string() + "\n");
+  if (!all.report.empty()) PrintFitted(console, "  report: " + all.report.string() + "\n");
   all.exit_code = verdict.answer == FixVerdict::kFixed ? 0 : 2;
   if (verdict.answer == FixVerdict::kCannotTell) all.seen.reason = verdict.reason;
   if (new_build.ends[TrialEnd::kError] > 0) all.exit_code = kEnvironment;
@@ -330,7 +331,7 @@ int ReplayRun(RerunArguments arguments) {
   NightOptions unused;
   SuiteConsole console(true, &unused);
   const Replays::Say say = [&](const std::string& line) {
-    if (!arguments.quiet) console.Print(Printable(line) + "\n");
+    if (!arguments.quiet) PrintFitted(console, Printable(line) + "\n");
   };
   if (arguments.compare) return CompareBuilds(original, rerun, until_clear, console, say);
   return CountFailures(original, rerun, console, say);

@@ -18,6 +18,7 @@
 #include "harness/controller/run_plan.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
+#include "harness/shrink/terminal_lines.h"
 #include "harness/shrink/test_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -126,6 +127,10 @@ size_t RerunJobs(const RerunArguments& arguments, bool shared) {
 }
 
 }  // namespace
+
+void PrintFitted(SuiteConsole& console, const std::string& text) {
+  console.Print(LinesForTerminal(text, STDOUT_FILENO));
+}
 
 void AddRerunOptions(CLI::App* command, RerunArguments* a) {
   command

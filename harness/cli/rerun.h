@@ -13,4 +13,8 @@ void AddRerunOptions(CLI::App* command, RerunArguments* arguments);
 /// The default output is STORE/COMMAND/<UTC time>. Throws UsageError before it writes anything.
 Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments, Original* original);
 
+class SuiteConsole;
+/// On a terminal, it breaks the lines between words.
+void PrintFitted(SuiteConsole& console, const std::string& text);
+
 }  // namespace cleave

@@ -1,5 +1,8 @@
 // cleave shrink: turns a failed run into a small schedule that fails often.
+#include <unistd.h>
+
 #include <iostream>
+#include <sstream>
 
 #include "harness/base/suggest.h"
 #include "harness/cli/commands.h"
@@ -11,6 +14,7 @@
 #include "harness/shrink/requests/shrink_requests.h"
 #include "harness/shrink/size.h"
 #include "harness/shrink/sql/shrink_script.h"
+#include "harness/shrink/terminal_lines.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -27,11 +31,17 @@ int NothingToShrink(const std::string& run, const std::string& verdict) {
 /// Prints each step, and a sign of life when there has been none for a while.
 void ShowShrinking(const Original& original, const std::string& budget, Rerun* rerun) {
   constexpr double kSilence = 30;
-  std::cerr << "Shrinking " << Printable(original.result.anomalies[0].name) << " for up to "
-            << budget << ", from " << SizeInWords(original.as_run) << ".\n";
+  const size_t played = original.rounds.size();
+  const std::string rounds = played > 0 ? " Its storm had " + CountOf(played, "round") + "." : "";
+  std::cerr << LinesForTerminal("Shrinking " + Printable(original.result.anomalies[0].name) +
+                                    " for up to " + budget + ", from " +
+                                    SizeInWords(original.as_run) + "." + rounds + "\n",
+                                STDERR_FILENO);
   const auto silent = std::make_shared<Stopwatch>();
   const auto say = [silent, age = Stopwatch()](const std::string& text) {
-    std::cerr << std::setw(6) << static_cast<int64_t>(age.seconds()) << " s  " << text << "\n";
+    std::ostringstream line;
+    line << std::setw(6) << static_cast<int64_t>(age.seconds()) << " s  " << text << "\n";
+    std::cerr << LinesForTerminal(line.str(), STDERR_FILENO);
     *silent = Stopwatch();
   };
   rerun->limits.on_step = [say](const ShrinkStep& step) {
@@ -61,7 +71,7 @@ int ShrinkRun(RerunArguments arguments) {
   NightOptions unused;
   SuiteConsole console(true, &unused);
   if (const auto script = ShrinkRequests(original, directory, arguments, &rerun)) {
-    console.Print(ShrinkText(*script, rerun.output));
+    PrintFitted(console, ShrinkText(*script, rerun.output));
     WriteShrinkFiles(*script, directory.path());
     return SuiteConsole::Finish(1);
   }
@@ -93,7 +103,7 @@ int ShrinkRun(RerunArguments arguments) {
   outcome.others = trials.others();
   outcome.names = trials.names();
   const Json result = ShrinkJson(outcome);
-  console.Print(ShrinkText(result, rerun.output));
+  PrintFitted(console, ShrinkText(result, rerun.output));
   WriteShrinkFiles(result, directory.path());
   return SuiteConsole::Finish(smallest ? 1 : 2);
 }

@@ -60,11 +60,12 @@ Scenario Impatient(const Original& original, Scenario scenario) {
 }
 
 Scenario Busier(const Original& original, Scenario scenario) {
-  constexpr int kManyClients = 40;
   constexpr double kHighRate = 2000;
   if (original.about_time || original.shared || scenario.least_load) return scenario;
   scenario.rate = std::max(scenario.rate, std::min(2 * scenario.rate, kHighRate));
-  scenario.clients = std::max(scenario.clients, std::min(2 * scenario.clients, kManyClients));
+  // The result must not have more clients than the run, so runs with more would be wasted.
+  const int most = original.as_run.clients;
+  scenario.clients = std::max(scenario.clients, std::min(2 * scenario.clients, most));
   return scenario;
 }
 

@@ -5,7 +5,9 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/write_file.h"
+#include "harness/shrink/size.h"
 #include "harness/shrink/storm_candidates.h"
+#include "harness/shrink/terminal_lines.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/results/digest.h"
 #include "reports/facts.h"
@@ -85,11 +87,10 @@ std::string ShrinkSummary(const ShrinkOutcome& outcome) {
          TimeToFailInWords(tally, outcome.trail.original_time_to_fail) + cut;
 }
 
-std::string ShownWords(const ShrinkOutcome& outcome, const std::string& schedule_file) {
+std::string ShownWords(const ShrinkOutcome& outcome, const TestRequest& fixed,
+                       const std::string& schedule_file) {
   std::vector<std::string> words =
-      RequestOfScenario(outcome.original.request, outcome.trail.steps.back().scenario,
-                        schedule_file)
-          .Words();
+      RequestOfScenario(fixed, outcome.trail.steps.back().scenario, schedule_file).Words();
   for (std::string& word : words) word = outcome.redact(word);
   return CommandLine(words);
 }
@@ -105,8 +106,10 @@ Json SuiteRowOf(const ShrinkOutcome& outcome) {
   for (const std::string& name : outcome.names) {
     if (std::count(names.begin(), names.end(), name) == 0) names.push_back(name);
   }
+  const TestRequest portable =
+      WithRelativePaths(outcome.original.request, std::filesystem::current_path());
   return {{"name", anomaly},
-          {"args", ShownWords(outcome, "schedule.json")},
+          {"args", ShownWords(outcome, portable, "schedule.json")},
           {"expect", names.size() > 1 ? names : names[0]},
           {"seeds", last.scenario.seed ? Json::array({*last.scenario.seed}) : Json(seeds)}};
 }
@@ -132,13 +135,19 @@ Json ShrinkJson(const ShrinkOutcome& outcome) {
   if (steps.empty()) return json;
   const Scenario& result = steps.back().scenario;
   json["after"] = SizeJson(result);
+  if (const size_t faults = FaultsOfRun(outcome.original, result);
+      faults != FaultCount(outcome.original.as_run)) {
+    json["before"]["faults"] = faults;
+    json["before"]["storm-rounds"] = outcome.original.rounds.size();
+  }
   json["fresh"] = {{"failed", outcome.fresh.failed}, {"runs", outcome.fresh.runs}};
   json["before"]["seconds-to-fail"] = outcome.trail.original_time_to_fail;
   if (outcome.fresh.failed > 0) json["after"]["seconds-to-fail"] = outcome.fresh.TimeToFail();
-  json["steps"] = StepsInWords(result);
-  json["command"] = CleaveAsCalled() + " test " +
-                    ShownWords(outcome, outcome.directory / "schedule.json") +
-                    (result.seed ? " --seed " + std::to_string(*result.seed) : "");
+  json["steps"] = StepsInWords(result, outcome.original.shape);
+  json["command"] =
+      CleaveAsCalled() + " test " +
+      ShownWords(outcome, outcome.original.request, outcome.directory / "schedule.json") +
+      (result.seed ? " --seed " + std::to_string(*result.seed) : "");
   json["row"] = SuiteRowOf(outcome);
   json["report"] = "report.html";
   for (const ShrinkStep& step : steps) {
@@ -186,7 +195,7 @@ std::string ShrinkText(const Json& result, const std::filesystem::path& director
         << "\n";
   }
   if (result.contains("after")) {
-    out << "  command: " << TextAt(result, "command")
+    out << kCommandLabel << TextAt(result, "command")
         << "\n  row for a suite: " << (directory / "suite.json").string()
         << "\n  report: " << (directory / "report.html").string() << "\n";
   }

@@ -48,6 +48,19 @@ TEST(ShrinkOutcome, ItSaysWhetherTheResultFailsSooner) {
               testing::EndsWith("4 s on average, which is no sooner than the original (4 s)."));
 }
 
+TEST(ShrinkOutcome, AStormThatWasReplacedCountsAsItsRounds) {
+  Original original;
+  original.as_run.schedule = {3, {{0, "start-storm", {{"shape", "leaders"}}}}};
+  original.rounds.resize(17);
+  original.result.anomalies = {{"stale", "stale read", ""}};
+  ShrinkOutcome outcome{original, "out", [](const std::string& text) { return text; }, {}};
+  Scenario& result = outcome.trail.steps.emplace_back().scenario;
+  result = original.as_run;
+  EXPECT_EQ(ShrinkJson(outcome)["before"]["faults"], 1);
+  result.schedule.faults[0] = {0, "start-partition", {{"shape", "leader"}}};
+  EXPECT_EQ(ShrinkJson(outcome)["before"]["faults"], 17);
+}
+
 TEST(ShrinkOutcome, ItsRowExpectsEveryNameThatTheFailureHad) {
   EXPECT_EQ(DumpJson(ResultWithFreshRuns(2, 2)["row"]["expect"]),
             R"(["stale","incomparable-reads"])");

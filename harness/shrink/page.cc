@@ -21,6 +21,8 @@ std::string ShrinkBanner(const Json& result, const ReportInput& input,
     figures +=
         Figure(DumpJson(result["before"][what]) + " → " + DumpJson(result["after"][what]), what);
   }
+  if (result["before"].contains("storm-rounds"))
+    figures += Span("quiet", "Each round of the run's storm counts as a fault.");
   const std::string test =
       input.test ? input.test->target + " · " + input.test->options.workload : "";
   return "<div class=\"banner invalid\"><p class=\"what\">" + Escape(test) + "</p><h1>" +
@@ -41,6 +43,7 @@ std::string ShrinkRecipe(const Json& result) {
          "<h4>Command</h4>" + box(TextAt(result, "command")) + "<h4>Row for a suite</h4>" +
          box(DumpJson(result["row"])) +
          "<p class=\"quiet\">Put <a href=\"schedule.json\">schedule.json</a> next to the suite. "
+         "The other paths are relative to the folder in which <code>cleave shrink</code> ran. "
          "Once the bug is fixed, remove <code>expect</code>.</p>";
 }
 

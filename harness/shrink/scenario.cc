@@ -5,6 +5,8 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/shrink/by_role.h"
+#include "harness/shrink/round_words.h"
+#include "harness/shrink/storm_candidates.h"
 #include "harness/suite/results/digest.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/points/log_stall_fault.h"
@@ -92,6 +94,7 @@ std::string WhatInWords(const ScheduledFault& fault) {
   if (fault.f == FaultOperation{false, kStallPoint, kLogShape}.name()) return "end the stalls";
   if (!OperationOf(fault).starts) return "end " + name;
   if (StallsAtLogs(fault.value)) return StallsInWords(fault.value);
+  if (StartsLeaderStorm(fault)) return LeaderStormInWords(fault.value);
   std::string text = DescribeFault(name, fault.value);
   if (text == name && fault.value.contains("shape")) text += " " + TextAt(fault.value, "shape");
   const CallAim aim = ReadCallAim(JsonReader(fault.value.contains("how") ? fault.value : Json()));
@@ -105,6 +108,13 @@ std::string WhatInWords(const ScheduledFault& fault) {
     details.push_back(key == kAsLeader ? word + " leads" : Join({key, word}, " "));
   }
   return details.empty() ? text : text + " (" + Join(details) + ")";
+}
+
+/// 0 if its groups differ in size, so that each plays other rounds.
+int MembersInStorm(const Schedule& schedule, const StoreShape& shape) {
+  if (!shape.grouped() || shape.groups.empty()) return schedule.nodes;
+  const auto [least, most] = std::ranges::minmax_element(shape.groups, {}, &ReplicaGroup::size);
+  return least->size() == most->size() ? most->size() : 0;
 }
 
 }  // namespace
@@ -176,13 +186,16 @@ std::string SizeInWords(const Scenario& scenario) {
   return scenario.ends_itself ? text : text + ", " + PlainSeconds(scenario.time);
 }
 
-std::vector<std::string> StepsInWords(const Scenario& scenario) {
+std::vector<std::string> StepsInWords(const Scenario& scenario, const StoreShape& shape) {
   const Schedule schedule = ScheduleToRun(scenario);
   std::vector<std::string> steps, names;
   for (const auto& [name, role] : schedule.names) names.push_back(Join({name, role}, " is a "));
   if (!names.empty()) steps.push_back("at first: " + Join(names));
   for (const ScheduledFault& fault : schedule.faults) {
     steps.push_back(WhenInWords(fault) + ": " + WhatInWords(fault));
+    const int members = StartsLeaderStorm(fault) ? MembersInStorm(schedule, shape) : 0;
+    if (members > 0)
+      std::ranges::move(RoundsInWords(fault.value, members), std::back_inserter(steps));
   }
   if (schedule.repeat) steps.emplace_back("and again, until the run ends");
   return steps;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/history/store_shape.h"
 #include "harness/run/request/test_request.h"
 #include "nemesis/schedules/schedule.h"
 
@@ -52,7 +53,8 @@ std::string ScenarioKey(const Scenario& scenario);
 
 /// "2 faults, 3 nodes, 6 clients, 4.5 s".
 std::string SizeInWords(const Scenario& scenario);
-/// A line for each operation: "at 1 s: partition leader|others".
-std::vector<std::string> StepsInWords(const Scenario& scenario);
+/// A line for each operation: "at 1 s: partition leader|others". The rounds of a storm depend on
+/// the number of its members. `shape` has them if the store has groups.
+std::vector<std::string> StepsInWords(const Scenario& scenario, const StoreShape& shape = {});
 
 }  // namespace cleave

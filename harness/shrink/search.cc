@@ -283,7 +283,7 @@ class ShrinkSearch {
       candidates = NoLarger(candidates);
       const double deadline = DeadlineBefore(3 * options_.fresh_runs, 0.3);
       std::optional<Scenario> next = contest_.Winner(candidates, kReliable, deadline);
-      if (!next && !best().schedule.repeat) next = MostFrequent(candidates);
+      if (!next && !best().schedule.repeat && !candidates.empty()) next = MostFrequent(candidates);
       if (!next || ScenarioKey(*next) == ScenarioKey(best())) next = longer;
       if (contest_.TallyOf(*next).failed == 0) return;
       next->change = "more reliable";

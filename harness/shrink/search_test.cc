@@ -249,8 +249,24 @@ TEST(ShrinkSearch, TheResultIsNeverLargerThanTheRun) {
     const Scenario& result = trail.steps.back().scenario;
     EXPECT_LE(result.time, run.as_run.time) << seed;
     EXPECT_LE(FaultCount(result), FaultCount(run.as_run)) << seed;
+    EXPECT_LE(result.clients, run.as_run.clients) << seed;
     if (FaultCount(result) < FaultCount(run.as_run)) continue;
-    EXPECT_TRUE(result.clients <= 10 && result.rate <= 100 && !result.schedule.repeat) << seed;
+    EXPECT_TRUE(result.rate <= 100 && !result.schedule.repeat) << seed;
+  }
+}
+
+TEST(ShrinkSearch, AStormBecomesNeitherMoreFaultsThanItsRoundsNorMoreClients) {
+  for (uint64_t seed = 1; seed <= 12; ++seed) {
+    Original run = StormyRun(seed % 2 == 0 ? "leaders" : "chase");
+    run.rounds.resize(1 + seed % 3);
+    ModelTrials trials(seed, [seed](const Scenario& s) {
+      const double work = static_cast<double>(FaultCount(s) * s.clients * seed);
+      return 1 - std::pow(HasStorm(s) ? 0.99 : 0.98, work);
+    });
+    const ShrinkTrail trail = ShrinkWhole(run, trials, {4});
+    ASSERT_FALSE(trail.steps.empty()) << seed;
+    EXPECT_LE(FaultCount(trail.steps.back().scenario), run.rounds.size()) << seed;
+    EXPECT_LE(trail.steps.back().scenario.clients, run.recorded.clients) << seed;
   }
 }
 

@@ -7,10 +7,6 @@
 namespace cleave {
 namespace {
 
-size_t FaultsToBeat(const Original& original, const Scenario& scenario) {
-  return FaultCount(original.as_run) + (HasStorm(scenario) ? 0 : original.rounds.size());
-}
-
 Scenario EndingAt(Scenario scenario, int64_t time) {
   scenario.time = time;
   if (WaitsForEvents(scenario.schedule)) return scenario;
@@ -34,18 +30,25 @@ bool IsAlreadySmall(const Original& original) {
          StalledLines(run).size() <= 1;
 }
 
+size_t FaultsOfRun(const Original& original, const Scenario& scenario) {
+  const Scenario& run = original.as_run;
+  if (HasStorm(scenario)) return FaultCount(run);
+  const size_t storms = std::ranges::count_if(run.schedule.faults, StartsStorm);
+  return FaultCount(run) + std::max(original.rounds.size(), storms) - storms;
+}
+
 bool IsLarger(const Original& original, const Scenario& scenario) {
-  return FaultCount(scenario) > FaultsToBeat(original, scenario) ||
+  return FaultCount(scenario) > FaultsOfRun(original, scenario) ||
          ScenarioKey(Trimmed(original, scenario)) != ScenarioKey(scenario);
 }
 
 Scenario Trimmed(const Original& original, Scenario scenario) {
   const Scenario& run = original.as_run;
-  const bool plainer = FaultCount(scenario) < FaultsToBeat(original, scenario) ||
+  scenario.clients = std::min(scenario.clients, run.clients);
+  const bool plainer = FaultCount(scenario) < FaultsOfRun(original, scenario) ||
                        StalledLines(scenario).size() < StalledLines(run).size();
   if (!plainer) {
     scenario.schedule.repeat = false;
-    scenario.clients = std::min(scenario.clients, run.clients);
     if (scenario.rate > 0 && run.rate > 0) scenario.rate = std::min(scenario.rate, run.rate);
   }
   if (run.ops > 0) scenario.ops = std::min(scenario.ops, run.ops);

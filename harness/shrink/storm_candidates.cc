@@ -12,10 +12,6 @@
 namespace cleave {
 namespace {
 
-bool StartsStorm(const ScheduledFault& fault) {
-  return fault.f == FaultOperation{true, kStorm}.name();
-}
-
 Scenario StallingOnly(Scenario scenario, const std::vector<std::string>& lines) {
   const std::vector<Episode> episodes = Episodes(scenario.schedule);
   std::set<size_t> kept;
@@ -48,10 +44,6 @@ std::vector<std::string> SuspectLines(const Original& original, const Scenario& 
 /// find another one.
 bool HasPlayedStorm(const Original& original, const Scenario& scenario) {
   return HasStorm(scenario) && !original.rounds.empty();
-}
-
-bool StartsLeaderStorm(const ScheduledFault& fault) {
-  return StartsStorm(fault) && InfoOf(fault).Has(kSendsRequests);
 }
 
 /// Lets a storm of leaders repeat the rounds that it played from `begin` to `end`. Returns the time
@@ -99,6 +91,14 @@ Scenario Window(const Original& original, const std::set<std::string>& kinds, in
 }
 
 }  // namespace
+
+bool StartsStorm(const ScheduledFault& fault) {
+  return fault.f == FaultOperation{true, kStorm}.name();
+}
+
+bool StartsLeaderStorm(const ScheduledFault& fault) {
+  return StartsStorm(fault) && InfoOf(fault).Has(kSendsRequests);
+}
 
 bool HasStorm(const Scenario& scenario) {
   return std::ranges::any_of(scenario.schedule.faults, StartsStorm);

@@ -6,6 +6,8 @@
 
 namespace cleave {
 
+bool StartsStorm(const ScheduledFault& fault);
+bool StartsLeaderStorm(const ScheduledFault& fault);
 bool HasStorm(const Scenario& scenario);
 /// The kinds of line at which it stalls, as far as it names them.
 std::vector<std::string> StalledLines(const Scenario& scenario);

@@ -1,7 +1,9 @@
 // See test_words.h.
 #include "harness/shrink/test_words.h"
 
+#include "harness/base/folders.h"
 #include "harness/base/suggest.h"
+#include "harness/controller/build/checkout.h"
 #include "harness/run/logins/secrets.h"
 #include "reports/facts.h"
 
@@ -32,6 +34,22 @@ TestRequest FailoverRequest(const TestRequest& recorded) {
   return recorded.Edited([&recorded](const GivenOption& given) {
     return recorded.options().failovers > 0 && (given.option->Is(TestOption::kOfNemesis) ||
                                                 given.option->Sets(&TestOptions::time_limit));
+  });
+}
+
+TestRequest WithRelativePaths(const TestRequest& request, const std::filesystem::path& folder) {
+  const std::filesystem::path top = CheckoutOf(folder).top;
+  return request.Edited([&](GivenOption& given) {
+    const std::filesystem::path path = given.text;
+    if (!given.option->Is(TestOption::kPath) || !path.is_absolute()) return true;
+    // With --cluster, the folders of a target are those of the nodes.
+    if (given.option->Is(TestOption::kOfTarget) && request.Has(&TestOptions::cluster)) return true;
+    if (!LiesIn(given.text, (top.empty() ? folder : top).native())) return true;
+    given.text = path.lexically_relative(folder);
+    // A bare word would be the name of a built-in workload.
+    if (given.text.find_first_of("./") == std::string::npos || given.text.starts_with('-'))
+      given.text.insert(0, "./");
+    return true;
   });
 }
 
