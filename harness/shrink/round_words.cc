@@ -2,9 +2,11 @@
 #include "harness/shrink/round_words.h"
 
 #include <algorithm>
+#include <array>
 
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/summary_record.h"
 #include "nemesis/leaders/leader_storm.h"
 
 namespace cleave {
@@ -17,13 +19,51 @@ void TellAbsence(const LeaderRound& round, RoundSentences* words) {
   const auto strikes = [](const AimedBlow& aim) { return aim.blow != StormBlow::kNone; };
   if (std::ranges::any_of(round.aimed, strikes))
     words->emplace_back("Meanwhile, crashes or disk errors strike at system calls.");
+  if (round.CutsAtCrash()) {
+    words->emplace_back(
+        "The first crash ends the round, and its node forms the next majority with those that are "
+        "cut off. Without a crash, the round goes on.");
+  }
   if (!round.returns) {
-    words->emplace_back(round.long_absence ? "It stays away."
-                                           : "The node that is cut off stays away.");
+    words->emplace_back("The node that is cut off stays away.");
     return;
   }
-  words->push_back(std::string(round.long_absence ? "It" : "The node that is cut off") +
+  words->push_back(std::string("The node that is cut off") +
                    (round.drops_at_return ? " returns without its held messages." : " returns."));
+}
+
+/// The end of a round whose order is drawn: see nemesis/leaders/reordered.cc.
+void TellDrawnOrder(const FaultOrder& order, int tail, RoundSentences* words) {
+  constexpr std::array kParties = {"the old leader", "the candidate", "its voters"};
+  const auto name = [&kParties](FaultOrder::Party party, bool after_candidate) -> std::string {
+    return party == FaultOrder::kVoters && !after_candidate ? "the candidate's voters"
+                                                            : kParties.at(party);
+  };
+  std::vector<std::string> struck;
+  struck.reserve(order.struck.size());
+  for (const FaultOrder::Party party : order.struck)
+    struck.push_back(name(party, order.struck.contains(FaultOrder::kCandidate)));
+  const bool before = order.moment == FaultOrder::kBeforeCut;
+  words->emplace_back("The leader commits some writes.");
+  if (tail > 0 && !(before && order.pauses)) {
+    words->push_back(before ? "It gets " + Grouped(tail) + " more."
+                            : "It is cut off, and gets " + CountOf(tail, "write") +
+                                  " that it cannot commit.");
+  } else if (!before) {
+    words->emplace_back("It is cut off.");
+  }
+  if (order.moment == FaultOrder::kInElection) {
+    words->push_back("An election begins, and its links close after " +
+                     CountOf(order.messages, "message") + ".");
+  }
+  if (!struck.empty() && (order.pauses || order.blow != StormBlow::kNone)) {
+    const std::string fault = order.pauses                     ? "A pause"
+                              : order.blow == StormBlow::kKill ? "A kill"
+                                                               : "A power loss";
+    words->push_back(fault + " strikes " + JoinWithAnd(struck) + ".");
+  }
+  if (before) words->emplace_back("Only then do the links close.");
+  words->push_back("The next majority does without " + name(order.left_out, false) + ".");
 }
 
 void TellLeader(const LeaderRound& round, RoundSentences* words) {
@@ -76,8 +116,12 @@ std::vector<std::string> RoundsInWords(const Json& value, int members) {
     const LeaderRound round = DrawLeaderRound(plan, members, members + place);
     RoundSentences words;
     TellAbsence(round, &words);
-    TellLeader(round, &words);
-    TellElection(round, &words);
+    if (round.order) {
+      TellDrawnOrder(*round.order, round.tail, &words);
+    } else {
+      TellLeader(round, &words);
+      TellElection(round, &words);
+    }
     lines.push_back("in round " + std::to_string(round.number) + ": " + Join(words, " "));
   }
   return lines;

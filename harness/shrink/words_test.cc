@@ -5,6 +5,7 @@
 
 #include "harness/base/random.h"
 #include "harness/base/temporary_directory_test.h"
+#include "harness/shrink/round_words.h"
 #include "harness/shrink/terminal_lines.h"
 #include "harness/shrink/test_words.h"
 #include "harness/suite/suite_values.h"
@@ -38,6 +39,25 @@ TEST(ShrinkWords, EachRemainingRoundOfAStormSaysWhatItDoes) {
     EXPECT_EQ(says("A kill"), std::ranges::count(round.restarts, StormBlow::kKill) > 0);
     EXPECT_EQ(says("wakes up"), round.late_answers != LeaderRound::kNever);
   }
+}
+
+TEST(ShrinkWords, ARoundInADrawnOrderSaysWhomItStrikesAndWhen) {
+  int drawn = 0;
+  for (int seed = 1; seed <= 100; ++seed) {
+    const Json value = {
+        {"shape", "leaders"}, {"seed", seed}, {"wide", true}, {"reorders", true}, {"rounds", {9}}};
+    const std::optional<FaultOrder> order = DrawLeaderRound(ReadLeaderStorm(value), 3, 3).order;
+    const std::string line = RoundsInWords(value, 3).at(0);
+    const auto says = [&line](const std::string& words) { return line.find(words) != line.npos; };
+    ASSERT_EQ(says("The next majority does without"), order.has_value()) << line;
+    if (!order) continue;
+    ++drawn;
+    EXPECT_EQ(says("Only then do the links close"), order->moment == FaultOrder::kBeforeCut);
+    EXPECT_EQ(says("An election begins"), order->moment == FaultOrder::kInElection);
+    EXPECT_EQ(says("strikes the old leader"), order->struck.contains(FaultOrder::kLeader)) << line;
+    EXPECT_EQ(says("A pause"), order->pauses && !order->struck.empty()) << line;
+  }
+  EXPECT_GT(drawn, 5);
 }
 
 TEST(ShrinkWords, OnlyPathsIntoTheProjectBecomeRelative) {
