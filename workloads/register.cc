@@ -17,9 +17,6 @@
 // If the target offers `create`, some cas expect null: the first three operations of every second
 // key, which race, and those that follow a delete.
 //
-// `register-create` has short rounds instead: three creates race, reads and a late create follow,
-// and a delete makes room for the next round. `register-cas` deletes in all keys, with no creates.
-//
 // If a write cannot replace a key, it is the key's first operation, and keys retire much sooner.
 #include <algorithm>
 
@@ -37,19 +34,11 @@ constexpr int64_t kKeysInConflict = 3, kOpsInConflict = 16;
 constexpr int64_t kKeysPerRevival = 4, kLongestTimeAsTombstone = 4 * kSecond;
 
 enum class Kind { kRead, kWrite, kCas, kCreate, kDelete };
-/// Which kinds of cas the workload is about.
-enum class Conditions : uint8_t { kAll, kOfCreates, kOfValues };
-
-constexpr Kind kRoundOfCreates[] = {Kind::kCreate, Kind::kCreate, Kind::kCreate, Kind::kRead,
-                                    Kind::kRead,   Kind::kCreate, Kind::kDelete, Kind::kRead};
-/// The last round of a key ends before its delete, so that the final reads find a value.
-constexpr int64_t kOpsPerKeyOfCreates = 2 * std::size(kRoundOfCreates) - 2;
 
 /// What the operations of a key depend on.
 struct RegisterMix {
   uint64_t seed;
   bool has_cas, creates, deletes, writes_replace;
-  Conditions conditions;
   int64_t first_value = 1;
   int64_t racing_creates = 0;
 };
@@ -68,10 +57,6 @@ int64_t FirstValueOfKey(int64_t key, int64_t operations) {
 Kind KindOf(const RegisterMix& mix, int64_t n) {
   Random random(mix.seed + static_cast<uint64_t>(n));
   const uint64_t draw = random.Below(10);
-  if (mix.conditions == Conditions::kOfCreates) {
-    const Kind kind = kRoundOfCreates[n % std::ssize(kRoundOfCreates)];
-    return kind == Kind::kDelete && !mix.deletes ? Kind::kRead : kind;
-  }
   if (n < mix.racing_creates) return Kind::kCreate;
   if (!mix.writes_replace && n == 0) return Kind::kWrite;
   if (mix.deletes && draw == 6) return Kind::kDelete;
@@ -123,7 +108,7 @@ Op NthOp(const RegisterMix& mix, int64_t n, Random& random) {
 
 GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
   mix.seed = Random::For(mix.seed, "register " + KeyName(key)).Next();
-  mix.deletes = mix.deletes && (key % 3 == 1 || mix.conditions != Conditions::kAll);
+  mix.deletes = mix.deletes && key % 3 == 1;
   if (mix.creates && key % 2 == 0) mix.racing_creates = kRacingCreates;
   mix.first_value = FirstValueOfKey(key, operations);
   const auto nth = [mix](int64_t n, Random& random) { return NthOp(mix, n, random); };
@@ -241,10 +226,8 @@ void MakeConflicts(const WorkloadOptions& options, Workload* workload) {
   AddReadBackOfRegisters(options, {.live = live}, workload);
 }
 
-static Workload RegisterWorkload(const WorkloadOptions& options, Conditions conditions) {
-  const int64_t usual = conditions == Conditions::kOfCreates ? kOpsPerKeyOfCreates
-                        : options.writes_replace             ? kOpsPerKey
-                                                             : kOpsPerCreatedKey;
+Workload MakeRegister(const WorkloadOptions& options) {
+  const int64_t usual = options.writes_replace ? kOpsPerKey : kOpsPerCreatedKey;
   const int64_t operations = options.ops_per_key > 0 ? options.ops_per_key : usual;
   const int64_t keys_at_once = std::clamp<int64_t>(
       options.key_count > 0 ? options.key_count : options.concurrency / kThreadsPerKey, 1,
@@ -253,9 +236,8 @@ static Workload RegisterWorkload(const WorkloadOptions& options, Conditions cond
   // smaller.
   const int threads = static_cast<int>((options.concurrency + keys_at_once - 1) / keys_at_once);
   const bool has_cas = !options.Misses("cas");
-  const bool creates = has_cas && !options.Misses("create") && conditions != Conditions::kOfValues;
-  const RegisterMix mix = {options.seed,           has_cas,   creates, !options.Misses("delete"),
-                           options.writes_replace, conditions};
+  const RegisterMix mix = {options.seed, has_cas, has_cas && !options.Misses("create"),
+                           !options.Misses("delete"), options.writes_replace};
   Workload workload;
   workload.interface = "register";
   workload.functions = {"read", "write"};
@@ -265,40 +247,20 @@ static Workload RegisterWorkload(const WorkloadOptions& options, Conditions cond
   const auto make = [=](int64_t key) { return KeyGenerator(mix, key, operations); };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
   ReadBack read_back = {.live = keys_at_once};
-  if (options.writes_once && conditions == Conditions::kAll) read_back.write_once = WriteOfFreshKey;
+  if (options.writes_once) read_back.write_once = WriteOfFreshKey;
   if (mix.deletes) {
     read_back.remove = [](int64_t key) { return MakeOp("delete", nullptr, KeyName(key)); };
   }
   AddReadBackOfRegisters(options, std::move(read_back), &workload);
   workload.write_again = [mix](int64_t n) {
     std::vector<Op> ops = {MakeOp("write", 1, KeyName(n))};
-    if (mix.conditions == Conditions::kOfCreates) {
-      ops = {MakeOp("cas", Json::array({nullptr, 1}), KeyName(n))};
-    } else if (mix.has_cas) {
-      ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));
-    }
+    if (mix.has_cas) ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));
     if (mix.deletes) ops.push_back(MakeOp("delete", nullptr, KeyName(n)));
     return ops;
   };
-  const char* const checker = conditions == Conditions::kAll ? "linearizable" : "conditions";
-  workload.checkers = {checker, "stats", "availability", "vacuous"};
-  workload.repeatable_reads = conditions == Conditions::kAll;
+  workload.checkers = {"linearizable", "stats", "availability", "vacuous"};
+  workload.repeatable_reads = true;
   return workload;
-}
-
-Workload MakeRegister(const WorkloadOptions& options) {
-  return RegisterWorkload(options, Conditions::kAll);
-}
-
-Workload MakeRegisterCreate(const WorkloadOptions& options) {
-  Workload workload = RegisterWorkload(options, Conditions::kOfCreates);
-  std::erase(workload.functions, "write");
-  workload.write_used_keys = [](int64_t) { return std::vector<Op>(); };  // They exist by then.
-  return workload;
-}
-
-Workload MakeRegisterCas(const WorkloadOptions& options) {
-  return RegisterWorkload(options, Conditions::kOfValues);
 }
 
 }  // namespace cleave

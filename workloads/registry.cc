@@ -51,14 +51,14 @@ std::span<const WorkloadInfo> Workloads() {
        .summary = "like register, but every third key is also deleted",
        .make = MakeRegister,
        .insists_on = {"delete"}},
-      // The workload register sees all that these two see, so a search never draws them.
+      // They judge no stale read, so a search draws them only as a target's variant.
       {.name = "register-create",
        .summary = "races to create absent keys; judges only the condition",
        .make = MakeRegisterCreate,
        .search = {.weight = 0},
        .insists_on = {"cas", "create"}},
       {.name = "register-cas",
-       .summary = "like register without creates; judges only the conditions",
+       .summary = "races to replace one value by cas; judges only the condition",
        .make = MakeRegisterCas,
        .search = {.weight = 0},
        .insists_on = {"cas"}},
