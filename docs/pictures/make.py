@@ -39,15 +39,21 @@ def photograph(page: str, name: str, height: int, only: str = "") -> None:
 
 
 def report(program: Path) -> None:
-    """The README's search. The picture leaves out the commands, which have temporary paths."""
+    """The README's search. The picture's commands leave out the temporary folder."""
     shutil.copy(HERE.parents[1] / "targets/example-raft/kv.py", ".")
     cleave(program, "init kv --ports 9001,9002,9003 --start 'python3 kv.py {port} 9001,9002,9003' "
                     "--write 'curl -X PUT localhost:9001/kv/{key} -d {value}' "
                     "--read 'curl localhost:9001/kv/{key}'")
     cleave(program, "explore kv.json --first --output found")
     page = next(Path("found/runs/kv").glob("*/report.html"))
-    page.write_text(page.read_text().replace("<h4>Next</h4>", "</section><section hidden>"))
-    photograph(str(page), "report.png", 950)
+    page.write_text(page.read_text().replace(f"{Path.cwd()}/", ""))
+    photograph(str(page), "report.png", 1000, "first")
+
+
+def storm(program: Path) -> None:
+    """The failing run of docs/storms.md."""
+    cleave(program, "test raft --bug stale-read --nodes 3 --nemesis storm:leaders")
+    photograph("store/latest/report.html", "storm.png", 1460)
 
 
 def cycle(program: Path) -> None:
@@ -68,12 +74,53 @@ def migration(program: Path) -> None:
     photograph("store/latest/report.html", "migration.png", 865, "migration")
 
 
-def night(program: Path) -> None:
-    """The first suite of docs/ci.md."""
+def git(*words: str) -> None:
+    subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.invalid", *words],
+                   check=True, stdout=subprocess.DEVNULL)
+
+
+def commit(subject: str, file: str, old: str, new: str) -> None:
+    Path(file).write_text(Path(file).read_text().replace(old, new))
+    git("commit", "-am", subject)
+
+
+def nights(program: Path) -> None:
+    """The nights of docs/ci.md, and four more. They are real, but get the dates of one week."""
+    days = iter(range(11, 18))
+
+    def night() -> None:
+        cleave(program, "suite nightly.json --jobs 2 --history nights")
+        plan = Path("nights/latest/night.json")
+        plan.write_text(re.sub(r'("started": ?")[\d-]{10}T\d\d:\d\d',
+                               rf"\g<1>2026-12-{next(days)}T01:00", plan.read_text()))
+
+    Path("tiny").mkdir()
+    os.chdir("tiny")
+    for name in "tiny.py", "tiny.json":
+        shutil.copy(HERE.parent / "recipes" / name, ".")
     page = (HERE.parent / "ci.md").read_text()
     Path("nightly.json").write_text(page.split("```json nightly.json\n")[1].split("```")[0])
-    cleave(program, "suite nightly.json --jobs 2 --output tonight")
-    photograph("tonight/index.html", "night.png", 800)
+    git("init", "-q")
+    git("add", ".")
+    git("commit", "-m", "Add the store")
+    night()
+    commit("Cache reads", "tiny.py", "CACHE_SECONDS = 0.0", "CACHE_SECONDS = 0.3")
+    night()
+    photograph("nights/latest/index.html", "night.png", 800)
+    git("revert", "--no-edit", "HEAD")
+    night()
+    commit("Start faster", "tiny.py", "READS_JOURNAL = True", "READS_JOURNAL = False")
+    night()
+    commit("Pause the node in the nightly test", "nightly.json", "nemesis kill", "nemesis pause")
+    night()
+    commit("Pad the stored values", "tiny.py", "data[self.path] = value",
+           'data[self.path] = f"9{value}9999"')
+    night()
+    night()
+    folders = " ".join(str(folder) for folder in sorted(Path("nights").glob("2*")))
+    cleave(program, f"trend {folders} --output trend.html")
+    photograph("trend.html", "trend.png", 880)
+    os.chdir("..")
 
 
 def search(program: Path) -> None:
@@ -110,7 +157,7 @@ def partitions(program: Path) -> None:
 
 PICTURES: dict[str, Callable[[Path], None]] = {
     "report": report, "cycle": cycle, "latency": latency, "migration": migration,
-    "night": night, "search": search, "partitions": partitions}
+    "nights": nights, "storm": storm, "search": search, "partitions": partitions}
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or not PICTURES.keys() >= set(sys.argv[2:]):

@@ -158,6 +158,8 @@ def main(program, page, heading=None):
     if "cleave test" in text and subprocess.call(["unshare", "-rn", "true"]) != 0:
         skip("this machine allows no user namespaces")
     os.environ.update(PATH=f"{program.parent}:{os.environ['PATH']}", CLEAVE_COMMAND="cleave")
+    for role in "AUTHOR", "COMMITTER":  # A guide may commit, and a CI machine has no identity.
+        os.environ.update({f"GIT_{role}_NAME": "test", f"GIT_{role}_EMAIL": "test@example.invalid"})
     if not NIGHTLY:
         os.environ["CLEAVE_NO_INSTALL"] = "1"
     with contextlib.ExitStack() as cleanup:
