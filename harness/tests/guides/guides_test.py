@@ -30,7 +30,8 @@ NUMBER = r"\d+(?:[.,]\d+)*(?: ?(?:ns|µs|ms|s|min)\b)?"
 BY_CHANCE = [r"(  (?!stats)\S+: (?:valid|invalid|vacuous|unknown) \().*",
              r"(      event \d+–\d+: process \d+ on n\d+: ).*", r"()      .*",
              r"(    \S+: ).*", r"()  (?:stale-read|lost): The .*", r"(  \S+: )[A-Z].*",
-             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |n\d, the old |\d+ of ).*"]
+             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |n\d, the old |\d+ of ).*",
+             r"(\w+ build: failed \d+ of \d+)"]  # A busy machine adds "; 1 undecided".
 
 
 def skip(reason):
