@@ -48,9 +48,13 @@ class StagesOfKey {
   std::vector<GeneratorPtr> stages_;
 };
 
-/// `plan` gets the number of races. It must leave a value for the final reads.
-Workload WorkloadOfRaces(const WorkloadOptions& options,
-                         const std::function<void(int64_t, StagesOfKey*)>& plan) {
+/// It must leave a value for the final reads.
+using PlanOfKey = std::function<void(int64_t races, bool deletes, StagesOfKey* key)>;
+
+/// `last_writes` show that a node serves each function again.
+Workload WorkloadOfRaces(const WorkloadOptions& options, const PlanOfKey& plan,
+                         std::vector<Op> last_writes) {
+  const bool deletes = !options.Misses("delete");
   const int64_t races =
       options.ops_per_key > 0
           ? std::clamp<int64_t>(options.ops_per_key / kOpsPerRace, 1, kMostRacesPerKey)
@@ -59,15 +63,24 @@ Workload WorkloadOfRaces(const WorkloadOptions& options,
       options.key_count > 0 ? options.key_count : options.concurrency / (kRivals + 1), 1,
       options.concurrency);
   const int threads = static_cast<int>((options.concurrency + keys - 1) / keys);
-  const auto make = [plan, races](int64_t key) {
+  const auto make = [plan, races, deletes](int64_t key) {
     StagesOfKey stages(key);
-    plan(races, &stages);
+    // Only a key without deletes proves a loss by its absence.
+    plan(races, deletes && key % 2 == 1, &stages);
     return stages.Play();
   };
   Workload workload;
   workload.interface = "register";
   workload.functions = {"read", "cas"};
-  if (!options.Misses("delete")) workload.functions.emplace_back("delete");
+  if (deletes) {
+    workload.functions.emplace_back("delete");
+    last_writes.push_back(MakeOp("delete"));
+  }
+  workload.write_again = [last_writes](int64_t n) {
+    std::vector<Op> ops = last_writes;
+    for (Op& op : ops) op.key = KeyName(n);
+    return ops;
+  };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);
   const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
   AddReadBack(options, {.live = keys, .read = read}, &workload);
@@ -78,38 +91,33 @@ Workload WorkloadOfRaces(const WorkloadOptions& options,
 }  // namespace
 
 Workload MakeRegisterCreate(const WorkloadOptions& options) {
-  const bool deletes = !options.Misses("delete");
-  Workload workload = WorkloadOfRaces(options, [deletes](int64_t races, StagesOfKey* key) {
+  const auto plan = [](int64_t races, bool deletes, StagesOfKey* key) {
     key->Race(nullptr);
     while (deletes && --races > 0) {
       key->Delete();
       key->Race(nullptr);
     }
-  });
+  };
+  Workload workload = WorkloadOfRaces(options, plan, {MakeOp("cas", Json::array({nullptr, 1}))});
   workload.functions.emplace_back("create");
   workload.write_used_keys = [](int64_t) { return std::vector<Op>(); };  // They exist by then.
-  workload.write_again = [](int64_t n) {
-    return std::vector{MakeOp("cas", Json::array({nullptr, 1}), KeyName(n))};
-  };
   return workload;
 }
 
 Workload MakeRegisterCas(const WorkloadOptions& options) {
-  const bool deletes = !options.Misses("delete"), replaces = options.writes_replace;
-  Workload workload = WorkloadOfRaces(options, [=](int64_t races, StagesOfKey* key) {
+  const bool replaces = options.writes_replace;
+  const auto plan = [replaces](int64_t races, bool deletes, StagesOfKey* key) {
     if (deletes) {
       const int64_t last = key->Swap(key->Write());
       key->Delete();
       key->Swap(last);
     }
     for (int64_t n = replaces ? races : 1; n > 0; --n) key->Race(key->Write());
-  });
+  };
+  Workload workload =
+      WorkloadOfRaces(options, plan, {MakeOp("write", 1), MakeOp("cas", Json::array({1, 2}))});
   workload.functions.emplace_back("write");
   WriteUsedKeys([](int64_t key, int64_t n) { return MakeOp("write", n, KeyName(key)); }, &workload);
-  workload.write_again = [](int64_t n) {
-    return std::vector{MakeOp("write", 1, KeyName(n)),
-                       MakeOp("cas", Json::array({1, 2}), KeyName(n))};
-  };
   return workload;
 }
 

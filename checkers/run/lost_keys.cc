@@ -6,6 +6,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/history_end.h"
 #include "checkers/no_index.h"
+#include "checkers/run/creates.h"
 #include "checkers/run/key_accesses.h"
 #include "checkers/run/loss_claim.h"
 #include "checkers/run/run_checkers.h"
@@ -118,14 +119,18 @@ std::optional<CheckResult> FindLostKeys(const History& history, const FinalRepli
   std::unordered_map<ValueId, uint32_t> absent = AbsentKeys(history);
   std::vector<MissingWrite> missing;
   for (uint32_t i = 0; i < history.operations().size() && !absent.empty(); ++i) {
-    EachKeyAccess(history, history.operations()[i], [&](ValueId key, bool writes, ValueId) {
+    const Operation& op = history.operations()[i];
+    const auto access = [&](ValueId key, bool writes, ValueId) {
       const auto found = writes ? absent.find(key) : absent.end();
       if (found == absent.end()) return;
       const uint32_t read = found->second;
       if (TimeBetween(history, i, read) < kLongestLag) return;
       absent.erase(found);
       missing.push_back({i, read, key, kNoValue});
-    });
+    };
+    EachKeyAccess(history, op, access);
+    if (op.outcome == Outcome::kOk && op.key != kNoKey && IsCasFromNull(history, op))
+      access(history.keys()[op.key], true, kNoValue);
   }
   if (missing.empty()) return FindUndoneWrites(history, replicas);
   return ClaimOfLoss(history, replicas, missing, LossForm::kAbsent);

@@ -44,6 +44,15 @@ TEST_F(SettledKeys, TheAnswerOfADeposedLeaderDoesNotSaveAKey) {
   EXPECT_FALSE(Lost());
 }
 
+TEST_F(SettledKeys, ACreatedKeyMustBeThere) {
+  Call("n1", "cas", {nullptr, 1});
+  Mark("phase", {{"phase", "final"}});
+  Call("n1", "read", nullptr);
+  EXPECT_TRUE(Lost());
+  Call("n1", "read", 1);
+  EXPECT_FALSE(Lost());
+}
+
 TEST_F(SettledKeys, ARegisterThatKeepsAnOlderValueHasLostAWrite) {
   Call("n1", "write", 1);
   Call("n1", "write", 2);

@@ -62,7 +62,7 @@ class Contract(unittest.TestCase):
 
     def test_the_right_settings_give_valid_runs(self):
         for workload in STORE.workloads:
-            said = self.cleave(0, "test", STORE.url(), "--workload", workload, *LOAD)
+            said = self.cleave(0, "test", STORE.url(), "--workload", *workload.split(), *LOAD)
             self.assertRegex(said, "log in as .* over verified TLS")
 
     def test_the_settings_that_users_already_have_are_honoured(self):

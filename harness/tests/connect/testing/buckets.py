@@ -18,7 +18,8 @@ class S3(Staging):
     """The bucket keeps versions, so each run must remove its own."""
     target, server, port, bad_login = "s3", "seaweedfs", 8443, "SignatureDoesNotMatch"
     pattern = "https://me:{secret}@{at}/scratch?cacert={ca}&prefix=team/"
-    workloads, one_run = ["register", "folder"], ("--workload", "register")
+    # This release ends a listing early at a page with several delete markers.
+    workloads, one_run = ["register", "folder --set page=1000"], ("--workload", "register")
 
     def as_admin(self, bucket, code):
         done = run("python3", "-Bc", AS_ADMIN, bucket, code, env={
