@@ -106,6 +106,9 @@ asio::awaitable<void> RehearseDumps(const RehearsedStore& stage) {
 asio::awaitable<void> RehearseActions(const RehearsedStore& stage) {
   constexpr std::chrono::seconds kLongestAction{2};
   const UserDescription& file = stage.store.file();
+  for (const std::string& warning : WarningsOfShellVariables(file)) {
+    stage.result.Add(Rehearsal::kNote, "actions", warning);
+  }
   std::vector<std::string> left_out;
   for (const StoreAction& action : file.actions) {
     const auto probe = file.action_commands.find(FieldOfAction(action, false));

@@ -3,8 +3,10 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "harness/base/scoped_fd.h"
@@ -12,10 +14,10 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kMostOutput = 64 << 10;
-
-std::string Beginning(int file) {
-  std::string text(kMostOutput, '\0');
+std::string Beginning(int file, size_t most) {
+  struct stat facts = {};
+  Checked(fstat(file, &facts), "fstat");
+  std::string text(std::min(most, static_cast<size_t>(facts.st_size)), '\0');
   const ssize_t size = pread(file, text.data(), text.size(), 0);
   text.resize(size > 0 ? size : 0);
   return text;
@@ -43,7 +45,8 @@ asio::awaitable<void> AwaitExit(const ChildProcess& process, std::chrono::millis
   }
 }
 
-asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::milliseconds limit) {
+asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::milliseconds limit,
+                                          size_t most_output) {
   const ScopedFd input(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null"));
   const ScopedFd output(Checked(memfd_create("output", MFD_CLOEXEC), "memfd_create"));
   options.in = input.get();
@@ -57,7 +60,7 @@ asio::awaitable<CommandResult> RunCommand(ChildOptions options, std::chrono::mil
   result.late = !in_time;
   if (in_time) result.exit_code = process.exit_code();
   result.succeeded = in_time && process.succeeded();
-  result.output = Beginning(output.get());
+  result.output = Beginning(output.get(), most_output);
   co_return result;
 }
 

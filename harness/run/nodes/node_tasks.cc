@@ -20,7 +20,8 @@ asio::awaitable<Json> DoCommandTask(Json task) {
   task.at("environment").get_to(options.environment);
   options.directory = task.at("path").get<std::string>();
   const std::chrono::milliseconds limit(task.at("ms").get<int64_t>());
-  const CommandResult ran = co_await RunCommand(options, limit);
+  const size_t most_output = task.value("most-output", kUsualOutput);
+  const CommandResult ran = co_await RunCommand(options, limit, most_output);
   Json result = {{"succeeded", ran.succeeded}, {"ending", ran.ending}, {"output", ran.output}};
   co_return result;
 }

@@ -48,12 +48,13 @@ asio::awaitable<std::string> VariableOn(Node& node, std::string name) {
 }
 
 asio::awaitable<CommandResult> RunOn(Node& node, ChildOptions options,
-                                     std::chrono::milliseconds limit) {
+                                     std::chrono::milliseconds limit, size_t most_output) {
   const Json task = {{"do", "run"},
                      {"argv", options.argv},
                      {"environment", options.environment},
                      {"path", options.directory.string()},
-                     {"ms", limit.count()}};
+                     {"ms", limit.count()},
+                     {"most-output", most_output}};
   const Json ran = co_await node.Perform(task);
   CommandResult result;
   result.succeeded = ran.at("succeeded");

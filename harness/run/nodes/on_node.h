@@ -33,7 +33,8 @@ asio::awaitable<void> RemoveOn(Node& node, std::filesystem::path path);
 asio::awaitable<std::string> VariableOn(Node& node, std::string name);
 /// RunCommand beside the node's program. Pauses, kills and clock faults do not strike the command.
 asio::awaitable<CommandResult> RunOn(Node& node, ChildOptions options,
-                                     std::chrono::milliseconds limit);
+                                     std::chrono::milliseconds limit,
+                                     size_t most_output = kUsualOutput);
 
 /// Node::LosePower.
 asio::awaitable<LostData> LosePowerOn(Node& node, PowerLoss loss);

@@ -78,6 +78,25 @@ class Faults(GroupCase):
         said = self.run_store(0, store, "--nemesis", "none", "--ops", "50")
         self.assertIn("one leader in each of 2 observed terms", said)
 
+    def test_a_command_lists_thousands_of_partitions_of_one_topic(self) -> None:
+        page = [{"name": "orders", "partition": i, "members": [1 + i % 2]} for i in range(2000)]
+        page.append({"name": "new", "members": []})
+        ask = ["cat", str(self.write("page.json", page))]
+        self.run_store(0, self.sharded("9001/9002", groups={"ask": ask}), "--nemesis", "none",
+                       "--ops", "20", "--no-audit")
+        self.assertEqual(len(self.check("groups")["data"]["groups"]), 2000)
+
+    def test_a_variable_of_the_shell_that_makes_a_move_gets_a_warning(self) -> None:
+        actions = {"plain": ["sh", "-c", "key=1; echo ${key}"],
+                   "step": {"command": ["sh", "-c", "to=1; echo ${to}"]},
+                   "line": {"command": "from=1; echo ${from}"},
+                   "escaped": ["sh", "-c", "key=1; echo ${{key}} {key}"]}
+        said = self.run_store(0, self.sharded("9001/9002", actions=actions), "--nemesis", "none",
+                              "--ops", "20", "--no-audit")
+        for action, name in ("plain", "key"), ("step", "to"), ("line", "from"):
+            self.assertIn(f'in "actions.{action}.do", ${{{name}}} is a $', said)
+        self.assertNotIn("actions.escaped", said)
+
     def test_each_node_of_two_phase_commit_is_a_group(self):
         self.cleave(0, "test", "two-phase-commit", "--nodes", "3", "--nemesis", "none",
                     "--ops", "200")

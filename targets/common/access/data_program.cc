@@ -66,8 +66,7 @@ asio::awaitable<std::vector<Json>> DataProgram::Run(std::string step, Placeholde
     if (line.contains("error")) throw StoreError(step, Redact(TextAt(line, "error")));
     if (line.is_object()) lines.push_back(std::move(line));
   }
-  constexpr size_t kKeptOutput = 64 << 10;  // see CommandResult
-  if (!cleanup && result.succeeded && result.output.size() >= kKeptOutput) {
+  if (!cleanup && result.succeeded && result.output.size() >= kUsualOutput) {
     throw StoreError(step, "\"data\" printed more than 64 KiB");
   }
   if (result.succeeded) co_return lines;

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 #include "harness/base/json_at.h"
@@ -40,6 +41,26 @@ std::string NodeSpelledAs(const Json& word, const NodeSpellings& nodes) {
   return "";
 }
 
+/// Gives each entry a name of its own. Entries that share one, like the partitions of a topic, are
+/// numbered in their order. An entry that only repeats another is left out.
+std::vector<std::pair<std::string, const Json*>> NamedEntries(const Json& list,
+                                                              const ResponseValue& path) {
+  std::map<std::string, std::vector<const Json*>> by_name;
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const auto& item : list.items()) {
+    // The key of an object names its group too, and so does the place in a list.
+    const std::string name = PlainText(path.In(item.value()).value_or(Json(item.key())));
+    if (seen.emplace(name, DumpJson(item.value())).second) by_name[name].push_back(&item.value());
+  }
+  std::vector<std::pair<std::string, const Json*>> named;
+  for (const auto& [name, entries] : by_name) {
+    for (size_t i = 0; i < entries.size(); ++i) {
+      named.emplace_back(entries.size() == 1 ? name : name + "#" + std::to_string(i), entries[i]);
+    }
+  }
+  return named;
+}
+
 }  // namespace
 
 DescribedGroups ReadGroups(const JsonReader& in, const ProbeReader& probes, int nodes) {
@@ -50,7 +71,7 @@ DescribedGroups ReadGroups(const JsonReader& in, const ProbeReader& probes, int 
   if (json->is_object()) {
     const JsonReader part = in.Part("groups", *json);
     part.RequireKeys({"ask", "list", "name", "members", "leader", "term"}, {"ask"});
-    groups.ask = probes.Read(part, "ask", "groups.ask");
+    groups.ask = probes.Read(part, "ask", kFieldOfGroups);
     const auto path = [&](const std::string& key, const char* usual) {
       return ReadResponseValue(part, key, json->value(key, Json(usual)));
     };
@@ -76,28 +97,32 @@ DescribedGroups ReadGroups(const JsonReader& in, const ProbeReader& probes, int 
 std::vector<GroupPages::Told> GroupPages::Read(const ProbeAnswer& answer,
                                                const NodeSpellings& nodes) const {
   if (!answer.yes()) throw std::runtime_error(ProbeFailure(answer));
+  if (!file_.ask.forms && answer.output.size() >= kLongestPageOfGroups) {
+    throw std::runtime_error("printed more than " + std::to_string(kLongestPageOfGroups >> 20) +
+                             " MiB: let it print only the names, members, leaders and terms");
+  }
   const Json list = file_.list.In(ParseBody(answer.output)).value_or(Json());
   const auto lacks = [&answer](const std::string& what) {
     return std::runtime_error("lacks " + what + ": it " + answer.Words());
   };
   if (!list.is_structured() || list.empty()) throw lacks("a list at " + file_.list.Words());
   std::vector<Told> all;
-  for (const auto& item : list.items()) {
-    const Json& entry = item.value();
+  for (const auto& [name, entry] : NamedEntries(list, file_.name)) {
+    // A shard that is new, or on its way out, has no members.
+    const Json members = file_.members.In(*entry).value_or(Json());
+    if (!members.is_array() || members.empty()) continue;
     Told& told = all.emplace_back();
-    // The key of an object names its group too, and so does the place in a list.
-    told.group.name = PlainText(file_.name.In(entry).value_or(Json(item.key())));
-    const Json members = file_.members.In(entry).value_or(Json());
-    if (!members.is_array() || members.empty()) throw lacks("the members " + file_.members.Words());
+    told.group.name = name;
     for (const Json& member : members) {
       const std::string node = NodeSpelledAs(member, nodes);
       if (node.empty()) throw std::runtime_error("lists the unknown node " + DumpJson(member));
       told.group.members.insert(node);
     }
-    const std::string leader = NodeSpelledAs(file_.leader.In(entry).value_or(Json()), nodes);
+    const std::string leader = NodeSpelledAs(file_.leader.In(*entry).value_or(Json()), nodes);
     if (told.group.members.contains(leader)) told.group.leader = leader;
-    told.term = WholeNumber(NumberIfDigits(file_.term.In(entry).value_or(Json()))).value_or(0);
+    told.term = WholeNumber(NumberIfDigits(file_.term.In(*entry).value_or(Json()))).value_or(0);
   }
+  if (all.empty()) throw lacks("the members " + file_.members.Words());
   return all;
 }
 

@@ -12,6 +12,10 @@
 
 namespace cleave {
 
+inline constexpr char kFieldOfGroups[] = "groups.ask";
+/// Of a command. A store may have thousands of groups, and a page that is cut cannot be read.
+inline constexpr size_t kLongestPageOfGroups = 8 << 20;
+
 struct DescribedGroups {
   std::vector<ReplicaGroup> fixed;  // in the order of their names
   NodeProbe ask;                    // instead of `fixed`

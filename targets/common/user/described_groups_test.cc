@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/base/random.h"
+
 namespace cleave {
 namespace {
 
@@ -45,6 +47,42 @@ TEST_F(PagesOfGroups, TheLeaderOfTheHighestTermCountsAndSilenceKeepsTheMembers) 
 TEST_F(PagesOfGroups, AnUnknownMemberMakesAPageUnusable) {
   EXPECT_THAT(Take({{"n1", R"([{"members": ["n1", 0]}])"}}), testing::IsEmpty());
   EXPECT_THAT(pages_.Warning(), testing::HasSubstr("lists the unknown node 0"));
+}
+
+TEST_F(PagesOfGroups, EachEntryWithMembersIsOneGroupWhateverItsName) {
+  for (uint64_t seed = 0; seed < 200; ++seed) {
+    Random random(seed);
+    Json page = Json::array();
+    std::multiset<NodeSet> listed;
+    for (int64_t partition = random.Between(1, 12); partition > 0; --partition) {
+      Json entry = {{"name", random.Chance(0.5) ? "orders" : "users"}, {"partition", partition}};
+      const NodeSet members = random.Chance(0.5) ? NodeSet{"n1"} : NodeSet{"n1", "n2"};
+      if (listed.empty() || random.Chance(0.7)) {
+        entry["members"] = members.size() == 1 ? Json::array({"n1"}) : Json::array({"n1", 2});
+        listed.insert(members);
+      } else if (random.Chance(0.7)) {
+        entry["members"] = random.Chance(0.5) ? Json::array() : Json();
+      }
+      for (int64_t copies = random.Between(1, 2); copies > 0; --copies) page.push_back(entry);
+    }
+    std::multiset<NodeSet> found;
+    for (const ReplicaGroup& group : Take({{"n1", DumpJson(page)}, {"n2", DumpJson(page)}})) {
+      found.insert(group.members);
+    }
+    EXPECT_EQ(found, listed) << DumpJson(page);
+  }
+}
+
+TEST_F(PagesOfGroups, AGroupKeepsItsNumberWhileAnEarlierOneHasNoMembers) {
+  EXPECT_EQ(Take({{"n1", R"([{"name": "a", "members": []}, {"name": "a", "members": [2]}])"}}),
+            (std::vector<ReplicaGroup>{{"a#1", {"n2"}}}));
+}
+
+TEST_F(PagesOfGroups, APageWithoutAnyMembersOrBeyondTheLimitSaysSo) {
+  Take({{"n1", R"([{"name": "a", "replicas": ["n1"]}])"}});
+  EXPECT_THAT(pages_.Warning(), testing::HasSubstr("lacks the members $.members"));
+  Take({{"n1", std::string(kLongestPageOfGroups, '[')}});
+  EXPECT_THAT(pages_.Warning(), testing::HasSubstr("printed more than 8 MiB"));
 }
 
 TEST(ListsOfGroups, NeedDifferentNamesAndNodesThatExist) {

@@ -8,6 +8,7 @@
 #include "targets/common/programs.h"
 #include "targets/common/upload.h"
 #include "targets/common/user/described_commands.h"
+#include "targets/common/user/described_groups.h"
 
 namespace cleave {
 namespace {
@@ -150,10 +151,11 @@ asio::awaitable<CommandResult> DescribedCommands::Run(const Node& node, std::str
                                                       ChildOptions command,
                                                       std::chrono::milliseconds limit) const {
   Node* const remote = RemoteFor(node, field);
-  if (remote == nullptr) co_return co_await RunCommand(command, limit);
+  const size_t most_output = field == kFieldOfGroups ? kLongestPageOfGroups : kUsualOutput;
+  if (remote == nullptr) co_return co_await RunCommand(command, limit, most_output);
   CommandResult result;
   try {
-    result = co_await RunOn(*remote, command, limit);
+    result = co_await RunOn(*remote, command, limit, most_output);
   } catch (const std::runtime_error& error) {  // a probe must not throw
     result.ending = std::string("did not run: ") + error.what();
   }

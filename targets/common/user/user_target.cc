@@ -98,6 +98,7 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     for (const std::string& text : {leaders_.Warning(), groups_ ? groups_->Warning() : ""}) {
       if (!text.empty()) warnings.push_back(text);
     }
+    std::ranges::copy(WarningsOfShellVariables(*description_), std::back_inserter(warnings));
     return warnings;
   }
 

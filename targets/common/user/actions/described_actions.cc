@@ -177,6 +177,23 @@ std::set<std::string> OpenPartsOfMove(const UserDescription& description,
   return open;
 }
 
+std::vector<std::string> WarningsOfShellVariables(const UserDescription& description) {
+  const Placeholders of_move = ValuesOfMove(description, {}, {});
+  std::vector<std::string> warnings;
+  for (const auto& [field, probe] : description.action_commands) {
+    std::string text = Join(probe.command, " ");
+    for (const RequestForm& form : probe.requests()) text += " " + Join(form.command, " ");
+    for (const auto& [name, none] : of_move) {
+      const std::string variable = "${" + name + "}";
+      if (!field.starts_with("actions.") || text.find(variable) == std::string::npos) continue;
+      warnings.push_back(Join({"in \"", field, "\", ", variable, " is a $ and the placeholder {",
+                               name, "} of a move: write ${{", name, "}} for the shell's variable"},
+                              ""));
+    }
+  }
+  return warnings;
+}
+
 Placeholders ValuesOfMove(const UserDescription& description, const ShardMove& move,
                           const std::map<std::string, Placeholders>& values) {
   Placeholders all = {{"from", move.from}, {"to", move.to}, {"key", move.key}};

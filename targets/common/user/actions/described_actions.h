@@ -33,6 +33,9 @@ void MarkMoves(UserDescription* out);
 /// placeholder that the file defines itself keeps its meaning.
 std::set<std::string> OpenPartsOfMove(const UserDescription& description,
                                       const StoreAction& action);
+/// One for each ${key} or the like in an action's command. It may be meant for a shell, but Cleave
+/// fills it in, and takes the action for a move.
+std::vector<std::string> WarningsOfShellVariables(const UserDescription& description);
 /// The placeholders that a move has beside those of its node. `values` may lack its nodes.
 Placeholders ValuesOfMove(const UserDescription& description, const ShardMove& move,
                           const std::map<std::string, Placeholders>& values);
