@@ -27,6 +27,11 @@ class Explorer : public RunSearch {
 
   Exploration Describe() const override {
     Exploration described = {.space = space_.items()};
+    if (space_.Has("order", kMovesKind)) {
+      for (const std::string& name : MoveTour(space_.limits()).Names()) {
+        described.space[Join({kMoveTurn, name}, "=")] = "";
+      }
+    }
     const std::vector<std::string> named =
         ExpandPackages(space_.setup().survives, space_.base().options.nodes);
     for (const auto& [word, why] : space_.setup().impossible) {
@@ -74,6 +79,7 @@ class Explorer : public RunSearch {
         space_.Values("workload").empty()) {
       return std::nullopt;
     }
+    if (tonight_.all.begun == 0) tonight_.first_seed = seed;
     if (!again_.empty()) {
       ExploredRun run = std::move(again_.back());
       again_.pop_back();
@@ -210,7 +216,7 @@ class Explorer : public RunSearch {
     if (option.Sets(&TestOptions::concurrency)) return std::stoi(given.text) <= kMostClients;
     const auto allowed = [&](const std::string& value) {
       if (option.Sets(&TestOptions::sequences)) {
-        if (value == kMovesSequence) return space_.Has("order", kMovesKind);
+        if (value == kMovesSequence || FirstTurnIn(value)) return space_.Has("order", kMovesKind);
         if (value == kLastReplicaKind || value == kLateRequestsKind)
           return space_.Has("order", value);
         if (value == SequenceOfAimedWrites(space_)) return space_.Has("order", kAimedWritesKind);

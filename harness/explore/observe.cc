@@ -12,6 +12,7 @@
 #include "harness/run/record/run_effort.h"
 #include "harness/suite/run_files.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequences.h"
 #include "nemesis/storm/storm.h"
 #include "reports/html.h"
@@ -63,6 +64,7 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   std::vector<double> failovers;
   for (const Json& event : ListAt(results, "sequences")) {
     if (event.contains("played")) covered.insert("sequence=" + TextAt(event, "played"));
+    if (event.contains(kMoveTurn)) covered.insert(Join({kMoveTurn, TextAt(event, kMoveTurn)}, "="));
     if (event.contains("failover-ms"))
       failovers.push_back(static_cast<double>(CountAt(event, "failover-ms")) / 1000);
   }

@@ -13,10 +13,11 @@ TEST(ObserveRun, CoverageAndPaceComeFromEvents) {
   directory.Write("harness.log", "played the sequence blackout\nthe failover took 9000 ms\n");
   directory.Write("results.json", R"({
       "checkers": [{"checker": "stats", "data": {"total": {"ok": 1}}}],
-      "sequences": [{"played": "crash-all"}, {"failover-ms": 1500}]})");
+      "sequences": [{"played": "crash-all"}, {"failover-ms": 1500},
+                    {"move-turn": "move back"}]})");
   ExploredRun run;
   ObserveRun(directory.path(), &run);
-  EXPECT_THAT(run.covered, testing::ElementsAre("sequence=crash-all"));
+  EXPECT_THAT(run.covered, testing::ElementsAre("move-turn=move back", "sequence=crash-all"));
   EXPECT_EQ(run.failover, 1.5);
 }
 

@@ -406,7 +406,11 @@ class FaultChooser {
     beat_ = std::max(beat_, kFirstBeat);
     // A store that only converges gets the time for that instead.
     if (!OnlyConverges(space_.base().options.consistency)) ShortenRecovery();
-    Play({kMovesSequence}, kStrikesOfRun, kBeatsPerSequence);
+    // Each run takes the tour up where the one before has left it.
+    const uint64_t length = MoveTour().Length();
+    const uint64_t first = Random::For(turns_.tonight().first_seed, "moves").Below(length);
+    const std::string turn = std::to_string(first + kStrikesOfRun * turns_.RunsOfKind());
+    Play({Join({kMovesSequence, turn}, ":")}, kStrikesOfRun, kBeatsPerSequence);
   }
 
   void AddComposed() {

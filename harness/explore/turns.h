@@ -24,6 +24,7 @@ struct ChoiceCounts {
   /// The runs of the searches that this one continues, and those of each choice.
   size_t earlier_runs = 0;
   std::map<std::string, double> earlier;
+  uint64_t first_seed = 0;  // of the search's runs
   Count all;
   std::map<std::string, Count> choices;
   double strain = 0;  // the share of recent runs in which the store answered slowly

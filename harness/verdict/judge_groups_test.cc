@@ -36,6 +36,30 @@ TEST(GroupsOfRun, EachRoundOfAStormIsATurn) {
   EXPECT_EQ(result.reason, "2 replica groups; g1 had 5 turns, g2 had 2 turns");
 }
 
+TEST(MovesOfRun, ATurnCountsOnlyIfItsFaultTookEffect) {
+  const auto round = [](const std::string& turn, const std::string& effective) {
+    return R"(nemesis: invoke start-kill {"nodes":["n1"]}
+              nemesis: info start-kill {"nodes":["n1"]}
+              nemesis: info sequence {"move-turn":")" +
+           turn + R"("}
+              nemesis: info sequence {"played":"strike-moves"}
+              nemesis: invoke stop-kill null
+              nemesis: info stop-kill {"evidence":{"healed":true,"effective":)" +
+           effective + "}}\n";
+  };
+  const std::string text =
+      round("kill source leader early", "true") + round("kill source leader late", "false");
+  const TestRecord test;
+  const RecordedRun run = {"", ParseNotation(text), test, Json()};
+  const CheckResult result =
+      JudgeSequences({run, test, Judges(), Judgement()}).value_or(CheckResult());
+  EXPECT_EQ(result.reason,
+            "strike-moves: the store refused its requests in 2 of 2 rounds; 50 of 51 strikes at "
+            "moves got no turn: kill source leader midway, kill source leader late, mute "
+            "destination group early, and 47 more in results.json");
+  EXPECT_EQ(result.data.at("no-turn").size(), 50U);
+}
+
 TEST(MajoritiesOfRun, AStormWithoutAServedRoundIsVacuous) {
   const auto verdict = [](const std::string& evidence) {
     return ResultAfterFault(JudgeMajorities, "storm", R"({"shape":"leaders"})", evidence).verdict;

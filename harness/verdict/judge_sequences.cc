@@ -1,4 +1,5 @@
-// Finds the sequences that have tested nothing, because the store refused their requests.
+// Finds the sequences that have tested nothing, because the store refused their requests, and the
+// strikes at moves that got no turn.
 #include <algorithm>
 #include <map>
 
@@ -8,6 +9,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/faults/membership_action.h"
 #include "harness/verdict/run_checks.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequence_player.h"
 #include "nemesis/sequences/sequences.h"
 
@@ -70,6 +72,26 @@ bool StoreRefusedSequence(const std::string& name, std::span<const FaultSpan> fa
       faults, [](const FaultSpan& fault) { return fault.action && fault.effective != false; });
 }
 
+/// `turns` counts those of MoveTour::Names that have met a move. Returns a part of the reason.
+std::string AddTurnsAtMoves(const std::map<std::string, uint64_t>& turns, CheckResult* result) {
+  constexpr size_t kMostNamedTurns = 3;
+  std::vector<std::string> missed = MoveTour().Names();
+  const std::string all = Grouped(missed.size()) + " strikes at moves";
+  std::erase_if(missed, [&turns](const std::string& name) { return turns.contains(name); });
+  result->data = {{"move-turns", turns}, {"no-turn", missed}};
+  result->applies = !turns.empty();
+  if (missed.empty()) return "all " + all + " got a turn";
+
+  const std::string subject = Grouped(missed.size()) + " of " + all;
+  if (const size_t count = missed.size(); count > kMostNamedTurns + 1) {
+    missed.resize(kMostNamedTurns);
+    missed.push_back("and " + Grouped(count - kMostNamedTurns) + " more in results.json");
+  }
+  result->unchecked.push_back(
+      {CheckEnding::kDoesNotApply, subject, "no turn came for " + Join(missed)});
+  return subject + " got no turn: " + Join(missed);
+}
+
 }  // namespace
 
 Json SequenceEventsOf(const History& history) {
@@ -78,13 +100,16 @@ Json SequenceEventsOf(const History& history) {
   auto first = spans.begin();  // of the next sequence
   Json events = Json::array();
   for (const RunMark& event : history.course().Marks({kSequenceEvent})) {
+    const auto end = std::find_if(first, spans.end(), [&event](const FaultSpan& span) {
+      return span.asked.position > event.position;
+    });
+    // The event of a turn follows the start of its fault, which may have had no effect.
+    const bool took_effect = end != spans.begin() && (end - 1)->effective == true;
+    if (event.value.contains(kMoveTurn) && !took_effect) continue;
     events.push_back(event.value);
     const std::string name = TextAt(events.back(), "played");
     if (name.empty()) continue;
 
-    const auto end = std::find_if(first, spans.end(), [&event](const FaultSpan& span) {
-      return span.asked.position > event.position;
-    });
     if (StoreRefusedSequence(name, {first, end}, removals)) events.back() = {{"refused", name}};
     first = end;
   }
@@ -92,12 +117,13 @@ Json SequenceEventsOf(const History& history) {
 }
 
 std::optional<CheckResult> JudgeSequences(const RunFacts& facts) {
-  std::map<std::string, uint64_t> refused, rounds;
+  std::map<std::string, uint64_t> refused, rounds, turns;
   for (const Json& event : SequenceEventsOf(facts.run.history)) {
     if (event.contains("refused")) ++refused[TextAt(event, "refused")];
     ++rounds[TextAt(event, "played", TextAt(event, "refused"))];
+    if (event.contains(kMoveTurn)) ++turns[TextAt(event, kMoveTurn)];
   }
-  if (refused.empty()) return std::nullopt;
+  if (refused.empty() && !rounds.contains(kMovesSequence)) return std::nullopt;
 
   CheckResult result;
   result.applies = false;
@@ -108,6 +134,7 @@ std::optional<CheckResult> JudgeSequences(const RunFacts& facts) {
     result.unchecked.push_back({CheckEnding::kDoesNotApply, name, cause});
     texts.push_back(Join({name, cause}, ": "));
   }
+  if (rounds.contains(kMovesSequence)) texts.push_back(AddTurnsAtMoves(turns, &result));
   result.reason = Join(texts, "; ");
   return result;
 }

@@ -1,12 +1,36 @@
 // See move_strikes.h.
 #include "nemesis/sequences/move_strikes.h"
 
-#include <algorithm>
+#include <re2/re2.h>
 
+#include <algorithm>
+#include <numeric>
+
+#include "harness/base/check.h"
 #include "harness/base/json_at.h"
+#include "harness/base/words.h"
 
 namespace cleave {
 namespace {
+
+constexpr const char* kMomentsOfMove[] = {"early", "midway", "late"};
+constexpr const char* kSequelsOfStrike[] = {"", kMoveBack, kRestartOfParties};
+constexpr size_t kMomentCount = std::size(kMomentsOfMove);
+constexpr size_t kSequelCount = std::size(kSequelsOfStrike);
+
+/// The source takes writes only until the move has begun, so no answer is left to lose later on.
+size_t MomentsOf(const MoveStrike& strike) {
+  return strike.how == MoveStrike::kLoseAnswers ? 1 : kMomentCount;
+}
+
+/// The sequence's own step stands only for a single node.
+const char* ShapeOfStrike(const MoveStrike& strike) {
+  if (strike.how == MoveStrike::kMute || strike.how == MoveStrike::kLoseAnswers) {
+    return "leader-one-way";
+  }
+  if (!strike.whole_group) return "one";
+  return strike.how == MoveStrike::kKill ? "all" : "halves";
+}
 
 std::string AnyNodeAmong(const NodeSet& nodes, Random& random) {
   return *std::next(nodes.begin(), static_cast<ptrdiff_t>(random.Below(nodes.size())));
@@ -37,42 +61,120 @@ std::string RouterOfMove(const Json& move, const NodeSet& others, const NodeSet&
   return AnyNodeAmong(others.empty() ? all : others, random);
 }
 
+/// The move must go on, so this spares the node that took the call if there is another router. Of
+/// the parties' own members it takes only one, which leaves the source its majority.
+NodeSet RoutersOfWrites(const Json& move, const ReplicaGroup& from, const ReplicaGroup& to,
+                        const NodeSet& serving, Random& random) {
+  const NodeSet outside = NodesBesides(NodesBesides(serving, from.members), to.members);
+  NodeSet routers = outside.empty() ? NodesBesides(serving, {from.leader, to.leader}) : outside;
+  for (const Json& node : ListAt(move, "nodes")) {
+    if (routers.size() > 1) routers.erase(node.get<std::string>());
+  }
+  return !outside.empty() || routers.empty() ? routers : NodeSet{AnyNodeAmong(routers, random)};
+}
+
 }  // namespace
 
 const std::vector<MoveStrike>& MoveStrikes() {
   using enum MoveStrike::Party;
   using enum MoveStrike::How;
-  // The destination's answer decides who owns the shard, so most strikes lose it or make it a lie.
-  static const std::vector<MoveStrike> strikes = {{kDestination, kMute},
-                                                  {kDestination, kMute},
+  // Like strikes lie apart, because a run plays only a stretch of the list.
+  static const std::vector<MoveStrike> strikes = {{kSource, kKill},
                                                   {kDestination, kMute, true},
-                                                  {kDestination, kMute, true},
-                                                  {kDestination, kCutFromFollowers},
-                                                  {kDestination, kCutFromFollowers},
-                                                  {kDestination, kCutFromFollowers},
-                                                  {kDestination, kKill},
-                                                  {kDestination, kKill, true},
-                                                  {kDestination, kIsolate},
-                                                  {kDestination, kIsolate, true},
-                                                  {kSource, kMute},
                                                   {kSource, kCutFromFollowers},
-                                                  {kSource, kKill},
-                                                  {kSource, kKill, true},
-                                                  {kSource, kIsolate},
+                                                  {kDestination, kIsolate},
+                                                  {kRouter, kLoseAnswers},
+                                                  {kSource, kIsolate, true},
+                                                  {kDestination, kKill, true},
+                                                  {kSource, kMute},
                                                   {kRouter, kKill},
-                                                  {kRouter, kIsolate}};
+                                                  {kDestination, kCutFromFollowers},
+                                                  {kSource, kMute, true},
+                                                  {kDestination, kKill},
+                                                  {kSource, kIsolate},
+                                                  {kDestination, kIsolate, true},
+                                                  {kRouter, kIsolate},
+                                                  {kSource, kKill, true},
+                                                  {kDestination, kMute}};
   return strikes;
 }
 
+std::string MoveTurn::Name() const {
+  constexpr const char* kVerbs[] = {"kill", "isolate", "cut", "mute"};
+  constexpr const char* kParties[] = {"source", "destination", "router"};
+  const MoveStrike& own = MoveStrikes().at(strike);
+  if (own.how == MoveStrike::kLoseAnswers) return "lose answers to routers";
+  std::vector<std::string> words = {kVerbs[own.how], kParties[own.party]};
+  if (own.party != MoveStrike::kRouter) words.emplace_back(own.whole_group ? "group" : "leader");
+  if (own.how == MoveStrike::kCutFromFollowers) words.emplace_back("from followers");
+  words.emplace_back(kMomentsOfMove[moment]);
+  return Join(words, " ");
+}
+
+MoveTour::MoveTour() : strikes_(MoveStrikes().size()) {
+  std::iota(strikes_.begin(), strikes_.end(), 0);
+}
+
+MoveTour::MoveTour(const SequenceLimits& limits) : MoveTour() {
+  const auto sequence = std::ranges::find(FaultSequences(), kMovesSequence, &FaultSequence::name);
+  std::set<std::string> faults;
+  for (const auto& choice : FaultsFor(*sequence, limits)) {
+    faults.insert(choice.second.begin(), choice.second.end());
+  }
+  const auto is_allowed = [&](const MoveStrike& strike) {
+    return faults.contains(strike.fault()) &&
+           !IsAvoided(limits.avoid, strike.fault(), ShapeOfStrike(strike));
+  };
+  std::erase_if(strikes_, [&](size_t strike) { return !is_allowed(MoveStrikes()[strike]); });
+  restarts_ = faults.contains("partition") &&
+              is_allowed({MoveStrike::kSource, MoveStrike::kKill, /*whole_group=*/true});
+}
+
+MoveTurn MoveTour::At(uint64_t number) const {
+  CHECK(!strikes_.empty()) << "no strike at a move is allowed";
+  const uint64_t place = number % strikes_.size(), lap = number % Length() / strikes_.size();
+  const MoveStrike& strike = MoveStrikes()[strikes_[place]];
+  // Neighbours differ in both, so that a short run has all moments and all sequels.
+  MoveTurn turn = {
+      strikes_[place], (place + lap) % MomentsOf(strike),
+      kSequelsOfStrike[(place + place / kMomentCount + lap + lap / kMomentCount) % kSequelCount]};
+  // Only a cut can keep the move waiting while the servers are killed.
+  if (turn.sequel == kRestartOfParties && (!restarts_ || strike.how == MoveStrike::kKill)) {
+    turn.sequel.clear();
+  }
+  return turn;
+}
+
+uint64_t MoveTour::Length() const { return strikes_.size() * kMomentCount * kSequelCount; }
+
+std::vector<std::string> MoveTour::Names() const {
+  std::vector<std::string> names;
+  for (const size_t strike : strikes_) {
+    for (size_t moment = 0; moment < MomentsOf(MoveStrikes()[strike]); ++moment) {
+      names.push_back(MoveTurn{strike, moment, ""}.Name());
+    }
+  }
+  names.emplace_back(kMoveBack);
+  if (restarts_) names.emplace_back(kRestartOfParties);
+  return names;
+}
+
+std::optional<uint64_t> FirstTurnIn(const std::string& word) {
+  static const RE2 kWithTurn(std::string(kMovesSequence) + ":([0-9]{1,9})");
+  uint64_t turn = 0;
+  if (!RE2::FullMatch(word, kWithTurn, &turn)) return std::nullopt;
+  return turn;
+}
+
 Json AimAtMove(const MoveStrike& strike, const Json& move, const StoreShape& shape,
-               const std::vector<std::string>& nodes, Random& random) {
-  const NodeSet all(nodes.begin(), nodes.end());
+               const NodesAtMove& nodes, Random& random) {
+  const NodeSet& all = nodes.all;
   ReplicaGroup own = PartyOfMove(shape, TextAt(move, "from"), TextAt(move, "to"), random);
   ReplicaGroup other = PartyOfMove(shape, TextAt(move, "to"), own.name, random);
   if (strike.party == MoveStrike::kDestination) std::swap(own, other);
 
   NodeSet struck = strike.whole_group ? own.members : NodeSet{own.leader};
-  if (strike.party == MoveStrike::kRouter) {
+  if (strike.party == MoveStrike::kRouter && strike.how != MoveStrike::kLoseAnswers) {
     struck = {RouterOfMove(move, NodesBesides(all, {own.leader, other.leader}), all, random)};
   }
   Json parameters = Json::object();
@@ -88,20 +190,62 @@ Json AimAtMove(const MoveStrike& strike, const Json& move, const StoreShape& sha
     far = {other.leader};
     struck.erase(other.leader);
   }
+  if (strike.how == MoveStrike::kLoseAnswers) {
+    far = RoutersOfWrites(move, own, other, nodes.serving, random);
+    // Any member may answer, but one that is a router itself must still hear its peers.
+    if (own.Among(far) + other.Among(far) == 0) struck = own.members;
+  }
   const bool has_sides = !struck.empty() && !far.empty();
   if (!has_sides) {
     struck = {own.leader};
     far = NodesBesides(all, struck);
   }
   parameters["groups"] = Json::array({Json(struck), Json(far)});
-  if (has_sides && strike.how == MoveStrike::kMute) parameters["one-way"] = true;
+  const bool one_way = strike.how == MoveStrike::kMute || strike.how == MoveStrike::kLoseAnswers;
+  if (has_sides && one_way) parameters["one-way"] = true;
   return parameters;
 }
 
-double ShareBeforeStrike(Random& random) {
-  constexpr double kEvenChance = 0.25, kEarliest = 0.35, kLatest = 0.8;
-  if (random.Chance(kEvenChance)) return random.Unit();
-  return kEarliest + (kLatest - kEarliest) * random.Unit();
+Json AimSequel(const std::string& sequel, const Json& move, const StoreShape& shape,
+               Random& random) {
+  Json parameters = Json::object();
+  if (sequel == kMoveBack) {
+    if (move.contains("to")) parameters["from"] = move.at("to");
+    if (move.contains("from")) parameters["to"] = move.at("from");
+    if (move.contains("key")) parameters["key"] = move.at("key");
+    return parameters;
+  }
+  ReplicaGroup from = PartyOfMove(shape, TextAt(move, "from"), TextAt(move, "to"), random);
+  from.members.merge(PartyOfMove(shape, TextAt(move, "to"), from.name, random).members);
+  parameters["nodes"] = from.members;
+  return parameters;
+}
+
+double ShareBeforeStrike(size_t moment, Random& random) {
+  return (static_cast<double>(moment) + random.Unit()) / static_cast<double>(kMomentCount);
+}
+
+void AddSequel(Json hold, bool moved, std::deque<Json>* steps) {
+  const std::string action = TextAt(hold, "action");
+  const Json stop = {{"stop", action}};
+  if (hold.at("sequel") == kMoveBack) {
+    const Json back = {{"start", action}, {kMoveTurn, kMoveBack}};
+    if (moved) {
+      // The strike still holds messages of the first move, which then meet the second.
+      steps->insert(steps->begin(), {stop, back, Json{{"beats", hold.at("beats")}}});
+    } else {
+      steps->insert(std::ranges::find(*steps, stop) + 1, {back, stop});
+    }
+    return;
+  }
+  if (moved) return;
+
+  // The clients write on for as long again, so that the groups take snapshots of half a move.
+  if (hold.emplace("again", true).second) return steps->push_front(std::move(hold));
+  // The next step heals the network, which must be whole before servers start.
+  steps->insert(steps->begin() + 1, Json{{"stop", "kill"}});
+  steps->push_front({{"beats", 0.3}});
+  steps->push_front({{"start", "kill"}, {kMoveTurn, kRestartOfParties}});
 }
 
 }  // namespace cleave

@@ -1,4 +1,4 @@
-// Tests whom a strike at a move hits, and how the parties of a move are chosen.
+// Tests the tour of strikes at a move, whom each hits, and how the parties of a move are chosen.
 #include "nemesis/sequences/move_strikes.h"
 
 #include <gtest/gtest.h>
@@ -14,10 +14,12 @@ StoreShape ShapeForMoves() {
           StoreShape::kDeclared};
 }
 
-std::string AimedAtMove(const MoveStrike& strike, const StoreShape& shape = ShapeForMoves()) {
+std::string AimedAtMove(const MoveStrike& strike, const StoreShape& shape = ShapeForMoves(),
+                        const NodeSet& serving = {}) {
   Random random(1);
   const Json move = ParseJson(R"({"from":"g1","to":"g2","nodes":["n3"]})");
-  return DumpJson(AimAtMove(strike, move, shape, {"n1", "n2", "n3", "n4", "n5", "n6"}, random));
+  const NodesAtMove nodes = {{"n1", "n2", "n3", "n4", "n5", "n6"}, serving};
+  return DumpJson(AimAtMove(strike, move, shape, nodes, random));
 }
 
 TEST(MoveStrikes, HitTheirParty) {
@@ -28,6 +30,63 @@ TEST(MoveStrikes, HitTheirParty) {
   EXPECT_EQ(AimedAtMove({kRouter, kKill}), R"({"nodes":["n3"]})");
   EXPECT_EQ(AimedAtMove({kDestination, kCutFromFollowers}), R"({"groups":[["n5"],["n4","n6"]]})");
   EXPECT_EQ(AimedAtMove({kDestination, kMute}), R"({"groups":[["n5"],["n1"]],"one-way":true})");
+}
+
+TEST(MoveStrikes, LoseTheSourcesAnswersToRoutersAndSpareTheMove) {
+  const MoveStrike strike = {MoveStrike::kRouter, MoveStrike::kLoseAnswers};
+  const StoreShape routed = {{{"g1", {"n1", "n2"}, "n1"}, {"g2", {"n5"}, "n5"}},
+                             StoreShape::kDeclared};
+  EXPECT_EQ(AimedAtMove(strike, routed, {"n3", "n4", "n6"}),
+            R"({"groups":[["n1","n2"],["n4","n6"]],"one-way":true})");
+  EXPECT_EQ(AimedAtMove(strike, routed, {"n3"}),
+            R"({"groups":[["n1","n2"],["n3"]],"one-way":true})");
+  EXPECT_EQ(AimedAtMove(strike, ShapeForMoves(), {"n1", "n2", "n3", "n5"}),
+            R"({"groups":[["n1"],["n2"]],"one-way":true})");
+}
+
+TEST(MoveStrikes, TreatTheSourceAndTheDestinationAlike) {
+  std::map<MoveStrike::Party, std::multiset<std::pair<MoveStrike::How, bool>>> ways;
+  for (const MoveStrike& strike : MoveStrikes()) {
+    ways[strike.party].emplace(strike.how, strike.whole_group);
+  }
+  EXPECT_EQ(ways[MoveStrike::kSource], ways[MoveStrike::kDestination]);
+}
+
+TEST(MoveStrikes, ComeInTurnWhereverTheTourBegins) {
+  const MoveTour tour;
+  const size_t lap = MoveStrikes().size();
+  const std::vector<std::string> all = tour.Names();
+  for (uint64_t first = 0; first <= tour.Length(); ++first) {
+    std::set<size_t> strikes;
+    std::set<std::string> names;
+    std::map<std::string, std::set<std::string>> sequels;
+    for (uint64_t i = 0; i < tour.Length(); ++i) {
+      const MoveTurn turn = tour.At(first + i);
+      if (i < lap) strikes.insert(turn.strike);
+      if (i < 3 * lap) names.insert({turn.Name(), turn.sequel});
+      sequels[turn.Name()].insert(turn.sequel);
+    }
+    names.erase("");
+    EXPECT_EQ(strikes.size(), lap) << first;
+    EXPECT_EQ(names, std::set(all.begin(), all.end())) << first;
+    for (const auto& [name, met] : sequels) {
+      EXPECT_EQ(met.size(), name.starts_with("kill") ? 2U : 3U) << name;
+    }
+  }
+}
+
+TEST(MoveStrikes, AreInTheThirdOfTheirMoment) {
+  Random random(1);
+  for (size_t i = 0; i < 300; ++i) {
+    EXPECT_EQ(static_cast<size_t>(3 * ShareBeforeStrike(i % 3, random)), i % 3);
+  }
+}
+
+TEST(MoveStrikes, TheWordOfTheSequenceMayNameTheFirstTurn) {
+  EXPECT_EQ(FirstTurnIn("strike-moves:18"), 18U);
+  for (const char* word : {"strike-moves", "strike-moves:", "strike-moves:-1", "blackout:1"}) {
+    EXPECT_EQ(FirstTurnIn(word), std::nullopt) << word;
+  }
 }
 
 TEST(MoveStrikes, IsolateANodeThatLeadsBothParties) {

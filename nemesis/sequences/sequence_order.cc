@@ -8,7 +8,6 @@
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/composed/composed.h"
-#include "nemesis/sequences/move_strikes.h"
 
 namespace cleave {
 
@@ -17,8 +16,13 @@ SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::
     : limits_{options.nodes, options.nemesis, avoid},
       rounds_(options.rounds),
       random_(Random::For(options.seed, "sequences")),
-      sequences_(ChooseSequences(options.sequences, limits_)) {
+      sequences_(ChooseSequences(options.sequences, limits_)),
+      tour_(limits_),
+      next_turn_(Random::For(options.seed, "moves").Below(MoveTour().Length())) {
   CHECK(!sequences_.empty()) << "no sequence can be played";
+  for (const std::string& word : options.sequences) {
+    next_turn_ = FirstTurnIn(word).value_or(next_turn_);
+  }
   for (const FaultSequence* sequence : sequences_) {
     for (const auto& choice : FaultsFor(*sequence, limits_)) {
       unused_.insert(choice.second.begin(), choice.second.end());
@@ -107,30 +111,10 @@ void SequenceOrder::AddComposed(std::deque<Json>* steps) {
   if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
 }
 
-size_t SequenceOrder::DrawStrike(const std::vector<std::string>& faults) {
-  if (strikes_.empty()) {
-    for (size_t i = 0; i < MoveStrikes().size(); ++i) {
-      const MoveStrike& strike = MoveStrikes()[i];
-      if (std::ranges::count(faults, strike.fault()) == 0) continue;
-      // The sequence's own step stands only for a single node.
-      const char* shape = strike.how == MoveStrike::kMute ? "leader-one-way"
-                          : !strike.whole_group           ? "one"
-                          : strike.how == MoveStrike::kKill ? "all"
-                                                            : "halves";
-      if (!IsAvoided(limits_.avoid, strike.fault(), shape)) strikes_.push_back(i);
-    }
-    random_.Shuffle(strikes_);
-  }
-  CHECK(!strikes_.empty()) << "no strike at a move is allowed";
-  const size_t strike = strikes_.back();
-  strikes_.pop_back();
-  return strike;
-}
-
 void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* steps) {
   std::map<std::string, std::string> chosen;
   const bool of_moves = sequence.name == kMovesSequence;
-  size_t strike = 0;
+  const MoveTurn turn = of_moves ? tour_.At(next_turn_++) : MoveTurn();
   for (auto& [text, faults] : FaultsFor(sequence, limits_)) {
     random_.Shuffle(faults);
     const auto unused = std::ranges::find_first_of(faults, unused_);
@@ -138,8 +122,7 @@ void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* ste
     if (of_moves && text == kAnyAction && unused == faults.end() && !moves_.empty()) {
       chosen[text] = moves_[random_.Below(moves_.size())];
     } else if (of_moves && Alternatives(text).size() > 1) {
-      strike = DrawStrike(faults);
-      chosen[text] = MoveStrikes()[strike].fault();
+      chosen[text] = MoveStrikes()[turn.strike].fault();
     }
     unused_.erase(chosen[text]);
   }
@@ -152,7 +135,13 @@ void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* ste
       const std::vector<std::string> choices = Alternatives(text);
       value = chosen.contains(text) ? chosen[text] : choices[random_.Below(choices.size())];
     }
-    if (of_moves && step.contains("nodes")) step["strike"] = strike;
+    if (of_moves && step.contains("nodes")) {
+      step.update({{"strike", turn.strike}, {kMoveTurn, turn.Name()}});
+    }
+    if (step.value("wait", "") == "moving") step["moment"] = turn.moment;
+    if (step.contains("beats") && !turn.sequel.empty()) {
+      step.update({{"sequel", turn.sequel}, {"action", chosen.at(kAnyAction)}});
+    }
     if (step.contains("start")) active.push_back(step.value("start", ""));
     std::erase(active, step.value("stop", ""));
     steps->push_back(std::move(step));

@@ -13,6 +13,7 @@
 #include "harness/base/random.h"
 #include "harness/run/target.h"
 #include "harness/run/test_options.h"
+#include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequences.h"
 
 namespace cleave {
@@ -32,8 +33,6 @@ class SequenceOrder {
 
  private:
   void AddOnce(const FaultSequence& sequence, std::deque<Json>* steps);
-  /// Returns the index of the next of the MoveStrikes that these faults allow.
-  size_t DrawStrike(const std::vector<std::string>& faults);
   void AddComposed(std::deque<Json>* steps);
   /// Surrounds the steps with the action whose turn it is.
   void AddAction(std::deque<Json>* steps);
@@ -46,7 +45,8 @@ class SequenceOrder {
   std::deque<Json> actions_;        // their starts, the next one first
   std::set<std::string> unused_;    // faults; a run without one of them would be vacuous
   std::vector<std::string> moves_;  // the actions that move shards
-  std::vector<size_t> strikes_;     // at moves; each comes once before any is repeated
+  const MoveTour tour_;
+  uint64_t next_turn_ = 0;  // of the tour
   size_t played_ = 0;
 };
 

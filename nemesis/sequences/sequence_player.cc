@@ -46,7 +46,11 @@ class SequencePlayer {
         since_ = now;
         if (!disturbed_at_) disturbed_at_ = now;
       } else if (Over(steps_.front(), now)) {
+        Json step = std::move(steps_.front());
         EndStep(now);
+        if (step.contains("sequel") && move_met_) {
+          AddSequel(std::move(step), call_ == kSucceeded, &steps_);
+        }
       } else {
         break;
       }
@@ -61,6 +65,11 @@ class SequencePlayer {
   }
 
   void Take(const Event& event) {
+    if (event.process == kNemesis && event.f == kActionEvent) {
+      if (TextAt(event.value, "step") != "do") return;
+      call_ = At(event.value, "succeeded") == true ? kSucceeded : kFailed;
+      return;
+    }
     watch_.Take(event);
     if (last_writes_) last_writes_->Take(event);
     if (event.process != kNemesis && event.type == EventType::kInvoke) met_.merge(unmet_);
@@ -74,10 +83,13 @@ class SequencePlayer {
     if (action && !(names_leavers_ && event.f.ends_with(kMembership))) FollowAction(event.value);
     if (action) FollowMove(event.value, !started.empty());
     if (!action && !started.empty() && !met_.contains(started)) unmet_.insert(started);
+    const std::string turn = TextAt(steps_.front(), kMoveTurn);
+    const bool is_sequel = !turn.empty() && !steps_.front().contains("strike");
+    if (!turn.empty() && move_met_) stage_.record({{kMoveTurn, turn}});
     op_.reset();
     EndStep(event.time);
     const auto starts = [](const Json& step) { return step.contains("start"); };
-    if (!started.empty() && std::none_of(steps_.begin(), steps_.end(), starts)) {
+    if (!started.empty() && !is_sequel && std::none_of(steps_.begin(), steps_.end(), starts)) {
       stage_.record({{"played", order_.name()}});
     }
   }
@@ -135,7 +147,8 @@ class SequencePlayer {
   }
 
   /// The destination of the last move has a shard to give, and may still hold state of that move.
-  void MoveOnward(const std::string& action, Json* parameters) const {
+  void MoveOnward(const std::string& action, Json* parameters) {
+    call_ = kOpen;
     parameters->erase("onward");
     const StoreAction* const known = FindAction(stage_.actions, action);
     if (known == nullptr || !IsMove(*known)) return;
@@ -143,14 +156,19 @@ class SequencePlayer {
     if (move_.contains("key")) (*parameters)["key"] = move_.at("key");
   }
 
+  /// The step is a strike, or its sequel.
   Op StrikeAtMove(const Json& step) {
     move_struck_ = true;
-    const StoreShape shape = stage_.shape
-                                 ? stage_.shape()
-                                 : StoreShape::OneGroup({stage_.nodes.begin(), stage_.nodes.end()});
+    NodesAtMove nodes = {{stage_.nodes.begin(), stage_.nodes.end()}, {}};
+    for (const auto& [node, service] : watch_.nodes()) nodes.serving.insert(node);
+    const StoreShape shape = stage_.shape ? stage_.shape() : StoreShape::OneGroup(nodes.all);
+    const std::string start = FaultOperation{true, TextAt(step, "start")}.name();
+    if (!step.contains("strike")) {
+      return MakeOp(start, AimSequel(TextAt(step, kMoveTurn), move_, shape, random_));
+    }
+    move_met_ = call_ == kOpen;
     const MoveStrike& strike = MoveStrikes().at(CountAt(step, "strike"));
-    return MakeOp(FaultOperation{true, strike.fault()}.name(),
-                  AimAtMove(strike, move_, shape, stage_.nodes, random_));
+    return MakeOp(start, AimAtMove(strike, move_, shape, nodes, random_));
   }
 
   void EndStep(int64_t now) {
@@ -167,7 +185,8 @@ class SequencePlayer {
     if (step.contains("beats")) {
       if (limit_ < 0) limit_ = pace_.Hold(step.value("beats", 0.0), now);
       elected_ = false;
-      return now - since_ >= limit_;
+      const bool goes_back = TextAt(step, "sequel") == kMoveBack && move_met_;
+      return now - since_ >= limit_ || (goes_back && call_ == kSucceeded);
     }
     if (step.value("wait", "") == "acting") {
       if (limit_ < 0) limit_ = pace_.Fit(random_.Between(0, action_time_), now);
@@ -175,8 +194,8 @@ class SequencePlayer {
     }
     if (step.value("wait", "") == "moving") {
       if (limit_ < 0) {
-        const double time = ShareBeforeStrike(random_) * static_cast<double>(move_time_);
-        limit_ = pace_.Fit(static_cast<int64_t>(time), now);
+        const double share = ShareBeforeStrike(CountAt(step, "moment"), random_);
+        limit_ = pace_.Fit(static_cast<int64_t>(share * static_cast<double>(move_time_)), now);
       }
       return now - since_ >= limit_;
     }
@@ -194,7 +213,7 @@ class SequencePlayer {
         return false;
       unmet_.erase(fault);
       op_ = MakeOp(FaultOperation{false, fault}.name());
-    } else if (step.contains("strike")) {
+    } else if (step.contains(kMoveTurn)) {
       op_ = StrikeAtMove(step);
     } else if (Cast(NamesOfStep(step), now)) {
       op_ = MakeOp(FaultOperation{true, step.value("start", "")}.name(),
@@ -346,6 +365,8 @@ class SequencePlayer {
   Json move_ = Json::object();  // the parameters of the last action
   int64_t move_time_ = kSecond / 2;
   bool move_struck_ = false;
+  enum : uint8_t { kOpen, kSucceeded, kFailed } call_ = kFailed;  // of the move that is struck
+  bool move_met_ = false;  // that call was open when the strike came
   SequenceStage::Turn turn_;
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon

@@ -6,7 +6,7 @@
 //   service   the clients of every running node get answers again; of one, with `leader_only`
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
 //   acting    a random part of the time has passed that the last action took
-//   moving    the same for the last move that succeeded: see move_strikes.h
+//   moving    the same for a third of the last move that succeeded: see move_strikes.h
 //   struck    no fault waits for a point or strikes one
 //   last-writes  some keys have got their last write on the node "a": see last_writes.h
 //
@@ -58,14 +58,14 @@ struct SequenceStage {
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and
-/// {"failover-ms": N} when the store has got over the loss of its leader.
+/// {"failover-ms": N} when the store has got over the loss of its leader. See also kMoveTurn.
 inline constexpr char kSequenceEvent[] = "sequence";
 /// It lists the "sequences" that have waited for a snapshot, if the run has shown none.
 inline constexpr char kNoSnapshotEvent[] = "no-snapshot";
 
 struct PlayedSequences {
   GeneratorPtr generator;                     // for the nemesis
-  std::function<void(const Event&)> observe;  // must get every invocation and completion
+  std::function<void(const Event&)> observe;  // must get every operation, and each kActionEvent
 };
 
 /// At least one of options.sequences must be playable.

@@ -15,6 +15,7 @@
 #include "nemesis/package.h"
 #include "nemesis/points/strike.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
 
 namespace cleave {
 namespace {
@@ -187,7 +188,8 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
 std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>& names,
                                                   const SequenceLimits& limits) {
   std::vector<const FaultSequence*> chosen;
-  for (const std::string& name : names) {
+  for (const std::string& word : names) {
+    const std::string name = FirstTurnIn(word) ? kMovesSequence : word;
     std::vector<std::string> known = {kUsualSequences, "all", kComposedSequence,
                                       kLeaderlessSequences};
     if (name == kComposedSequence) {

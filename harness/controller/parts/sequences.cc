@@ -6,6 +6,7 @@
 #include "harness/run/live/store_view.h"
 #include "harness/run/spawn.h"
 #include "harness/run/target.h"
+#include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/sequences/sequence_player.h"
 
@@ -13,6 +14,20 @@ namespace cleave {
 namespace {
 
 using NodeAnswer = std::function<void(const std::string&)>;
+
+class SequencesPart : public RunPart {
+ public:
+  explicit SequencesPart(PlayedSequences played) : played_(std::move(played)) {}
+
+  GeneratorPtr WrapFaults(GeneratorPtr) override { return played_.generator; }
+  void Take(const Event& event, RunPhase) override { played_.observe(event); }
+  void TakeMark(const Event& event) override {
+    if (event.f == kActionEvent) played_.observe(event);
+  }
+
+ private:
+  const PlayedSequences played_;
+};
 
 asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, std::string group,
                                NodeAnswer answer) {
@@ -101,8 +116,7 @@ void SetUpSequences(const LiveRun& run) {
   stage.actions = info.actions;
   stage.hunting = [&run] { return !run.nemesis.points().busy.empty(); };
   PlayedSequences played = PlaySequences(setup->options, std::move(stage));
-  const auto instead = [faults = played.generator](const GeneratorPtr&) { return faults; };
-  setup->parts.push_back(PartOf({.take = std::move(played.observe), .wrap_faults = instead}));
+  setup->parts.push_back(std::make_shared<SequencesPart>(std::move(played)));
 }
 
 }  // namespace cleave

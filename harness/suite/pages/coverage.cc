@@ -18,6 +18,7 @@ constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"sequence", "Sequences"},
     {"fault", "Faults"},
     {"action", "Actions"},
+    {"move-turn", "Strikes at moves"},
     {"shape", "Shapes"},
     {"order", "Kinds of run"},
     {"nemesis-overlap", "Overlap"},
@@ -160,6 +161,9 @@ std::string CoverageSentence(const TestDigest& test) {
   for (const std::string name : {"workload", "sequence", "fault", "action", "path"}) {
     if (!dimensions.contains(name) || dimensions.at(name).Share() == "0 of 0") continue;
     parts.push_back(dimensions.at(name).Share() + (name == "path" ? " rare " : " ") + name + "s");
+  }
+  if (dimensions.contains("move-turn")) {
+    parts.push_back(dimensions.at("move-turn").Share() + " strikes at moves");
   }
   return parts.empty() ? "" : "Covered " + Join(parts) + ".";
 }

@@ -107,7 +107,7 @@ class Faults(GroupCase):
         move = ["sh", "-c", "sleep 0.2; echo {from} {to} {to_node} {key}"]
         groups = [{"name": "a", "members": ["n1"]}, {"name": "b", "members": ["n2"]}]
         store = self.sharded("9001/9002", groups=groups, actions={"move": move})
-        self.run_store(0, store, "--nemesis", "move,delay,kill", "--sequences", "strike-moves",
+        self.run_store(0, store, "--nemesis", "move,delay,kill", "--sequences", "strike-moves:0",
                        "--rounds", "1", "--nemesis-interval", "2s", "--no-audit")
         first, second = self.values("action")
         for event in first, second:
@@ -117,6 +117,51 @@ class Faults(GroupCase):
             self.assertEqual(event["output"], f"{told['from']} {told['to']} {node} {told['key']}")
         self.assertEqual(second["move"]["from"], first["move"]["to"])
         self.assertTrue(self.values("start-kill"))
+
+
+class Moves(GroupCase):
+    def play(self, code: int, turn: int, faults: str, *bugs: str) -> list[str]:
+        """Returns the combinations that had a turn."""
+        url = "http://{ip}:{port}/"
+        counter = {"add": {"method": "POST", "url": url + "add", "body": {"value": "{value}"}},
+                   "read": {"method": "POST", "url": url + "read"}}
+        move = {"method": "POST", "url": "http://{from_ip}:{from_port}/move?to={to}"}
+        store = self.bare([str(HERE / "moving_store.py"), "{port}", *bugs], None, None,
+                          client={"counter": counter}, actions={"move": move}, leader=False,
+                          roles={"member": 2, "router": 1}, serves="router",
+                          groups=[{"name": "a", "members": ["n1"]},
+                                  {"name": "b", "members": ["n2"]}])
+        self.run_store(code, store, "--workload", "counter", "--nemesis", "move,delay," + faults,
+                       "--sequences", f"strike-moves:{turn}", "--rounds", "1", "--no-audit",
+                       "--nemesis-interval", "8s", "--op-timeout", "60s", "--time-limit", "3m",
+                       "--concurrency", "20", "--rate", "20")
+        return sorted(self.check("sequences")["data"]["move-turns"])
+
+    def moved_back(self) -> None:
+        struck, back = (event["move"] for event in self.values("action")[-2:])
+        self.assertEqual((back["from"], back["to"]), (struck["to"], struck["from"]))
+
+    def order_of(self, *names: str) -> list[str]:
+        return [event["f"] for event in self.events()
+                if event["f"] in names and event["type"] == "invoke"]
+
+    def test_a_move_that_succeeds_goes_back_while_the_strike_lasts(self) -> None:
+        self.assertEqual(self.play(0, 3, "partition"), ["lose answers to routers", "move back"])
+        self.moved_back()
+        self.assertEqual(self.order_of("start-move", "stop-partition")[-1], "stop-partition")
+
+    def test_a_move_that_hangs_goes_back_after_the_strike(self) -> None:
+        self.assertEqual(self.play(0, 50, "partition"),
+                         ["isolate destination leader early", "move back"])
+        self.moved_back()
+        self.assertEqual(self.order_of("start-move", "stop-partition")[-1], "start-move")
+
+    def test_a_write_that_a_router_repeats_at_the_destination_is_found(self) -> None:
+        self.assertEqual(self.play(1, 27, "partition", "leaves-ids"), ["lose answers to routers"])
+
+    def test_a_snapshot_without_the_shard_of_a_hanging_move_is_found(self) -> None:
+        self.assertIn("restart both groups", self.play(1, 54, "partition,kill", "drops-frozen"))
+        self.assertEqual(self.values("start-kill")[0]["nodes"], ["n1", "n2"])
 
 
 class Audits(GroupCase):

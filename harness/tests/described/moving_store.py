@@ -1,0 +1,116 @@
+"""moving_store.py PORT [BUG]: a counter in one shard, which moves between ports 9001 and 9002.
+
+Port 9003 is a router, which repeats a request at both until the owner answers. The owner knows a
+repeated request by its id. With `leaves-ids`, those ids do not move with the shard. With
+`drops-frozen`, a shard that is on its way out is missing in the snapshot.
+"""
+import http.client
+import http.server
+import itertools
+import json
+import os
+import sys
+import threading
+import time
+import uuid
+from typing import Any
+
+GROUPS = (9001, 9002)
+# A move and an answer take so long that each early strike meets both.
+MOVE_SECONDS, ANSWER_SECONDS = 1.5, 0.8
+
+port = int(sys.argv[1])
+snapshot = f"snapshot-{port}"
+lock = threading.Lock()
+state: dict[str, Any] = {"epoch": 0, "count": 0, "ids": [],
+                         "role": "owner" if port == GROUPS[0] else "none"}
+if os.path.exists(snapshot):
+    with open(snapshot) as stored:
+        state = json.load(stored)
+
+
+def save() -> None:
+    drops = "drops-frozen" in sys.argv and state["role"] == "frozen"
+    with open(snapshot + ".new", "w") as file:
+        json.dump({**state, "count": 0} if drops else state, file)
+    os.replace(snapshot + ".new", snapshot)
+
+
+def call(peer: int, path: str, body: dict[str, Any]) -> tuple[int, str]:
+    try:
+        connection = http.client.HTTPConnection("127.0.0.1", peer, timeout=2 * ANSWER_SECONDS)
+        connection.request("POST", path, json.dumps(body))
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+    except (OSError, http.client.HTTPException):
+        return 504, "no answer"
+
+
+def hand_over() -> None:
+    shard = {**state, "ids": []} if "leaves-ids" in sys.argv else dict(state)
+    time.sleep(MOVE_SECONDS)
+    while call(sum(GROUPS) - port, "/install", shard)[0] != 200:
+        time.sleep(0.1)
+    with lock:
+        if state["epoch"] == shard["epoch"]:
+            state["role"] = "none"
+            save()
+
+
+def route(path: str, body: dict[str, Any]) -> tuple[int, str]:
+    request = {**body, "id": uuid.uuid4().hex}
+    peers = itertools.cycle(GROUPS)
+    while (answer := call(next(peers), path, request))[0] != 200:
+        time.sleep(0.02)
+    return answer
+
+
+def serve(path: str, body: dict[str, Any]) -> tuple[int, str]:
+    if port not in GROUPS:
+        return route(path, body)
+    with lock:
+        if path == "/install":
+            if body["epoch"] > state["epoch"]:
+                state.update(body, role="owner")
+                save()
+            return 200, "OK"
+        if state["role"] != "owner":
+            return 421, "not the owner"
+        if path == "/read":
+            return 200, str(state["count"])
+        if path == "/move":
+            state.update(role="frozen", epoch=state["epoch"] + 1)
+        elif body["id"] not in state["ids"]:
+            state["count"] += body["value"]
+            state["ids"].append(body["id"])
+        save()
+    if path == "/move":
+        hand_over()
+    else:
+        time.sleep(ANSWER_SECONDS)
+    return 200, "OK"
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        status, text = serve(self.path.split("?")[0], json.loads(body or "{}"))
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(text)))
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+class Server(http.server.ThreadingHTTPServer):
+    request_queue_size = 256
+
+    def handle_error(self, *_: object) -> None:
+        pass
+
+
+if state["role"] == "frozen":
+    threading.Thread(target=hand_over, daemon=True).start()
+Server(("127.0.0.1", port), Handler).serve_forever()
