@@ -179,9 +179,11 @@ class FaultChooser {
   }
 
   /// A short search must outlast a majority or a shard that is stuck. A slow store still gets
-  /// several times its longest election, and ten times its start.
+  /// several times its longest election, and ten times its start. The first call decides, because
+  /// a run refuses an option that is given twice.
   void ShortenRecovery(double seconds = 20) {
     constexpr double kFailoversPerRecovery = 10;
+    if (run_.options.Has(&TestOptions::recovery_time)) return;
     const double recovery = std::max(seconds, kFailoversPerRecovery * trial_.failover);
     Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
   }

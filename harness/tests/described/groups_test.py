@@ -120,21 +120,23 @@ class Faults(GroupCase):
 
 
 class Moves(GroupCase):
-    def play(self, code: int, turn: int, faults: str, *bugs: str) -> list[str]:
-        """Returns the combinations that had a turn."""
+    def moving(self, *bugs: str) -> object:
         url = "http://{ip}:{port}/"
         counter = {"add": {"method": "POST", "url": url + "add", "body": {"value": "{value}"}},
                    "read": {"method": "POST", "url": url + "read"}}
         move = {"method": "POST", "url": "http://{from_ip}:{from_port}/move?to={to}"}
-        store = self.bare([str(HERE / "moving_store.py"), "{port}", *bugs], None, None,
-                          client={"counter": counter}, actions={"move": move}, leader=False,
-                          roles={"member": 2, "router": 1}, serves="router",
-                          groups=[{"name": "a", "members": ["n1"]},
-                                  {"name": "b", "members": ["n2"]}])
-        self.run_store(code, store, "--workload", "counter", "--nemesis", "move,delay," + faults,
-                       "--sequences", f"strike-moves:{turn}", "--rounds", "1", "--no-audit",
-                       "--nemesis-interval", "8s", "--op-timeout", "60s", "--time-limit", "3m",
-                       "--concurrency", "20", "--rate", "20")
+        return self.bare([str(HERE / "moving_store.py"), "{port}", *bugs], None, None,
+                         client={"counter": counter}, actions={"move": move}, leader=False,
+                         roles={"member": 2, "router": 1}, serves="router",
+                         groups=[{"name": "a", "members": ["n1"]},
+                                 {"name": "b", "members": ["n2"]}])
+
+    def play(self, code: int, turn: int, faults: str, *bugs: str) -> list[str]:
+        """Returns the combinations that had a turn."""
+        self.run_store(code, self.moving(*bugs), "--workload", "counter", "--no-audit",
+                       "--nemesis", "move,delay," + faults, "--sequences", f"strike-moves:{turn}",
+                       "--rounds", "1", "--nemesis-interval", "8s", "--op-timeout", "60s",
+                       "--time-limit", "3m", "--concurrency", "20", "--rate", "20")
         return sorted(self.check("sequences")["data"]["move-turns"])
 
     def moved_back(self) -> None:
@@ -144,6 +146,14 @@ class Moves(GroupCase):
     def order_of(self, *names: str) -> list[str]:
         return [event["f"] for event in self.events()
                 if event["f"] in names and event["type"] == "invoke"]
+
+    def test_a_search_begins_with_strikes_and_counts_them(self) -> None:
+        said = self.cleave((0, 2), "explore", self.write("store.json", self.moving()), "--budget",
+                           "30s", "--jobs", "1", "--op-timeout", "10s", "--output", "search")
+        self.assertNotIn("Errors of the environment", said)
+        self.assertRegex(said, r"\d+ of 51 strikes at moves")
+        first = json.loads((self.folder / "search/runs.jsonl").read_text().splitlines()[0])
+        self.assertRegex(" ".join(first["explored"]["words"]), r"--sequences strike-moves:\d+")
 
     def test_a_move_that_succeeds_goes_back_while_the_strike_lasts(self) -> None:
         self.assertEqual(self.play(0, 3, "partition"), ["lose answers to routers", "move back"])
