@@ -32,10 +32,23 @@ class S3Requests {
     return put_ + (IsCasFromNull(history_, op) ? " with If-None-Match: *" : " with If-Match");
   }
 
-  std::string Tell(const Anomaly& anomaly) const {
-    constexpr size_t kMostTold = 4;
+  /// In their order. A refusal alone does not show what is wrong, so it gets the change before it.
+  std::vector<uint32_t> ToTell(const Anomaly& anomaly) const {
     std::vector<uint32_t> cited = anomaly.operations;
     std::ranges::sort(cited);
+    const auto ops = history_.operations();
+    const Operation& refused = ops[cited[0]];
+    if (cited.size() > 1 || !refused.mismatch) return cited;
+    for (uint32_t i = cited[0]; i-- > 0;) {
+      const bool changes = ops[i].outcome == Outcome::kOk && ops[i].function != kRead;
+      if (changes && ops[i].key == refused.key && ops[i].ret < refused.call) return {i, cited[0]};
+    }
+    return cited;
+  }
+
+  std::string Tell(const Anomaly& anomaly) const {
+    constexpr size_t kMostTold = 4;
+    const std::vector<uint32_t> cited = ToTell(anomaly);
     if (cited.size() > kMostTold) {
       std::set<std::string> kinds;
       for (const uint32_t i : cited) kinds.insert(KindOf(history_.operations()[i]));
@@ -138,7 +151,7 @@ void TellInS3Requests(const History& history, const TestOptions& options, CheckR
     const std::string told = requests.Tell(anomaly);
     // One answer alone does not show what is wrong with it.
     anomaly.explanation =
-        told + (anomaly.operations.size() == 1 ? " " : "\n") + anomaly.explanation;
+        told + (requests.ToTell(anomaly).size() == 1 ? " " : "\n") + anomaly.explanation;
     if (anomaly.detail.contains("story")) anomaly.detail["story"].erase("brief");
   }
 }

@@ -80,7 +80,7 @@ class Breaches(Case):
                 ("stale-reads", "read-after-write", "answered a GET of k"),
                 ("late-listing", "listing-after-write", "answered a ListObjectsV2 of k0/ without"),
                 ("ignores-if-match", "if-match", "accepted a PUT .* with If-Match and the ETag"),
-                ("refuses-if-match", "if-match", "refused a PUT .* as if that condition")]:
+                ("refuses-if-match", "if-match", "accepted a PUT .* refused a PUT .* as if that")]:
             with self.subTest(switch):
                 self.assertEqual(self.table(1, switch),
                                  {name: "broken", "durability": "not tried"})
@@ -167,7 +167,7 @@ class Access(Case):
             self.assertEqual(bucket.most_parts, 1)
         with Bucket() as bucket:
             self.cleave(0, bucket, "--workload", "register-create", "--value-size", 6_000_000,
-                        "--ops", 20, "--concurrency", 1, "--op-timeout", "60s")
+                        "--ops", 30, "--concurrency", 1, "--op-timeout", "60s")
             self.assertEqual(bucket.most_parts, 2)
 
 
