@@ -23,8 +23,11 @@ std::string PromisesHtml(const NightDigest& digest) {
             Escape(one.promise->test) + "</b><br>" + Escape(one.promise->words) + "<br>" +
             Span(one.state == PromiseState::kBroken ? "" : "quiet", one.evidence);
     if (one.run != nullptr) html += " <a href=\"" + Escape(ReportOfPromise(one)) + "\">Report</a>";
-    if (one.anomaly != nullptr && !one.anomaly->bug.id.empty())
-      html += "<br>" + Span("quiet", WordsOfBug(one.anomaly->bug));
+    if (one.anomaly != nullptr && !one.anomaly->bug.id.empty()) {
+      PublishedBug bug = one.anomaly->bug;
+      bug.link.clear();  // The failure further down has it.
+      html += "<br><span class=\"quiet\">" + WithCode(WordsOfBug(bug)) + "</span>";
+    }
     html += "</p>";
   }
   return html;
