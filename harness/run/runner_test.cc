@@ -399,13 +399,13 @@ TEST_F(RunnerTest, SleepsAndLogsAreNotInTheHistory) {
 
 TEST_F(RunnerTest, OperationsDoNotGoBeforeTheirTime) {
   config_.concurrency = 2;
-  Run(gen::Delay(5 * kMillisecond, Writes(4)));
+  Run(gen::Delay(50 * kMillisecond, Writes(4)));
   std::vector<int64_t> times;
   for (const Json& e : Lines()) {
     if (e["type"] == "invoke") times.push_back(e["time"].get<int64_t>());
   }
   for (size_t i = 0; i < times.size(); ++i) {
-    EXPECT_GE(times[i], times[0] + static_cast<int64_t>(i) * 5 * kMillisecond - kMillisecond);
+    EXPECT_GE(times[i], static_cast<int64_t>(i) * 50 * kMillisecond);
   }
 }
 
