@@ -81,8 +81,11 @@ TEST_P(EveryWorkload, AsksOnlyForTheFunctionsItNames) {
   const Workload workload = Make(GetParam());
   std::set<std::string> asked;
   for (const SimulatedEvent& e : Invocations(workload, 2000)) {
-    asked.insert(e.op.f);
-    if (e.op.f == "cas" && e.op.value[0].is_null()) asked.insert("create");
+    asked.insert(e.op.f == "cas" && e.op.value[0].is_null() ? "create" : e.op.f);
+  }
+  // A client gets a create as a cas, so it must offer both.
+  if (GetParam() == std::string("register-create")) {
+    EXPECT_TRUE(asked.insert("cas").second);
   }
   for (const SimulatedEvent& e : FinalInvocations(workload, Perfect())) asked.insert(e.op.f);
   EXPECT_EQ(asked, std::set<std::string>(workload.functions.begin(), workload.functions.end()));
