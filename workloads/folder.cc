@@ -1,9 +1,8 @@
 // folder: each group of threads adds objects to its own folder, removes some of them again, and
 // lists the folder. After ops_per_key operations it takes the next folder, so listings stay short.
-#include <algorithm>
-
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
+#include "workloads/key_groups.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
@@ -32,10 +31,7 @@ GeneratorPtr OperationsOfFolder(uint64_t seed, int64_t first_name, int64_t opera
 
 Workload MakeFolder(const WorkloadOptions& options) {
   const int64_t operations = options.ops_per_key > 0 ? options.ops_per_key : kOpsPerFolder;
-  const int64_t folders = std::clamp<int64_t>(
-      options.key_count > 0 ? options.key_count : options.concurrency / kThreadsPerFolder, 1,
-      options.concurrency);
-  const int threads = static_cast<int>((options.concurrency + folders - 1) / folders);
+  const auto [folders, threads] = GroupsOfKeys(options, kThreadsPerFolder);
   Workload workload;
   workload.interface = "folder";
   workload.functions = {"add", "remove", "read"};

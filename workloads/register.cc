@@ -22,6 +22,7 @@
 
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
+#include "workloads/key_groups.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
@@ -229,12 +230,7 @@ void MakeConflicts(const WorkloadOptions& options, Workload* workload) {
 Workload MakeRegister(const WorkloadOptions& options) {
   const int64_t usual = options.writes_replace ? kOpsPerKey : kOpsPerCreatedKey;
   const int64_t operations = options.ops_per_key > 0 ? options.ops_per_key : usual;
-  const int64_t keys_at_once = std::clamp<int64_t>(
-      options.key_count > 0 ? options.key_count : options.concurrency / kThreadsPerKey, 1,
-      options.concurrency);
-  // Rounded up, so that there are never more groups than requested keys. The last group may be
-  // smaller.
-  const int threads = static_cast<int>((options.concurrency + keys_at_once - 1) / keys_at_once);
+  const auto [keys_at_once, threads] = GroupsOfKeys(options, kThreadsPerKey);
   const bool has_cas = !options.Misses("cas");
   const RegisterMix mix = {options.seed, has_cas, has_cas && !options.Misses("create"),
                            !options.Misses("delete"), options.writes_replace};

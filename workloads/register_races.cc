@@ -5,6 +5,7 @@
 
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
+#include "workloads/key_groups.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
@@ -59,10 +60,7 @@ Workload WorkloadOfRaces(const WorkloadOptions& options, const PlanOfKey& plan,
       options.ops_per_key > 0
           ? std::clamp<int64_t>(options.ops_per_key / kOpsPerRace, 1, kMostRacesPerKey)
           : kRacesPerKey;
-  const int64_t keys = std::clamp<int64_t>(
-      options.key_count > 0 ? options.key_count : options.concurrency / (kRivals + 1), 1,
-      options.concurrency);
-  const int threads = static_cast<int>((options.concurrency + keys - 1) / keys);
+  const auto [keys, threads] = GroupsOfKeys(options, kRivals + 1);
   const auto make = [plan, races, deletes](int64_t key) {
     StagesOfKey stages(key);
     // Only a key without deletes proves a loss by its absence.
