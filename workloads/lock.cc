@@ -6,6 +6,7 @@
 
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
+#include "workloads/key_groups.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -53,10 +54,7 @@ class LockTurns : public Generator {
 };
 
 Workload LockWorkload(const WorkloadOptions& options, const char* end) {
-  const int64_t locks = std::clamp<int64_t>(
-      options.key_count > 0 ? options.key_count : options.concurrency / kThreadsPerLock, 1,
-      options.concurrency);
-  const int threads = static_cast<int>((options.concurrency + locks - 1) / locks);
+  const auto [locks, threads] = GroupsOfKeys(options, kThreadsPerLock);
   const uint64_t seed = options.seed;
   Workload workload;
   workload.interface = "lock";
