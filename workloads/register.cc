@@ -112,8 +112,16 @@ GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
   mix.deletes = mix.deletes && key % 3 == 1;
   if (mix.creates && key % 2 == 0) mix.racing_creates = kRacingCreates;
   mix.first_value = FirstValueOfKey(key, operations);
-  const auto nth = [mix](int64_t n, Random& random) { return NthOp(mix, n, random); };
-  return gen::Limit(operations, gen::Fn(mix.seed, nth));
+  const auto from = [mix](int64_t first) {
+    return gen::Fn(mix.seed, [mix, first](int64_t n, Random& random) {
+      return NthOp(mix, first + n, random);
+    });
+  };
+  if (key > 0 || !mix.creates) return gen::Limit(operations, from(0));
+  // A write can overtake slow creates, so on the first key it waits until one of them has won.
+  // Later keys do not wait, because a client that hangs in a fault would stop its whole group.
+  return gen::Limit(operations,
+                    gen::Then(gen::Limit(kRacingCreates, from(0)), from(kRacingCreates)));
 }
 
 /// Clients of all nodes race on a few keys, which then rest, so that no later write hides a
