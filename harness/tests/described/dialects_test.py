@@ -261,8 +261,10 @@ class RealStores(InitCase):
         said = self.cleave(0, "init", "kv", "--client", "redis://localhost:9001", "--start",
                            "redis-server --port 9001 --cluster-enabled yes --protected-mode no",
                            "--setup", "redis-cli -p 9001 cluster addslotsrange 0 16383")
-        self.assertIn("--workload: register, set, counter, queue, unique-ids, register-delete.",
-                      " ".join(said.split()))
+        self.assertIn("--workload: register, set, counter, queue, unique-ids, register-delete, "
+                      "register-create, register-cas.", " ".join(said.split()))
+        for workload in "register-create", "register-cas":
+            self.cleave(0, "test", "kv.json", *CALM, "--ops", 100, "--workload", workload)
 
     def test_etcd_gets_a_file_that_fits_its_schema(self):
         shutil.copy(HERE / "testdata/etcd_kv.proto", self.folder)
