@@ -1,11 +1,10 @@
 // See terminal_lines.h.
 #include "harness/shrink/terminal_lines.h"
 
-#include <sys/ioctl.h>
-
 #include <sstream>
 #include <vector>
 
+#include "harness/base/screen_size.h"
 #include "harness/base/text.h"
 #include "harness/controller/screen/wrapped.h"
 
@@ -57,10 +56,8 @@ std::string LinesOfWidth(const std::string& text, size_t width) {
 }
 
 std::string LinesForTerminal(const std::string& text, int descriptor) {
-  constexpr int kFewestColumns = 40;
-  winsize size{};
-  const bool known = ioctl(descriptor, TIOCGWINSZ, &size) == 0 && size.ws_col >= kFewestColumns;
-  return known ? LinesOfWidth(text, size.ws_col) : text;
+  const int columns = SizeOfScreen(descriptor).ws_col;
+  return columns >= kNarrowestScreen ? LinesOfWidth(text, columns) : text;
 }
 
 }  // namespace cleave

@@ -1,8 +1,6 @@
 // See suite_console.h.
 #include "harness/cli/suites/suite_console.h"
 
-#include <sys/ioctl.h>
-
 #include <atomic>
 #include <cmath>
 #include <csignal>
@@ -10,6 +8,7 @@
 #include <iostream>
 #include <map>
 
+#include "harness/base/screen_size.h"
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
 #include "reports/html.h"
@@ -81,8 +80,7 @@ void SuiteConsole::Show(const NightProgress& progress) {
     std::cerr << line + "\n";
     return;
   }
-  winsize size{};
-  ioctl(STDERR_FILENO, TIOCGWINSZ, &size);
+  const winsize size = SizeOfScreen(STDERR_FILENO);
   ReplaceProgressLine(Shorten(line, size.ws_col > 2 ? size.ws_col - 2 : 78));
 }
 

@@ -1,7 +1,6 @@
 // See fit_verdict.h.
 #include "harness/controller/screen/fit_verdict.h"
 
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "harness/base/environment.h"
+#include "harness/base/screen_size.h"
 #include "harness/base/words.h"
 #include "harness/controller/results/run_results.h"
 #include "harness/controller/screen/wrapped.h"
@@ -23,14 +23,6 @@ namespace {
 using ScreenLines = std::vector<std::string>;
 
 constexpr size_t kRowsBelowVerdict = 4;  // the note, the next command, the report and the prompt
-
-constexpr int kNarrowestScreen = 40;
-
-/// Zero for a file or a pipe.
-winsize SizeOfScreen() {
-  winsize size{};
-  return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size : winsize{};
-}
 
 bool IsEvidenceLine(const SummaryLine& line) { return line.role == SummaryLine::kEvidence; }
 
@@ -116,13 +108,13 @@ SummaryLines FoldPassedChecks(SummaryLines lines) {
   return lines;
 }
 
-bool PrintsToScreen() { return SizeOfScreen().ws_col >= kNarrowestScreen; }
+bool PrintsToScreen() { return SizeOfScreen(STDOUT_FILENO).ws_col >= kNarrowestScreen; }
 
 void PrintWrapped(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     const bool whole = line.empty() || line.find("cleave ") != std::string::npos;
-    std::cout << (whole ? line + "\n" : Wrapped(line, 2, SizeOfScreen().ws_col));
+    std::cout << (whole ? line + "\n" : Wrapped(line, 2, SizeOfScreen(STDOUT_FILENO).ws_col));
   }
   std::cout << std::flush;
 }
@@ -133,7 +125,7 @@ void PrintVerdict(const Judgement& judgement, const History& history, const std:
     std::cout << prefix << Summary(judgement, history) << std::flush;
     return;
   }
-  const winsize size = SizeOfScreen();
+  const winsize size = SizeOfScreen(STDOUT_FILENO);
   // In a low window, scrolling is better than a verdict without evidence.
   const size_t rows = std::max<size_t>(size.ws_row, 24);
   SummaryLines lines = FoldPassedChecks(LinesForScreen(judgement, history));

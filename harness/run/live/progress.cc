@@ -1,18 +1,19 @@
 // Formats and draws the live line.
 #include "harness/run/live/progress.h"
 
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/screen_size.h"
+
 namespace cleave {
 namespace {
 
 size_t Width(int fd) {
-  winsize size{};
-  return ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+  const size_t columns = SizeOfScreen(fd).ws_col;
+  return columns > 0 ? columns : 80;
 }
 
 // A terminal that cannot be written to is no reason to stop a test.
