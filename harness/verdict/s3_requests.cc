@@ -46,9 +46,8 @@ class S3Requests {
     return cited;
   }
 
-  std::string Tell(const Anomaly& anomaly) const {
+  std::string Tell(const std::vector<uint32_t>& cited, const Json& detail) const {
     constexpr size_t kMostTold = 4;
-    const std::vector<uint32_t> cited = ToTell(anomaly);
     if (cited.size() > kMostTold) {
       std::set<std::string> kinds;
       for (const uint32_t i : cited) kinds.insert(KindOf(history_.operations()[i]));
@@ -58,8 +57,8 @@ class S3Requests {
     }
     std::vector<std::string> sentences;
     for (size_t n = 0; n < cited.size(); ++n) {
-      sentences.push_back((n == 0 ? "" : When(cited[n - 1], cited[n])) +
-                          Answer(cited[n], anomaly.detail) + ".");
+      sentences.push_back((n == 0 ? "" : When(cited[n - 1], cited[n])) + Answer(cited[n], detail) +
+                          ".");
     }
     return Join(sentences, " ");
   }
@@ -148,10 +147,10 @@ void TellInS3Requests(const History& history, const TestOptions& options, CheckR
   for (Anomaly& anomaly : result->anomalies) {
     if (anomaly.operations.empty() || !std::ranges::all_of(anomaly.operations, is_of_one_key))
       continue;
-    const std::string told = requests.Tell(anomaly);
+    const std::vector<uint32_t> cited = requests.ToTell(anomaly);
+    const std::string told = requests.Tell(cited, anomaly.detail);
     // One answer alone does not show what is wrong with it.
-    anomaly.explanation =
-        told + (requests.ToTell(anomaly).size() == 1 ? " " : "\n") + anomaly.explanation;
+    anomaly.explanation = told + (cited.size() == 1 ? " " : "\n") + anomaly.explanation;
     if (anomaly.detail.contains("story")) anomaly.detail["story"].erase("brief");
   }
 }
