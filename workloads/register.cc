@@ -118,7 +118,7 @@ GeneratorPtr KeyGenerator(RegisterMix mix, int64_t key, int64_t operations) {
     });
   };
   if (key > 0 || !mix.creates) return gen::Limit(operations, from(0));
-  // A write can overtake slow creates, so on the first key it waits until one of them has won.
+  // A write can overtake slow creates, so on the first key it waits until they have all ended.
   // Later keys do not wait, because a client that hangs in a fault would stop its whole group.
   return gen::Limit(operations,
                     gen::Then(gen::Limit(kRacingCreates, from(0)), from(kRacingCreates)));

@@ -8,7 +8,7 @@
 
 namespace cleave {
 
-/// "a storm of leaders without kill, which …". `value` is that of the storm's start.
+/// "storm of leaders without kill, which …". `value` is that of the storm's start.
 std::string LeaderStormInWords(const Json& value);
 
 /// A line for each of the storm's "rounds", as they are planned for so many members.

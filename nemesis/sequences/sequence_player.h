@@ -6,7 +6,7 @@
 //   service   the clients of every running node get answers again; of one, with `leader_only`
 //   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
 //   acting    a random part of the time has passed that the last action took
-//   moving    the same for a third of the last move that succeeded: see move_strikes.h
+//   moving    ShareBeforeStrike of the time has passed that the last successful move took
 //   struck    no fault waits for a point or strikes one
 //   last-writes  some keys have got their last write on the node "a": see last_writes.h
 //
