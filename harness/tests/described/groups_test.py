@@ -128,6 +128,7 @@ class Moves(GroupCase):
         return self.bare([str(HERE / "moving_store.py"), "{port}", *bugs], None, None,
                          client={"counter": counter}, actions={"move": move}, leader=False,
                          roles={"member": 2, "router": 1}, serves="router",
+                         avoid=["disk", "error-point"],
                          groups=[{"name": "a", "members": ["n1"]},
                                  {"name": "b", "members": ["n2"]}])
 
@@ -149,11 +150,16 @@ class Moves(GroupCase):
 
     def test_a_search_begins_with_strikes_and_counts_them(self) -> None:
         said = self.cleave((0, 2), "explore", self.write("store.json", self.moving()), "--budget",
-                           "30s", "--jobs", "1", "--op-timeout", "10s", "--output", "search")
+                           "30s", "--jobs", "1", "--op-timeout", "10s", "--seed", "1",
+                           "--output", "search")
         self.assertNotIn("Errors of the environment", said)
         self.assertRegex(said, r"\d+ of 51 strikes at moves")
         first = json.loads((self.folder / "search/runs.jsonl").read_text().splitlines()[0])
         self.assertRegex(" ".join(first["explored"]["words"]), r"--sequences strike-moves:\d+")
+        # Only a fast machine makes a second run, so this asks what any later run might get.
+        [row] = json.loads((self.folder / "search/night.json").read_text())["tests"]
+        for fault in "power-loss", "disk-full", "disk-errors", "error-point":
+            self.assertIn("need not survive", row["explore"]["space"][f"fault={fault}"])
 
     def test_a_move_that_succeeds_goes_back_while_the_strike_lasts(self) -> None:
         self.assertEqual(self.play(0, 3, "partition"), ["lose answers to routers", "move back"])

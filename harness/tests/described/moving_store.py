@@ -3,6 +3,8 @@
 Port 9003 is a router, which repeats a request at both until the owner answers. The owner knows a
 repeated request by its id. With `leaves-ids`, those ids do not move with the shard. With
 `drops-frozen`, a shard that is on its way out is missing in the snapshot.
+
+It never syncs, and handles no failed write, so its target file must avoid the faults of disks.
 """
 import http.client
 import http.server
