@@ -93,7 +93,26 @@ function(cleave_batch name)
   endif()
 endfunction()
 
-# Compiles the target's files in equal batches. A batch pays some seconds for the templates of JSON
+# cleave_cut(VARIABLE PLACE SLACK FILE…): the start of a folder that is nearest to this place, if there
+# is one within the slack. A new file then changes its own batch, and not all that follow it.
+function(cleave_cut variable place slack)
+  list(TRANSFORM ARGN REPLACE "[^/]+$" "." OUTPUT_VARIABLE folders)
+  foreach(distance RANGE ${slack})
+    foreach(sign - +)
+      math(EXPR cut "${place} ${sign} ${distance}")
+      math(EXPR before "${cut} - 1")
+      list(GET folders ${before} ${cut} pair)
+      list(REMOVE_DUPLICATES pair)
+      if(pair MATCHES ";")
+        set(${variable} ${cut} PARENT_SCOPE)
+        return()
+      endif()
+    endforeach()
+  endforeach()
+  set(${variable} ${place} PARENT_SCOPE)
+endfunction()
+
+# Compiles the target's files in similar batches. Each pays some seconds for the templates of JSON
 # and Asio, however small it is. Clang without optimisation is fast enough for larger batches.
 # Sanitized libraries also have larger batches, which need more memory but shorten CI.
 function(cleave_unity target)
@@ -107,12 +126,18 @@ function(cleave_unity target)
       set(most 80)
     endif()
     math(EXPR batches "(${count} + ${most} - 1) / ${most}")
-    math(EXPR size "(${count} + ${batches} - 1) / ${batches}")
+    math(EXPR slack "${most} / 4")
     set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+    set(first 0)
     foreach(number RANGE 1 ${batches})
-      math(EXPR first "(${number} - 1) * ${size}")
+      math(EXPR end "${number} * ${count} / ${batches}")
+      if(number LESS batches)
+        cleave_cut(end ${end} ${slack} ${files})
+      endif()
+      math(EXPR size "${end} - ${first}")
       list(SUBLIST files ${first} ${size} batch)
       cleave_batch(${number} ${batch})
+      set(first ${end})
     endforeach()
     # It warns of anonymous namespaces in included files, and all files are included here.
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
