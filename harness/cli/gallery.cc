@@ -22,6 +22,7 @@ int ListGallery() {
               << "\n  source:   " << finding.source << " " << finding.link << "\n";
     const AffectedVersions& versions = finding.test.expectation.versions;
     if (!versions.ranges.empty()) std::cout << "  versions: " << VersionsInWords(versions) << "\n";
+    if (finding.measured.runs > 0) std::cout << "  measured: " << finding.measured.Words() << "\n";
   }
   return 0;
 }
@@ -70,6 +71,8 @@ void AddRun(CLI::App* gallery, Action* action) {
   command->add_option("--seeds", options->seeds, "runs of each command, each with the next seed")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
+  command->add_flag("--hunt", options->hunt, "repeat each finding until it shows")
+      ->excludes("--seeds");
   command->add_option("--seed", options->seed, "the first seed")->capture_default_str();
   command->add_option("-j,--jobs", options->jobs, "runs at once")
       ->check(CLI::Range(1, 256))
@@ -87,7 +90,9 @@ void AddRun(CLI::App* gallery, Action* action) {
       "Exit: 0 every finding appeared in at least four of five runs and every control was valid,\n"
       "1 otherwise, 130 after Ctrl-C, 254 bad usage, 255 a run failed, e.g. a store is not\n"
       "installed. A finding need not appear in a version of its store that is not known to have "
-      "it.\n\n"
+      "it.\n"
+      "With --hunt one run that shows a finding is enough, and each control runs once. A hunt\n"
+      "gives up when, at the finding's measured rate, luck explains its misses once in 10,000.\n\n"
       "Examples:\n  cleave gallery run etcd-stale-reads\n  cleave gallery run all --seeds 5\n"
       "  cleave gallery run all --only control --jobs 4");
   command->callback([action, names, options, install] {

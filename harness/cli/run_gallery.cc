@@ -24,14 +24,17 @@ struct GalleryArm {
   const Finding* finding;
   std::string what;  // "finding", "control" or "comparison"
   std::vector<NightRun>* runs;
+  const GalleryEntry* entry;
 };
 
 std::vector<GalleryArm> ArmsOf(std::vector<GalleryEntry>* entries, const std::string& only) {
   std::vector<GalleryArm> arms;
   for (GalleryEntry& entry : *entries) {
     const char* second = entry.finding->no_control.empty() ? "control" : "comparison";
-    if (only != "control") arms.push_back({entry.finding, "finding", &entry.broken});
-    if (only != "finding") arms.push_back({entry.finding, second, &entry.clean});
+    if (only != "control") arms.push_back({entry.finding, "finding", &entry.broken, &entry});
+    if (only != "finding") arms.push_back({entry.finding, second, &entry.clean, &entry});
+    // A control that fails ends the hunt, so it comes first.
+    if (entry.hunted && only.empty()) std::iter_swap(arms.end() - 2, arms.end() - 1);
   }
   return arms;
 }
@@ -109,6 +112,9 @@ std::vector<std::string> RunArms(const std::vector<GalleryArm>& arms, const Gall
     console.Print("    " +
                   (directory / EvidencePath(result.alone.value_or(result.first))).string() + "\n");
   };
+  how.runs_again = [&arms](size_t test) {
+    return arms[test].what == "finding" && arms[test].entry->HuntGoesOn();
+  };
   RunNight(suite, NightDirectory(directory), how, &night);
   console.Print("\n");
   return night.problems;
@@ -178,7 +184,7 @@ int RunGallery(const std::vector<const Finding*>& findings, const GalleryOptions
   const fs::path directory = MakeDatedDirectory(fs::absolute(options.store) / "gallery");
   std::vector<GalleryEntry> entries;
   for (const Finding* finding : findings)
-    entries.push_back({.finding = finding, .broken = {}, .clean = {}});
+    entries.push_back({.finding = finding, .broken = {}, .clean = {}, .hunted = options.hunt});
   const std::vector<std::string> problems =
       RunArms(ArmsOf(&entries, options.only), options, directory);
   for (const std::string& problem : problems) std::cerr << "cleave: " << problem << "\n";

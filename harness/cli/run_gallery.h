@@ -17,6 +17,7 @@ struct GalleryOptions {
   std::string only;   // "finding", "control" or "": both
   std::filesystem::path store = "store";
   bool quiet = false;
+  bool hunt = false;  // a finding is repeated until it shows, or until luck is no excuse
 };
 
 /// All findings, in the order of their targets.

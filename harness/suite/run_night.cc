@@ -267,6 +267,11 @@ class NightRunner {
     directory_.Append(night_.runs[place]);
     if (!search_) queue_.Finished(job.queued.test, run, place);
     if (options_.on_result) options_.on_result(job.queued.test, run);
+    if (!job.queued.repeats && options_.runs_again && options_.runs_again(job.queued.test)) {
+      std::vector<uint64_t>& seeds = night_.tests[job.queued.test].seeds;
+      seeds.push_back(seeds.back() + 1);
+      queue_.Add(job.queued.test, seeds.back());
+    }
   }
 
   NightProgress Progress() const {

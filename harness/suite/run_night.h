@@ -27,6 +27,8 @@ struct NightOptions {
   const Night* earlier = nullptr;  // to compare with
   std::function<bool()> should_stop;
   std::function<void(size_t test, const NightRun&)> on_result;
+  /// After `on_result`: whether that test gets one more run than was planned, with the next seed.
+  std::function<bool(size_t test)> runs_again = nullptr;
   std::function<void(const NightProgress&)> on_progress;
   std::function<CommitLog(const Night&)> log_commits = nullptr;  // once the tested files are known
 };

@@ -48,6 +48,12 @@ void RunQueue::Finished(size_t test, const NightRun& run, size_t place) {
   ++pace.waiting;
 }
 
+void RunQueue::Add(size_t test, uint64_t seed) {
+  waiting_.push_back({test, seed, std::nullopt});
+  ++tests_[test].waiting;
+  ++planned_;
+}
+
 double RunQueue::WorkLeft() const {
   double seconds = 0;
   for (const Pace& pace : tests_) seconds += pace.mean * pace.waiting;

@@ -9,6 +9,17 @@
 
 namespace cleave {
 
+/// How many runs have shown a finding when it was measured. Both are 0 if it never was.
+struct MeasuredRate {
+  size_t shown = 0, runs = 0;
+
+  /// "shown in 4 of 5 runs"
+  std::string Words() const;
+  /// After so many runs that all miss the finding, luck explains only one case in 10,000. A rate
+  /// from a few runs is itself uncertain, so even 5 of 5 allow 14. Without a hit it is 1.
+  size_t MostMisses() const;
+};
+
 /// A row of a gallery.json: two commands, and what each must show.
 struct Finding {
   std::string name;       // "redis-sentinel-lost-writes"
@@ -23,6 +34,7 @@ struct Finding {
   /// Why there is no control, if no setting prevents the anomaly. `holds` is then a command to
   /// compare with. It may show the same anomaly, but no other.
   std::string no_control = {};
+  MeasuredRate measured = {};
   SuiteTest test = {}, control = {};  // the two commands, as the suite file has them
 };
 

@@ -3,6 +3,7 @@
 
 #include "harness/base/json_reader.h"
 #include "harness/cli/gallery/finding.h"
+#include "harness/suite/results/finding_odds.h"
 #include "reports/facts.h"
 
 namespace cleave {
@@ -12,13 +13,23 @@ std::string ArgumentsAfterTarget(const SuiteTest& test) {
   return CommandLine({test.written.begin() + 1, test.written.end()});
 }
 
+MeasuredRate RateInAbout(const Json& about) {
+  if (!about.contains("measured")) return {};
+  const Json& counts = about.at("measured");
+  const auto shown = WholeNumber(At(counts, "shown")), runs = WholeNumber(At(counts, "runs"));
+  if (!shown || !runs || *shown > *runs || *runs > 1000)
+    throw UsageError(R"("measured" must be like {"shown": 4, "runs": 5}, with at most 1000 runs)");
+  return {*shown, *runs};
+}
+
 Finding FindingOf(const SuiteTest& test, const SuiteTest* control) {
   if (control == nullptr || control->control_of != test.name ||
       test.expectation.expect.size() != 1 || test.written.empty() || control->written.empty()) {
     throw UsageError(R"(a finding needs one anomaly in "expect", and "control" or "compare")");
   }
   const JsonReader in(test.about, "about");
-  in.RequireKeys({"title", "why", "source", "link", "no_control"}, {"title", "why", "source"});
+  in.RequireKeys({"title", "why", "source", "link", "no_control", "measured"},
+                 {"title", "why", "source"});
   const auto about = [&in](const char* key) { return Join(in.Texts(key), " "); };
   return {.name = test.name,
           .title = about("title"),
@@ -30,11 +41,23 @@ Finding FindingOf(const SuiteTest& test, const SuiteTest* control) {
           .source = about("source"),
           .link = about("link"),
           .no_control = about("no_control"),
+          .measured = RateInAbout(test.about),
           .test = test,
           .control = *control};
 }
 
 }  // namespace
+
+std::string MeasuredRate::Words() const {
+  return "shown in " + std::to_string(shown) + " of " + std::to_string(runs) + " runs";
+}
+
+size_t MeasuredRate::MostMisses() const {
+  constexpr double kMostLuck = 1e-4;
+  size_t misses = 1;
+  while (shown > 0 && ChanceOfSplit(shown, runs, misses) > kMostLuck) ++misses;
+  return misses;
+}
 
 std::vector<Finding> ReadFindings(const std::filesystem::path& targets) {
   std::set<std::filesystem::path> files;

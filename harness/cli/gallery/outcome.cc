@@ -61,8 +61,18 @@ size_t Showing(const Finding& finding, const std::vector<NightRun>& runs) {
 
 bool GalleryEntry::Found() const {
   const size_t other = std::ranges::count(broken, RunStatus::kOtherVersion, &NightRun::status);
-  return std::ranges::none_of(broken, DidNotRun) &&
+  if (std::ranges::any_of(broken, DidNotRun)) return false;
+  return (hunted && AsExpected(broken) > 0) ||
          AsExpected(broken) * kOf >= (broken.size() - other) * kFound;
+}
+
+bool GalleryEntry::HuntGoesOn() const {
+  const auto misses = [this](const NightRun& run) {
+    return run.status > RunStatus::kOtherVersion && !DidNotRun(run) &&
+           Showing(*finding, {run}) == 0;
+  };
+  return hunted && Clean() && std::ranges::all_of(broken, misses) &&
+         broken.size() < finding->measured.MostMisses();
 }
 
 std::string GalleryEntry::OtherVersion() const {
@@ -87,6 +97,8 @@ Json ToJson(const std::vector<GalleryEntry>& entries, const std::filesystem::pat
                   {{"command", "cleave test " + finding.target + " " + finding.holds},
                    {"runs", ToJson(entry.clean, directory)}}},
                  {"holds", entry.Holds()}};
+    if (finding.measured.runs > 0)
+      item["measured"] = {{"shown", finding.measured.shown}, {"runs", finding.measured.runs}};
     if (compares) item["no-control"] = finding.no_control;
     if (!entry.OtherVersion().empty()) item["other-version"] = entry.OtherVersion();
     list.push_back(std::move(item));

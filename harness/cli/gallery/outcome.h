@@ -23,12 +23,16 @@ std::string KindsInWords(const Finding& finding, const NightRun& run);
 struct GalleryEntry {
   const Finding* finding = nullptr;
   std::vector<NightRun> broken, clean;
-  /// Found: at least four of five runs show the finding, and none failed. Clean: every control is
-  /// valid. Both are true if nothing was run. Runs of a version without the finding do not count.
+  bool hunted = false;  // the finding was run until it showed
+  /// Found: at least four of five runs show the finding, or one of a hunt, and none failed. Clean:
+  /// every control is valid. Both are true if nothing was run. Runs of a version without the
+  /// finding do not count.
   bool Found() const;
   bool Clean() const;
   /// Why no run needed to show the finding; "" if one did show it, or should have.
   std::string OtherVersion() const;
+  /// Whether luck may still explain that no run has shown the finding, and nothing else is wrong.
+  bool HuntGoesOn() const;
   /// Whether all runs together are as expected.
   bool Holds() const { return Found() && Clean(); }
 };

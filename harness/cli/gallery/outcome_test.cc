@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <bit>
+
 #include "harness/cli/gallery/run_directory_test.h"
 #include "harness/suite/run_files.h"
 
@@ -81,6 +83,58 @@ TEST(GalleryOutcome, FourOfFiveAreEnoughForAFindingAndNoControlMayFail) {
   entry.broken = {good};
   entry.clean = {good, bad};
   EXPECT_FALSE(entry.Holds());
+}
+
+TEST(GalleryOutcome, AHuntAllowsMissesUntilLuckExplainsOneCaseInTenThousand) {
+  EXPECT_EQ((MeasuredRate{5, 5}.MostMisses()), 14u);
+  EXPECT_EQ((MeasuredRate{4, 5}.MostMisses()), 30u);
+  EXPECT_EQ((MeasuredRate{0, 14}.MostMisses()), 1u);
+  EXPECT_EQ(MeasuredRate().MostMisses(), 1u);
+  // Counts the orders of hits and misses in which all hits come before the hunt.
+  const auto luck = [](MeasuredRate rate, size_t misses) {
+    double all = 0, before = 0;
+    for (unsigned hits = 0; hits < 1u << (rate.runs + misses); ++hits) {
+      if (static_cast<size_t>(std::popcount(hits)) != rate.shown) continue;
+      ++all;
+      before += hits >> rate.runs == 0;
+    }
+    return before / all;
+  };
+  for (const MeasuredRate rate : {MeasuredRate{5, 5}, {6, 6}, {9, 10}, {10, 10}}) {
+    EXPECT_LE(luck(rate, rate.MostMisses()), 1e-4) << rate.Words();
+    EXPECT_GT(luck(rate, rate.MostMisses() - 1), 1e-4) << rate.Words();
+  }
+}
+
+TEST(GalleryOutcome, AHuntEndsAtItsFirstHitOrAtAnythingThatLuckDoesNotExplain) {
+  Finding finding;
+  finding.kind = "G0";
+  finding.measured = {5, 5};
+  NightRun miss = RunThatSaw({}), hit = RunThatSaw({"G0"});
+  miss.status = RunStatus::kMissed;
+  hit.status = RunStatus::kPassed;
+  const GalleryEntry start{&finding, std::vector(13, miss), {}, /*hunted=*/true};
+  EXPECT_TRUE(start.HuntGoesOn());
+  EXPECT_FALSE(start.Holds());
+
+  NightRun absent = miss, forbidden = RunThatSaw({"G0", "G1a"}), fixed = miss;
+  absent.first.error = "environment";
+  forbidden.status = RunStatus::kFailed;
+  fixed.status = RunStatus::kOtherVersion;
+  const std::vector<std::pair<std::vector<NightRun>, bool>> ends = {
+      {{miss, miss, hit}, true}, {{fixed}, true},
+      {{miss, absent}, false},   {{miss, forbidden}, false},
+      {std::vector(14, miss), false}};
+  for (const auto& [runs, holds] : ends) {
+    const GalleryEntry entry{&finding, runs, {}, /*hunted=*/true};
+    EXPECT_FALSE(entry.HuntGoesOn()) << runs.size();
+    EXPECT_EQ(entry.Holds(), holds) << runs.size();
+  }
+  GalleryEntry alarmed{&finding, {miss}, {forbidden}, /*hunted=*/true};
+  EXPECT_FALSE(alarmed.HuntGoesOn());
+  alarmed.broken = {hit};
+  EXPECT_FALSE(alarmed.Holds());
+  EXPECT_FALSE((GalleryEntry{&finding, {miss}, {}}.HuntGoesOn()));
 }
 
 TEST(GalleryOutcome, AFailedEnvironmentIsNoVerdictOnTheStore) {

@@ -167,6 +167,7 @@ std::string RenderEntry(const GalleryEntry& entry, const fs::path& directory) {
   const std::string version = entry.OtherVersion().empty()
                                   ? ""
                                   : "<p class=\"note\">" + Escape(entry.OtherVersion()) + "</p>";
+  if (finding.measured.runs > 0) source += " · when measured, " + finding.measured.Words();
   return "<section id=\"" + Escape(finding.name) + "\"><h2>" + Escape(finding.title) +
          "</h2><p class=\"quiet\">" + Escape(VersionOf(entry)) +
          " · expected: " + Escape(finding.kind) + " · " + source + "</p><p class=\"explanation\">" +

@@ -23,16 +23,15 @@ add_test(NAME cleave_measure:shrinking
   COMMAND sh -c "rm -rf shrunk && exec \"$@\" shrunk --only demo" -
           ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/shrinking.py $<TARGET_FILE:cleave>)
 
-# Each entry of the gallery is a test.
+# Each entry of the gallery is a hunt.
 file(GLOB_RECURSE galleries ${PROJECT_SOURCE_DIR}/targets/gallery.json)
 foreach(gallery ${galleries})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${gallery})
   file(STRINGS ${gallery} entries REGEX "^ *{\"name\": \"[a-z0-9-]+\",$")
   list(TRANSFORM entries REPLACE ".*: \"(.*)\"," "\\1")
   foreach(entry ${entries})
-    add_test(NAME cleave_gallery_entry:${entry} COMMAND cleave gallery run ${entry} --install --quiet)
-    if(entry MATCHES "^kafka")
-      set_tests_properties(cleave_gallery_entry:${entry} PROPERTIES RESOURCE_LOCK jvm)
-    endif()
+    add_test(NAME cleave_gallery_entry:${entry}
+      COMMAND cleave gallery run ${entry} --hunt --install --quiet)
+    set_tests_properties(cleave_gallery_entry:${entry} PROPERTIES TIMEOUT 7200)
   endforeach()
 endforeach()
