@@ -47,8 +47,8 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
   for (const auto& [name, summary, options] :
        {LauncherCommand{
             "selftest", "Build and run the tests (in a source checkout)",
-            "--slow runs only the slow tests, which are otherwise left out. --all runs both "
-            "kinds.\n"
+            "--slow runs only the slow tests, which are otherwise left out. --all runs both\n"
+            "kinds, and goes on where it was stopped. --ci runs the slow tests of CI.\n"
             "-R REGEX runs only the tests whose names match, and builds only their programs.\n"
             "-E REGEX leaves out the tests whose names match.\n"
             "--sanitizers instead runs the unit tests under the address and undefined-behaviour\n"
@@ -56,11 +56,10 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "in CI, only four test programs are built, and g++ compiles the program.\n"
             "--strict, for CI, makes warnings and unexpected skips errors.\n"
             "--nightly runs everything: more random histories, all tiny ones, sanitizers,\n"
-            "benchmarks, fuzz targets, the gallery and bare systems. It takes hours, and\n"
+            "benchmarks, fuzz targets, the gallery's hunts and bare systems. It takes hours, and\n"
             "goes on where it was stopped. --share N runs only one of its twenty parts.\n"
-            "--turn N runs one turn of CI's rotation. A date in place of N chooses that day's.\n"
-            "With --since COMMIT it adds the slow tests that have no turn, or whose code\n"
-            "has changed. Beside --core, it gives g++ only the changed sources.\n"
+            "--turn N is an older name of --ci, and N makes no difference.\n"
+            "Beside --core, --since COMMIT gives g++ only the sources that have changed.\n"
             "These options go to ctest: -j N, --repeat MODE:N, --timeout SECONDS, "
             "--stop-on-failure.\n"
             "Exit: 0 passed, 1 a test failed, 254 bad usage, 255 something could not be built.\n\n"

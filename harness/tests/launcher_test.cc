@@ -25,11 +25,8 @@ class Launcher : public testing::Test {
                fs::copy_options::recursive);
     }
     root_.Write("harness/tools/tiers.txt",
-                "# a comment\nLong.One slow - 9 - 1\nLong.Two slow - 9 - 2\n"
-                "etcd quick - 1 server -\nLate night 2 - - 2\n"
-                "night_fuzzers night 3 - - not run yet\nnight_packages night 4 - - too long\n"
-                "EndToEnd unsanitized\nBrowser unsanitized\nEveryTiny unsanitized\n"
-                "Seeds sweep\nNodeDisk no-tsan\n");
+                "# a comment\nnight Late\nunsanitized EndToEnd Browser EveryTiny\n"
+                "sweep Seeds\nno-tsan NodeDisk\n");
     Tool("apt-cache", "exit 100");
     Tool("systemctl", Log("systemctl \"$@\""));
     Tool("dpkg-query", "[ -e " + Path("missing") + " ] || echo installed");
@@ -164,11 +161,6 @@ TEST_F(Launcher, EditedAndNewSourcesAreNamedToTheBuild) {
            "sh -c 'touch a.cc b.cc; git init -q; git add a.cc b.cc; git -c user.name=a "
            "-c user.email=a@localhost commit -qm a; echo >a.cc; touch c.cc; ./cleave doctor'");
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_EDITED=a.cc;c.cc;"));
-}
-
-TEST_F(Launcher, TheDateChoosesATurnAndTheOutputSaysHowToRepeatIt) {
-  EXPECT_THAT(Launch("selftest --turn 1970-01-04").output,
-              HasSubstr("turn 2 of 2; to repeat it: ./cleave selftest --turn 2\n"));
 }
 
 TEST_F(Launcher, SaysThatItBuildsWhatHasChanged) {
@@ -385,29 +377,24 @@ TEST_F(LauncherFuzz, AFindingExits1AndNamesItsInputAndHowToRepeatIt) {
 TEST_F(LauncherFuzz, OnlyTheNightlySelftestFuzzes) {
   EXPECT_EQ(Launch("selftest").exit_code, 0);
   EXPECT_THAT(Calls(), Not(HasSubstr("-max_total_time")));
-  EXPECT_THAT(Launch("selftest --nightly --share 3").output, HasSubstr("1 passed, 0 failed"));
+  EXPECT_THAT(Launch("selftest --nightly --share 19").output, HasSubstr("1 passed, 0 failed"));
   EXPECT_THAT(Calls(), HasSubstr("-max_total_time=60"));
 }
 
-TEST_F(LauncherFuzz, ANightGoesOnAfterAFailureResumesAndListsWhatDidNotPass) {
+TEST_F(LauncherFuzz, ANightGoesOnAfterAFailureAndListsWhatDidNotPass) {
   Ctest(Log("ctest \"$@\"") +
         "\necho '1/3 Test #1: a ...   Passed  1.5 sec\n2/3 Test #2: b ...***Skipped  0 "
         "sec\n3/3 Test #3: c ...***Timeout  9 sec'; exit 8");
   fs::create_directory(root_.path() / "harness/package");
   Tool("../harness/package/package.sh", "exit 1");
   Tool("../harness/package/try_systems.sh", "");
-  EXPECT_EQ(Launch("selftest --nightly --share 5").exit_code, 254);
-  EXPECT_THAT(Launch("selftest --nightly --share 2").output,
+  EXPECT_THAT(Launch("selftest --nightly --share 1").output,
               HasSubstr("failed: c\nskipped: b\n1 passed, 1 failed, 1 skipped\n"));
   EXPECT_THAT(Calls(), HasSubstr("-I 0,0,1,2 "));
-  fs::remove(Path("log"));
   const ProgramResult night = Launch("selftest --nightly");
   EXPECT_EQ(night.exit_code, 1);
   EXPECT_THAT(night.output, HasSubstr("failed: night_packages\n"));
-  EXPECT_THAT(night.output, HasSubstr("3 passed, 3 failed, 2 skipped\n"));
-  EXPECT_THAT(Calls(), Not(HasSubstr("-I 0,0,1,2 ")));
-  Launch("selftest --nightly");
-  EXPECT_THAT(Calls(), HasSubstr("-I 0,0,1,2 "));
+  EXPECT_THAT(night.output, HasSubstr("2 passed, 3 failed, 1 skipped\n"));
 }
 
 TEST_F(Launcher, OnlyWithStrictAreWarningsAndUnexpectedSkipsErrors) {
@@ -460,7 +447,7 @@ TEST_F(Launcher, ShowsTheProgressOfTheTestsWhileTheyRun) {
 }
 
 TEST_F(Launcher, WithStrictItListsTheSlowestTestsFirst) {
-  Ctest("printf '1/3 Test #1: %s ...   Passed  %s sec\\n' a 20.1 b 9.5 c 100.2");
+  Ctest("printf '1/3 Test #%s: %s ...   Passed  %s sec\\n' 1 a 20.1 2 b 9.5 3 c 100.2");
   EXPECT_THAT(Launch("selftest --strict").output,
               HasSubstr("slow:  100 s c\nslow:   20 s a\ncleave"));
 }

@@ -1,24 +1,14 @@
 # shellcheck shell=bash disable=SC2154
-# `selftest --nightly` and `--turn`. tiers.txt divides the night into shares. Each share leaves a line
-# for each of its tests, so a night that was stopped goes on from there.
+# `selftest --nightly`: all tests with more cases, then the hunts, and then the tasks below. A night
+# that was stopped goes on from there.
+
+# For --share, the tests are dealt into so many parts, and each task is a further one.
+shares_of_tests=17
+night_tasks=(night_sanitizers night_fuzzers night_packages)
 
 system_packages="
 git:clones the checkout
 mmdebstrap:makes bare systems"
-
-# choose_turn NUMBER|DATE: sets the number of a turn of CI's rotation. Each day has the next one.
-choose_turn() {
-  local number=$1 turns seconds
-  turns=$(awk '!/^#/ && $6 + 0 > most { most = $6 + 0 } END { print most }' harness/tools/tiers.txt)
-  if [[ $1 = ????-??-?? ]] && seconds=$(date -ud "$1" +%s 2>/dev/null); then
-    number=$((seconds / 86400 % turns + 1))
-  fi
-  seq "$turns" | grep -xF -- "$number" >/dev/null ||
-    misuse "--turn needs a number from 1 to $turns, or a date like 2027-01-31"
-  echo "cleave: turn $number of $turns; to repeat it: ./cleave selftest --turn $number"
-  # shellcheck disable=SC2034
-  turn=$number
-}
 
 night_sanitizers() {
   unset CLEAVE_NIGHTLY  # With so many cases, instrumented tests run out of time.
@@ -43,42 +33,49 @@ night_packages() {
   harness/package/try_systems.sh "$base/packages"
 }
 
-# run_share NUMBER LOG: prints "passed", "failed" or "skipped", the name, and the seconds.
-run_share() {
-  local task start=$SECONDS
-  task=$(awk -v share="$1" '/^night_/ && $3 == share { print $1 }' harness/tools/tiers.txt)
-  if [ -n "$task" ]; then
-    # Only in the background does a function stop at its first error while its caller goes on.
-    "$task" >"$2" 2>&1 &
-    if wait $!; then echo -n passed; else echo -n failed; fi
-    echo " $task $((SECONDS - start))"
-    return
-  fi
-  choose_tests "$build" --any "share-$1"
-  echo "cleave: running $(wc -l <"$build/chosen") tests" >&2
-  run_chosen "$build" -j2 "${ctest_options[@]}" >"$2" || true  # The failures are in the log.
-  awk '/^ *[0-9]+\/[0-9]+ +Test +#/ {
-         print (/ Passed / ? "passed" : /\*Skipped / ? "skipped" : "failed"), $4, $(NF - 1)
-       }' "$2" | grep . || echo "failed share-$1-ran-no-test 0"
+# run_night_tests SHARE JOBS TIER…: failures do not end the night, because they are in the log.
+run_night_tests() {
+  local status=0
+  choose_tests "$build" --any "${@:3}"
+  [ -z "$1" ] || sed -i -n "$1~${shares_of_tests}p" "$build/chosen"
+  run_chosen "$build" "$log" "$2" || status=$?
+  [ $status -lt 128 ] || fail "ctest was stopped in $build"
+  [ $status = 0 ] || results_in "$log" | grep '^failed' >/dev/null || fail "ctest failed; see $log"
+}
+
+# run_task NAME FOLDER: adds a line like those of results_in to FOLDER/tasks.txt, unless it has one.
+run_task() {
+  local start=$SECONDS result=passed
+  ! grep -qw "$1" "$2/tasks.txt" || return 0
+  echo "cleave: $1"
+  # Only in the background does a function stop at its first error while its caller goes on.
+  "$1" >"$2/$1.log" 2>&1 &
+  wait $! || result=failed
+  echo "$result $1 $((SECONDS - start))" >>"$2/tasks.txt"
 }
 
 # run_night [SHARE]
 run_night() {
-  local folder=$base/night shares share results=()
-  shares=$(awk '!/^#/ && $3 + 0 > 0 { print $3 } END { print 1 }' harness/tools/tiers.txt | sort -nu)
-  [ -z "$1" ] || grep -qxF -- "$1" <<<"$shares" || misuse "the shares are 1 to ${shares##*$'\n'}"
-  [ ! -e "$folder/results.txt" ] || rm -r "$folder"  # That night is over.
-  mkdir -p "$folder"
-  for share in ${1:-$shares}; do
-    results+=("$folder/$share.txt")
-    if [ -z "$1" ] && [ -e "$folder/$share.txt" ]; then continue; fi
-    echo "cleave: share $share; to repeat it: ./cleave selftest --nightly --share $share"
-    run_share "$share" "$folder/$share.log" >"$folder/$share.part"
-    mv "$folder/$share.part" "$folder/$share.txt"
+  local folder=$base/night shares=$((shares_of_tests + ${#night_tasks[@]})) task log
+  local share=$shares_of_tests
+  [ -z "$1" ] || seq $shares | grep -xF -- "$1" >/dev/null || misuse "the shares are 1 to $shares"
+  # Shares may run one after the other, and must not delete each other's logs.
+  [ -z "$1" ] || folder+=-$1
+  begin_or_resume "$folder"
+  touch "$folder/tasks.txt"
+  if ((${1:-1} <= shares_of_tests)); then
+    run_night_tests "$1" "$jobs" quick ci slow
+    # The hunts' rates were measured on a machine that had some room.
+    run_night_tests "$1" 2 night
+  fi
+  for task in "${night_tasks[@]}"; do
+    share=$((share + 1))
+    [ "${1:-$share}" != $share ] || run_task "$task" "$folder"
   done
-  [ -n "$1" ] || sort "${results[@]}" >"$folder/results.txt"
-  sort "${results[@]}" | awk '{ ++count[$1] } $1 != "passed" { print $1 ": " $2 }
-    END { printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"] }'
+  results_in "$log" | cut -d ' ' -f 1-3 | sort - "$folder/tasks.txt" >"$folder/results.txt"
+  rm "$folder/unfinished"
+  awk '$1 != "passed" { print $1 ": " $2 }' "$folder/results.txt"
+  count_results <"$folder/results.txt"
   echo "cleave: all results, and the logs with the reasons, are in $folder"
-  if grep -q '^failed' "${results[@]}"; then exit 1; fi
+  if grep -q '^failed' "$folder/results.txt"; then exit 1; fi
 }

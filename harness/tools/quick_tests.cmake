@@ -1,28 +1,43 @@
-# ctest reads this file before the tests. It hides those that tiers.txt calls slow or nightly, which
-# take hours, unless CLEAVE_ALL_TESTS is set.
+# ctest reads this file before the tests. It hides those that tiers.txt does not call quick, which
+# take hours, unless CLEAVE_ALL_TESTS is set. It also gives the tests with JVMs their lock.
 if(DEFINED ENV{CLEAVE_FEW_CASES} OR NOT DEFINED ENV{CLEAVE_ALL_TESTS})
   if(NOT DEFINED ENV{CLEAVE_ORACLE_HISTORIES})
     set(ENV{CLEAVE_ORACLE_HISTORIES} 500)
   endif()
 endif()
+
+# read_rows(LABELS): sets two lists, with each pattern of these rows and its label.
+macro(read_rows wanted)
+  file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/tiers.txt rows REGEX "^(${wanted}) ")
+  set(labels "")
+  set(patterns "")
+  foreach(row IN LISTS rows)
+    string(REGEX MATCHALL "[^ ]+" words "${row}")
+    list(POP_FRONT words label)
+    list(APPEND patterns ${words})
+    list(TRANSFORM words REPLACE ".+" ${label})
+    list(APPEND labels ${words})
+  endforeach()
+endmacro()
+
 if(DEFINED ENV{CLEAVE_ALL_TESTS})
-  return()
+  read_rows(jvm)
+else()
+  read_rows("quick|ci|slow|night")
 endif()
 
-file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/tiers.txt hidden REGEX "^[^# ]+ +(slow|night) ")
-list(TRANSFORM hidden REPLACE " .*" "")
-# One long pattern is faster than many, but CMake allows it only nine groups.
-set(without_groups ${hidden})
-list(FILTER without_groups EXCLUDE REGEX "[(]")
-list(FILTER hidden INCLUDE REGEX "[(]")
-list(JOIN without_groups "|" without_groups)
-list(APPEND hidden ${without_groups})
-
 function(add_test name)
-  foreach(pattern IN LISTS hidden)
+  set(first quick)
+  foreach(label pattern IN ZIP_LISTS labels patterns)
     if(name MATCHES "${pattern}")
-      return()
+      set(first ${label})
+      break()
     endif()
   endforeach()
-  _add_test("${name}" ${ARGN})
+  if(first MATCHES "quick|jvm")
+    _add_test("${name}" ${ARGN})
+  endif()
+  if(first STREQUAL jvm)
+    set_tests_properties("${name}" PROPERTIES RESOURCE_LOCK jvm)
+  endif()
 endfunction()

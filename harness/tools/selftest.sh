@@ -43,7 +43,7 @@ python3-pymysql:the client of two shipped migrations
 mariadb-backup:the tool of a shipped migration"
 
 # What the user asked of selftest: which tests, what else ctest is told, and what runs beside them.
-include='' exclude='' ctest_options=() sanitizers='' nightly='' slow='' all='' core='' share='' turn='' since=''
+include='' exclude='' ctest_options=() sanitizers='' nightly='' slow='' all='' core='' share='' ci='' since=''
 parse_selftest() {
   while [ $# -gt 0 ]; do
     case $1 in
@@ -53,7 +53,7 @@ parse_selftest() {
           -R) include=$2 ;;
           -E) exclude=$2 ;;
           --share) share=$2 ;;
-          --turn) turn=$2 ;;
+          --turn) ci=1 ;;  # An older name of --ci, whose value makes no difference.
           --since) since=$2 ;;
           *) ctest_options+=("$1" "$2") ;;
         esac
@@ -64,6 +64,7 @@ parse_selftest() {
       --core) core=1 ;;
       --slow) slow=1 ;;
       --all) all=1 ;;
+      --ci) ci=1 ;;
       --strict) strict=1 ;;
       --nightly) nightly=1 ;;
       *) misuse "selftest does not know '$1'; see: ./cleave selftest --help" ;;
@@ -73,8 +74,8 @@ parse_selftest() {
   [ -z "$slow" ] || [ -z "$include" ] || misuse "-R also chooses among the slow tests: leave out --slow"
   [ -z "$core" ] || [ "$sanitizers,$nightly" = 1, ] || misuse "--core goes with --sanitizers, and not with --nightly"
   [ -z "$share" ] || [ -n "$nightly" ] || misuse "--share goes with --nightly"
-  [ -z "$since" ] || [ -n "$turn$core" ] || misuse "--since goes with --turn or --core"
-  [ -z "$turn" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--turn chooses the tests itself"
+  [ -z "$since" ] || [ -n "$ci$core" ] || misuse "--since goes with --core"
+  [ -z "$ci" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--ci and --turn choose the tests themselves"
 }
 
 # test_programs DIRECTORY: the test programs whose sources contain a test that -R chooses. Only the
@@ -95,34 +96,51 @@ test_programs() {
 
 # choose_tests DIRECTORY OPTION…: lists them in DIRECTORY/chosen. The options are choose_tests.py's.
 choose_tests() {
-  python3 -B harness/tools/choose_tests.py "$@" "--include=$include" "--exclude=$exclude" \
-    "--since=$since" >"$1/chosen" 9>&- || exit
+  python3 -B harness/tools/choose_tests.py "$@" "--include=$include" "--exclude=$exclude" >"$1/chosen" 9>&- || exit
 }
 
-# run_chosen DIRECTORY OPTION…: ctest does not inherit the lock, because a process that a test leaves
-# behind would keep it. The range has only number 0, which no test has. An empty one would mean all.
+# results_in LOG: prints a line for each test of ctest's log: "passed", "failed" or "skipped", its
+# name, its seconds and its number. The last result of a test counts.
+results_in() {
+  sed -nE 's|^ *([0-9]+/[0-9]+ +)?Test +#([0-9]+): |\2 |p' "$1" | awk '
+    { result = / Passed / ? "passed" : /\*Skipped |\(Disabled\)/ ? "skipped" : "failed"
+      line[$1] = result " " $2 " " $(NF - 1) " " $1 }
+    END { for (number in line) print line[number] }' | sort
+}
+
+# begin_or_resume FOLDER: sets $log, which has the results of the same command if that was stopped
+# and nothing has changed since. The caller removes FOLDER/unfinished at its end.
+begin_or_resume() {
+  log=$1/ctest.log
+  if [ "$(cat "$1/unfinished" 2>/dev/null)" = "$command_line" ] &&
+    [ -z "$(find "${sources[@]}" cleave docs ./*.md -newer "$1/unfinished" -print -quit 2>/dev/null)" ]; then
+    echo "cleave: going on where this command was stopped; to begin anew, remove $1"
+    return
+  fi
+  rm -rf "$1"
+  mkdir -p "$1"
+  touch "$log"
+  echo "$command_line" >"$1/unfinished"
+}
+
+# run_chosen DIRECTORY LOG JOBS: runs the chosen tests that the log lacks. Skipped ones run again,
+# because only ctest's last run has their reasons. ctest does not inherit the lock, because a process
+# that a test leaves behind would keep it. The range has only number 0, which no test has. An empty one
+# would mean all.
 run_chosen() {
+  local numbers
+  numbers=$(cut -d ' ' -f 1 "$1/chosen" |
+    grep -vxFf <(results_in "$2" | awk '$1 != "skipped" { print $4 }')) || return 0
+  echo "cleave: running $(wc -l <<<"$numbers") tests"
   CLEAVE_ALL_TESTS=1 ctest --test-dir "$1" --output-on-failure --no-tests=error \
-    -I "0,0,1,$(cut -d ' ' -f 1 "$1/chosen" | paste -sd ,)" "${@:2}" 2>&1 9>&-
+    -I "0,0,1,$(paste -sd , <<<"$numbers")" "-j$3" "${ctest_options[@]}" 2>&1 9>&- |
+    tee -a "$2" | show_progress
 }
 
-show_failures() { grep -vE '^ *Start |Passed|Skipped' "$1/ctest.log" || true; }
-
-# second_attempt DIRECTORY: repeats the failed tests if they deserve it, and fails unless they pass.
-second_attempt() {
-  local kept
-  [[ " ${ctest_options[*]} " != *" --"@(repeat|stop-on-failure)" "* ]] || return 1
-  choose_tests "$1" --failed-in "$1/ctest.log"
-  [ -s "$1/chosen" ] || return 1
-  mkdir -p "$1/retried"
-  kept=$1/retried/$(date -u +%FT%H%M%S)-$$.log
-  show_failures "$1" >"$kept"
-  run_chosen "$1" | tee -a "$1/ctest.log" |
-    grep -cE 'Test +#.* Passed ' | grep -qx "$(wc -l <"$1/chosen")" || return 1
-  # CI may keep nothing but the output.
-  sed 's/^/first attempt: /' "$kept"
-  sed 's/^[0-9]*/passed only at the second attempt:/' "$1/chosen"
-  echo "cleave: the log of the first attempt is $kept"
+# Reads the lines of results_in.
+count_results() {
+  awk '{ ++count[$1] }
+    END { printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"] }'
 }
 
 # report_skips "REASONS": with --strict, only the reasons of harness/tools/expected_skips.txt pass.
@@ -136,33 +154,40 @@ report_skips() {
 
 # report_slowest LOG: shows where CI's time goes. Tests below ten seconds do not matter for that.
 report_slowest() {
-  awk '/^ *[0-9]+\/[0-9]+ +Test +#/ && $(NF - 1) >= 10 { printf "slow: %4d s %s\n", $(NF - 1), $4 }' "$1" |
-    sort -k2,2nr | sed -n 1,30p
+  results_in "$1" | awk '$3 >= 10 { printf "slow: %4d s %s\n", $3, $2 }' | sort -k2,2nr | sed -n 1,30p
 }
 
 # run_tests DIRECTORY error|ignore OPTION…: prints the summary, and each skipped test with its
 # reason. The second word: what it is when the user's choice leaves no test.
 run_tests() {
-  local dir=$1 status=0 skips
+  local dir=$1 status=0 skips log=$1/ctest.log
   choose_tests "$dir" "${@:3}"
   if [ ! -s "$dir/chosen" ]; then
     [ -n "$include$exclude" ] || fail "$dir has no such tests"
     [ "$2" = ignore ] || misuse "these options choose no test; those of the night need --nightly"
     return
   fi
-  echo "cleave: running $(wc -l <"$dir/chosen") tests"
-  # Many tests wait for servers, so it takes four at once to keep two cores busy.
-  run_chosen "$dir" -j4 "${ctest_options[@]}" | tee "$dir/ctest.log" | show_progress || status=$?
-  [ -z "$strict" ] || report_slowest "$dir/ctest.log"
+  if [ -n "$resumable" ]; then begin_or_resume "$base/all"; else : >"$log"; fi
+  if results_in "$log" | grep '^failed' >/dev/null; then status=1; fi
+  run_chosen "$dir" "$log" "$jobs" || status=$?
+  # A signal that has ended only ctest leaves tests without a result.
+  [ $status -lt 128 ] || fail "ctest was stopped in $dir"
+  [ -z "$resumable" ] || rm "$base/all/unfinished"
+  [ -z "$strict" ] || report_slowest "$log"
   skips=$(sed -n '/: Skipped$/{N;s|.*/\([^/]*\) Skipped\n|\1 |p}' \
     "$dir/Testing/Temporary/LastTest.log" 2>/dev/null || true)
-  if [ $status != 0 ] && ! second_attempt "$dir"; then
-    show_failures "$dir"
-    grep -q 'tests passed' "$dir/ctest.log" || fail "ctest failed in $dir"
+  if [ $status = 0 ]; then
+    sed -n '/tests passed/,$p' "$log"
+  else
+    grep -vE '^ *Start |Passed|Skipped' "$log" || true
+  fi
+  # ctest has counted only the tests since the last stop.
+  [ -z "$resumable" ] || results_in "$log" | count_results
+  if [ $status != 0 ]; then
+    grep -qE 'tests passed|Test +#' "$log" || fail "ctest failed in $dir"
     echo "cleave: tests failed in $dir" >&2
     exit 1
   fi
-  sed -n '/tests passed/,$p' "$dir/ctest.log"
   report_skips "$skips"
 }
 
@@ -231,14 +256,15 @@ selftest() {
   local start=$SECONDS programs threads=(cleave_run_test cleave_history_example)
   # These read foreign input, run coroutines and make system calls, with a quarter of the object code.
   local core_tests=(cleave_{history,run,cluster,nemesis}_test cleave_history_example)
-  local tiers=(quick) level=nothing long
+  local tiers=(quick) level=nothing long command_line="selftest $*" resumable=''
+  # Many tests wait for servers, so it takes four at once to keep two cores busy.
+  local jobs=4
   parse_selftest "$@"
   # shellcheck source=/dev/null
   source harness/tools/night.sh
-  [ -z "$turn" ] || choose_turn "$turn"
   # The sanitizers have builds of their own, so they may run beside the other tests.
   if [ -n "$sanitizers" ] && [ -z "$nightly" ]; then lock "$base/asan"; else lock "$build"; fi
-  long=$slow$all$turn$nightly
+  long=$slow$all$ci$nightly
   [ -z "$long$include$sanitizers$strict" ] || test_packages+=$slow_packages
   need_build "$test_packages${strict:+$strict_packages}"
   [ -z "$nightly" ] || export CLEAVE_NIGHTLY=1
@@ -260,9 +286,10 @@ selftest() {
     # Without this number the tests compare all tiny histories, and many more random ones.
     [ -z "$long$include" ] || export CLEAVE_ORACLE_HISTORIES=${CLEAVE_ORACLE_HISTORIES:-10000}
     [ -n "$long$include" ] || export CLEAVE_FEW_CASES=1
-    [ -z "$include$all" ] || tiers=(quick slow)
-    [ -z "$slow" ] || tiers=(slow)
-    [ -z "$turn" ] || tiers=("turn-$turn" ${since:+due})
+    [ -z "$include$all" ] || tiers=(quick ci slow)
+    [ -z "$slow" ] || tiers=(ci slow)
+    [ -z "$ci" ] || tiers=(ci)
+    [ -z "$all" ] || resumable=1
     run_tests "$build" error --any "${tiers[@]}"
   else
     if [ -n "$core" ]; then
