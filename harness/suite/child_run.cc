@@ -126,18 +126,6 @@ fs::path StoreOfChild(const std::string& directory, const NightDirectory& night)
   return night.path() / "running" / std::to_string(Random::For(0, directory).Next());
 }
 
-/// Empty if the store has no run. The link `latest` is no help on a file system without links.
-fs::path RunInStore(const fs::path& store) {
-  std::error_code gone;
-  for (fs::directory_iterator family(store, gone), end; family != end; family.increment(gone)) {
-    if (family->is_symlink(gone)) continue;
-    for (fs::directory_iterator run(*family, gone); run != end; run.increment(gone)) {
-      if (!run->is_symlink(gone)) return *run;
-    }
-  }
-  return {};
-}
-
 /// Returns where the run was, or "" if the store has none.
 std::string MoveRun(const fs::path& store, const fs::path& to) {
   std::error_code ignored;
@@ -250,6 +238,19 @@ RunOrder RunOrder::FromText(const std::string& text) try {
   return order;
 } catch (const Json::exception&) {
   throw UsageError(std::string(kOrderOption) + " is only for the runs that Cleave starts itself");
+}
+
+// The link `latest` is no help on a file system without links.
+fs::path RunInStore(const fs::path& store) {
+  std::error_code gone;
+  for (fs::directory_iterator family(store, gone), end; family != end; family.increment(gone)) {
+    if (family->is_symlink(gone)) continue;
+    for (fs::directory_iterator run(*family, gone); run != end; run.increment(gone)) {
+      // Crash points keep a file beside the runs.
+      if (!run->is_symlink(gone) && run->is_directory(gone)) return *run;
+    }
+  }
+  return {};
 }
 
 std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& night,

@@ -43,6 +43,9 @@ struct ChildRun {
   RunOrder order = {};
 };
 
+/// The folder of the only run in a child's store; empty if it has none.
+std::filesystem::path RunInStore(const std::filesystem::path& store);
+
 /// Blocks until the run is over; several threads may call it. If an earlier call was killed after
 /// the run had its verdict, returns this verdict without a new run, or an error if it cannot be
 /// read. Returns nothing if `stop` ended the run before it found a violation. Throws if the disk is

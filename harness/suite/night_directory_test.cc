@@ -5,6 +5,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/temporary_directory_test.h"
+#include "harness/suite/child_run.h"
 #include "harness/suite/merge.h"
 #include "harness/suite/results/sample_night_test.h"
 #include "harness/suite/run_files.h"
@@ -28,6 +29,13 @@ class NightFiles : public testing::Test {
   }
   TemporaryDirectory top_;
 };
+
+TEST_F(NightFiles, AFileBesideAChildsRunIsNotTakenForIt) {
+  top_.Write("store/etcd-set/points.json", "{}");
+  EXPECT_EQ(RunInStore(top_ / "store"), "");
+  top_.Write("store/etcd-set/20270104/results.json", "{}");
+  EXPECT_EQ(RunInStore(top_ / "store"), top_ / "store/etcd-set/20270104");
+}
 
 TEST_F(NightFiles, AJournalThatIsCutAnywhereKeepsItsWholeLines) {
   NightDirectory(top_.path()).Save(SampleNight({"pf"}));
