@@ -189,7 +189,7 @@ void AgentLink::Send(const std::string& method, Json arguments) {
 
 std::shared_ptr<AgentLink::Pending> AgentLink::Request(const std::string& method, Json arguments) {
   if (!connection_ || (!connection_->open && method != "open")) {
-    throw AgentLost(lost_.empty() ? machine_.Title() + ": no agent runs" : lost_);
+    throw AgentLost(lost_.empty() ? machine_.Title() + ": no agent runs" + last_end_ : lost_);
   }
   Send(method, std::move(arguments));
   return Expect(connection_->last_id);
@@ -307,7 +307,8 @@ void AgentLink::Down(const std::string& why) {
   const std::unique_ptr<Connection> ended = std::move(connection_);
   if (!ended) return;
   const std::string words = ended->LastWords();
-  std::string text = machine_.Title() + ": " + why + (words.empty() ? "" : ": " + words);
+  last_end_ = ": " + why + (words.empty() ? "" : ": " + words);
+  std::string text = machine_.Title() + last_end_;
   if (ended->open && !absent_) text = lost_ = std::string(kLostAgent) + text;
   for (const auto& [id, pending] : ended->pending) {
     if (pending->answer.is_null()) pending->Finish({{"down", text}});

@@ -106,6 +106,7 @@ class AgentLink {
   std::multimap<std::string, std::function<void(const Json&)>> handlers_;
   Json session_, opened_, state_ = Json::object();
   std::string lost_, send_error_;
+  std::string last_end_;  // why the last agent has ended, after a colon
   std::chrono::steady_clock::time_point patience_ends_ = decltype(patience_ends_)::max();
   bool absent_ = false, restarts_ = false, cleaned_ = false;
   bool has_shell_ = false;    // one has asked for the upload

@@ -121,6 +121,17 @@ TEST_F(OverAnAgent, ALostAgentIsNoExitOfTheServer) {
   EXPECT_THAT([&] { RunUntilDone(io_, node.Kill()); }, FailsWith("lost the agent of n1 (here)"));
 }
 
+TEST_F(OverAnAgent, AnAgentThatWasExpectedToComeBackSaysWhyItEnded) {
+  Connect();
+  AgentLink& link = *cluster_->machines().links[0];
+  link.ExpectRestarts();
+  link.Send("close", nullptr);
+  ASSERT_TRUE(Becomes([&] { return link.absent(); }));
+  link.ExpectAbsence(false);
+  EXPECT_THAT([&] { RunUntilDone(io_, link.Settle()); },
+              FailsWith("no agent runs: the connection ended"));
+}
+
 TEST_F(OverAnAgent, RefusesAFolderThatIsInUse) {
   const Node& node = Connect();
   EXPECT_THAT([&] { Connect(); }, FailsWith("another run of Cleave"));
