@@ -330,7 +330,7 @@ class Compose(lab_test.Lab):
 
     def test_stale_reads(self) -> None:
         self.up(etcd())
-        self.cleave("test etcd --serializable --nemesis partition --time-limit 90s --rate 100", 1)
+        self.expect_stale_read()
 
     def test_all_killed(self) -> None:
         """Before each run a stranger takes or frees a low address, so that the nodes move."""

@@ -106,6 +106,11 @@ class Lab(unittest.TestCase):
         Path("faults.json").write_text(json.dumps({"faults": steps}))
         return self.begin(f"test {target} --schedule faults.json --rate 30 --time-limit {seconds}s")
 
+    def expect_stale_read(self):
+        """One member stays cut off until it has served a stale read, which ends the run."""
+        cut = {"after": {"ok": 20}, "f": "start-partition", "value": CUT}
+        self.end(self.schedule("etcd --serializable", [cut], 500), 1, "stale")
+
     def await_fault(self, run, f):
         def done():
             return any(event["f"] == f and event["type"] == "info" for event in fault_events())
@@ -233,7 +238,7 @@ class Hosts(Lab):
             self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50")
 
     def test_stale_reads(self):
-        self.cleave("test etcd --serializable --nemesis partition --time-limit 90s --rate 100", 1)
+        self.expect_stale_read()
 
     def test_abandoned(self):
         for target in ["raft", "etcd"]:
