@@ -10,6 +10,9 @@ CALM = ["--nemesis", "none", "--concurrency", "3", "--op-timeout", "30s"]
 # The first round of this seed holds every link, and asks the leader to remove members. Other seeds
 # may remove one before any packet is held, or only close to the time limit.
 EARLY_REMOVAL = {"shape": "members", "seed": 49}
+# The first five rounds of this seed cut off the leader. With so long a timeout, each one lasts for
+# at least 50 messages of the others, which is enough for an election and several writes.
+LEADERS_CUT_OFF = {"shape": "rounds", "seed": 171927, "timeout-ms": 2000}
 
 
 class Storms(HashicorpCase):
@@ -22,8 +25,10 @@ class Storms(HashicorpCase):
         return self.write("schedule.json", {"faults": [start, {"after": end, "f": "stop-storm"}]})
 
     def test_a_correct_store_survives_and_a_replay_has_the_same_seed(self):
-        self.cleave(0, "test", "raft", *LOAD, "--schedule", self.storm({"shape": "kill"}, ms=3000),
-                    "--time-limit", "6s", "--op-timeout", "500ms")
+        # Rounds end after a number of messages, so these writes take several of them at any speed.
+        storm = self.storm({"shape": "kill"}, ok=60, f="add")
+        self.cleave(0, "test", "raft", *LOAD, "--workload", "set", "--schedule", storm,
+                    "--ops", "400", "--op-timeout", "30s", "--time-limit", "1h")
         evidence = self.evidence()
         self.assertTrue(evidence["effective"] and evidence["healed"])
         self.assertEqual(len(self.stored("rounds.jsonl").splitlines()), evidence["rounds"])
@@ -35,11 +40,11 @@ class Storms(HashicorpCase):
         self.assertEqual(replayed["faults"][0]["value"], played)
 
     def test_a_storm_finds_a_deposed_leader_that_still_answers_reads(self):
-        # The run stops at the violation, after some seconds. The time limit only stops a hang.
+        # A busy machine deposes leaders too, so the storm is there from the first request on.
+        storm = {"faults": [{"at": 0, "f": "start-storm", "value": LEADERS_CUT_OFF}]}
         said = self.cleave(1, "test", "raft", "--bug", "stale-read", "--nodes", "3", "--rate",
                            "100", "--concurrency", "9", "--key-count", "1", "--op-timeout", "200ms",
-                           "--schedule", self.storm({"shape": "rounds"}, ms=170_000),
-                           "--time-limit", "3m")
+                           "--schedule", self.write("schedule.json", storm), "--time-limit", "1h")
         self.assertIn("linearizable: invalid", said)
         self.assertGreater(self.evidence()["held"], 0)
 

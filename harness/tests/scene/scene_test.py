@@ -73,8 +73,8 @@ class Scene(unittest.TestCase):
                     found.append(process)
         return found
 
-    def schedule(self, faults):
-        (self.folder / "faults.json").write_text(json.dumps({"faults": faults}))
+    def schedule(self, faults, **more):
+        (self.folder / "faults.json").write_text(json.dumps({"faults": faults, **more}))
         return ["--schedule", "faults.json"]
 
     def evidence(self, f):
@@ -162,11 +162,12 @@ class Scene(unittest.TestCase):
         self.ends_with(1)
 
     def test_a_hold_keeps_the_partition_and_the_servers_also_in_a_replay(self):
-        faults = [{"after": {"ok": 50}, "f": "start-partition", "value": {"shape": "leader"}},
-                  {"after": {"ms": 100_000}, "f": "stop-partition"}]
+        # A busy machine deposes leaders too, so the partition is there from the first request on.
+        # The stale read ends the run. If the leader has just changed, the next round cuts it off.
+        faults = [{"at": 0, "f": "start-partition", "value": {"shape": "leader"}},
+                  {"after": {"ok": 200, "f": "write"}, "f": "stop-partition"}]
         self.start("test", "raft", "--bug", "stale-read", "--nodes", 3, "--rate", 200,
-                   "--op-timeout", "300ms", "--keep-asking", *self.schedule(faults),
-                   "--time-limit", "100s")
+                   "--keep-asking", *self.schedule(faults, repeat=True), "--time-limit", "1h")
         self.ends_with(1)
         traffic, cut = (self.evidence("stop-partition")["traffic"],
                         self.evidence("start-partition")["cut"])
