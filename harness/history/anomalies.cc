@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <string>
+#include <unordered_map>
 
 #include "harness/history/verdict.h"
 
@@ -180,9 +181,15 @@ constexpr AnomalyInfo kRows[] = {
 };
 
 AnomalyInfo RowOf(std::string_view name) {
+  // The digest of a night asks for each pair of a run's anomalies.
+  static const auto kByName = [] {
+    std::unordered_map<std::string_view, const AnomalyInfo*> rows;
+    for (const AnomalyInfo& row : kRows) rows.emplace(row.name, &row);
+    return rows;
+  }();
+  if (const auto row = kByName.find(name); row != kByName.end()) return *row->second;
   AnomalyInfo found;
   for (const AnomalyInfo& row : kRows) {
-    if (row.name == name) return row;
     if (row.name.ends_with('-') && name.starts_with(row.name)) found = row;
   }
   return found;

@@ -52,11 +52,19 @@ std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectatio
   return "";
 }
 
+bool HasOtherFormerName(const SeenAnomaly& seen, const char* field) {
+  const SeenAnomaly former = WithFormerName(seen, field);
+  return former.name != seen.name || former.kind != seen.kind || former.needs != seen.needs ||
+         former.log_line != seen.log_line || former.bug.id != seen.bug.id;
+}
+
 std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
   if (expectation.known.empty()) return "";
   std::string ticket = TicketByNames(seen, expectation, run);
   for (const char* field : {"former", "with-entry-point"}) {
     if (!ticket.empty()) break;
+    const auto renamed = [field](const SeenAnomaly& one) { return HasOtherFormerName(one, field); };
+    if (!renamed(seen) && std::ranges::none_of(run.first.anomalies, renamed)) continue;
     ticket = TicketByNames(WithFormerName(seen, field), expectation, WithFormerNames(run, field));
   }
   return ticket;
@@ -82,8 +90,7 @@ std::vector<std::string> EntriesNeeded(const Expectation& expectation, const Nig
 }
 
 /// A ticket excuses only its own anomalies.
-void Blame(std::vector<SeenAnomaly> wrong, const Expectation& expectation, NightRun* run) {
-  for (SeenAnomaly& seen : wrong) seen.ticket = TicketOf(seen, expectation, *run);
+void Blame(std::vector<SeenAnomaly> wrong, NightRun* run) {
   const auto known = [](const SeenAnomaly& seen) { return !seen.ticket.empty(); };
   const bool all_known = std::all_of(wrong.begin(), wrong.end(), known);
   if (!all_known) std::erase_if(wrong, known);
@@ -137,6 +144,7 @@ std::optional<Shortfall> ShortfallOf(const Expectation& expectation, const RunAt
                ", but the run would not have passed without that: " + attempt.other_reason}};
 }
 
+/// The anomalies of the attempt must have their tickets.
 void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, NightRun* run) {
   const auto set = [run](RunStatus status, const Patterns& causes, const std::string& sentence) {
     run->status = status;
@@ -161,7 +169,7 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
     return shown || IsOrWasAmong(seen, expectation.allow) ||
            (!affected && IsOrWasAmong(seen, expectation.versions.instead));
   });
-  if (!wrong.empty()) Blame(std::move(wrong), expectation, run);
+  if (!wrong.empty()) Blame(std::move(wrong), run);
   if (run->status == RunStatus::kFailed) return;
   if (const std::optional<Shortfall> lack = ShortfallOf(expectation, attempt, *run))
     return set(lack->status, {lack->cause}, lack->sentence);
@@ -188,7 +196,9 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   std::snprintf(load, sizeof load, " The load was up to %.1f per core.", run->first.load);
   run->sentence += load;
   NightRun again;
-  ClassifyAttempt(expectation, *run->alone, &again);
+  RunAttempt alone = *run->alone;
+  for (SeenAnomaly& seen : alone.anomalies) seen.ticket = TicketOf(seen, expectation, again);
+  ClassifyAttempt(expectation, alone, &again);
   // A run is vacuous only if every node has recovered.
   const bool vacuous = again.status == RunStatus::kUndecided && again.causes[0] == "vacuous";
   if (again.status > RunStatus::kKnown && !vacuous) {

@@ -228,7 +228,7 @@ TEST_F(FindingIds, EachTextAcceptsItsFindingAndNoOther) {
                                          OfSql("G1c", "G1c with move and reuse"),
                                          OfSql("internal", "internal with reuse")};
   Random random(1);
-  for (int trial = 0; trial < 80; ++trial) {
+  for (int trial = 0; trial < 500; ++trial) {
     std::vector<std::vector<SeenAnomaly>> runs(random.Between(1, 8));
     for (auto& run : runs) {
       for (auto n = random.Below(4); n > 0; --n) run.push_back(pool[random.Below(pool.size())]);

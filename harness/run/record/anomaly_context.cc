@@ -24,6 +24,7 @@ constexpr std::string_view kNamesOfFates[] = {"never seen", "not read", "vanishe
 
 AnomalyContext ContextOf(const Json& needs) {
   AnomalyContext context;
+  if (!needs.is_object()) return context;
   for (const auto& [key, list] : kListsOfContext) {
     if (!needs.contains(key)) continue;
     std::vector<std::string>& names = (context.*list).emplace();

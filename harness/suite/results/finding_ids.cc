@@ -52,8 +52,7 @@ constexpr const char* kFamilyIds[] = {"lost-writes", "wrong-answers", "isolation
 
 /// A place in kFamilyIds, or beyond it. A kind that does not prove a loss is only a wrong answer.
 size_t RankOfFamily(const SeenAnomaly& seen) {
-  const unsigned families =
-      SuspectFeatures(seen).names.empty() ? FamiliesOf(seen.name, seen.kind) : 0;
+  const unsigned families = seen.features.empty() ? FamiliesOf(seen.name, seen.kind) : 0;
   if (families == 0) return std::size(kFamilyIds);
   return families == kLosesWrites ? 0 : families == kBreaksIsolation ? 2 : 1;
 }
@@ -71,9 +70,14 @@ size_t RankOfCycle(const SeenAnomaly& seen) {
 }
 bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) != SIZE_MAX; }
 
+std::string FormerKind(const SeenAnomaly& seen) {
+  if (seen.needs.contains("former-name")) return KindOfName(TextAt(seen.needs, "former-name"), {});
+  return seen.name == "state-differs" ? seen.name : seen.kind;  // Its id did not name the value.
+}
+
 /// A write that only some replicas miss was called lost by earlier releases.
 bool ShowsMissingWrite(const SeenAnomaly& seen) {
-  return AnomalyNamed(WithFormerName(seen).kind).Has(AnomalyInfo::kLoss);
+  return AnomalyNamed(FormerKind(seen)).Has(AnomalyInfo::kLoss);
 }
 
 /// What the store does without any fault is no consequence of what it does after one.
@@ -99,7 +103,7 @@ bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   if (AnomalyNamed(seen.name).Has(kStaysDown)) return IsCrash(cause.name);
   // The audit has found another field that differs in the same objects, or the checker of logs
   // has traced the anomaly to its cause.
-  const std::string follows = ContextOf(seen.needs).follows;
+  const std::string follows = TextAt(seen.needs, "follows");
   if (!follows.empty()) return cause.kind == follows;
   if (RankOfFamily(cause) == std::size(kFamilyIds) || ComesTooEarlyFor(seen, cause)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
@@ -231,9 +235,9 @@ const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
     if (cause == all.end()) break;
     // A message says best why a node stays down.
     const auto explains = [&](const SeenAnomaly& other) {
-      return causes(other) && !other.log_line.empty();
+      return !other.log_line.empty() && causes(other);
     };
-    if (const auto better = std::ranges::find_if(all, explains); better != all.end())
+    if (const auto better = std::find_if(cause, all.end(), explains); better != all.end())
       cause = better;
     speaker = cause;
   }
@@ -241,8 +245,10 @@ const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
 }
 
 std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
-  if (const SuspectFeatures features(seen); !features.names.empty())
+  if (!seen.features.empty()) {
+    const SuspectFeatures features(seen);
     return AsId(features.shape + " with " + Join(features.names, " and "));
+  }
   size_t rank = RankOfFamily(seen);
   if (rank == std::size(kFamilyIds)) {
     const SeenAnomaly& speaker = SpeakerOf(run, seen);
@@ -304,11 +310,10 @@ bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnoma
 }
 
 std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen) {
-  const std::string& published = SpeakerOf(run, seen).bug.id;
-  const std::string broad = published.empty() ? BroadId(run, seen) : published;
+  const SeenAnomaly& speaker = SpeakerOf(run, seen);
+  const std::string broad = speaker.bug.id.empty() ? BroadId(run, seen) : speaker.bug.id;
   std::vector<std::string> ids = {broad, broad + "-in-" + AsId(WorkloadOfRun(run)),
                                   FindingId(run, seen)};
-  const SeenAnomaly& speaker = SpeakerOf(run, seen);
   // A wildcard for stale reads must not accept a loss.
   for (const std::string& stem : StemsWithForms(run, speaker)) {
     if (AnomalyNamed(speaker.kind).Has(AnomalyInfo::kStale))
@@ -325,11 +330,8 @@ SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
   if (seen.needs.is_object()) seen.needs.erase("follows");
   if (seen.needs.is_object()) seen.needs.erase("fate");
   seen.bug = {};  // The signature may be newer than the id that a user has accepted.
-  if (seen.name == "state-differs") seen.kind = seen.name;  // Its id did not name the value.
-  if (seen.needs.contains("former-name")) {
-    seen.name = TextAt(seen.needs, "former-name");
-    seen.kind = KindOfName(seen.name, {});
-  }
+  seen.kind = FormerKind(seen);
+  if (seen.needs.contains("former-name")) seen.name = TextAt(seen.needs, "former-name");
   const Json former = At(seen.needs, field);
   if (!former.is_object()) return seen;
   seen.log_line = TextAt(former, "log-line");

@@ -68,6 +68,7 @@ void AddUnlessCovered(const std::string& id, const Sighting& one, std::vector<st
 /// If one feature of SQL is enough for such an anomaly, the others were there by chance. Returns
 /// the id with that feature, or "".
 std::string IdWithOneFeature(const Sighting& one, const std::set<std::string>& alone) {
+  if (alone.empty()) return "";
   for (const std::string& id : AcceptingIds(*one.run, *one.anomaly)) {
     if (alone.contains(id)) return id;
   }
