@@ -30,8 +30,18 @@ NUMBER = r"\d+(?:[.,]\d+)*(?: ?(?:ns|µs|ms|s|min)\b)?"
 BY_CHANCE = [r"(  (?!stats)\S+: (?:valid|invalid|vacuous|unknown) \().*",
              r"(      event \d+–\d+: process \d+ on n\d+: ).*", r"()      .*",
              r"(    \S+: ).*", r"()  (?:stale-read|lost): The .*", r"(  \S+: )[A-Z].*",
-             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |n\d, the old |\d+ of ).*",
-             r"(\w+ build: failed \d+ of \d+)"]  # A busy machine adds "; 1 undecided".
+             r"()  \S+ operations met .*", r"(INVALID: )(?:A read |n\d, the old |\d+ of ).*"]
+# Nothing forces the output of these commands, because they need a race. Each has shown it in so
+# many of so many runs, on two busy cores. Every other command runs only once.
+HUNTS = {
+    "cleave test example-polling": (9, 10),
+    "cleave test nightly.json": (10, 10),
+    "cleave test etcd --serializable --nemesis partition": (10, 10),
+    "cleave test postgres --workload shop/orders.py --isolation repeatable-read --time-limit 10s":
+        (10, 10),
+    # On a busy machine, a replay of a short storm may end before its first election.
+    "cleave replay first --compare": (5, 5),
+}
 
 
 def skip(reason):
@@ -128,6 +138,18 @@ def patch(file: Path, diff: list[str]) -> None:
     file.write_text(text.replace(old, new))
 
 
+def most_runs(hits: int, runs: int) -> int:
+    """So many misses in a row have a chance of at most 1 in 10,000.
+
+    A few runs do not prove a rate, so this takes each chance from Laplace's rule of succession.
+    """
+    misses, luck = 0, 1.0
+    while luck > 1e-4:
+        luck *= (runs - hits + misses + 1) / (runs + misses + 2)
+        misses += 1
+    return misses
+
+
 def follow(command, comment, shown, redis=STAGING):
     """Runs one step, and ends the test if it goes wrong. The lab's tests call this too."""
     if command.startswith("cat "):
@@ -138,15 +160,17 @@ def follow(command, comment, shown, redis=STAGING):
         patch(Path(command[6:]), shown)
         return
     exact = command.startswith("cleave check") and "store/" not in command
-    # A race may not show in one run. A false alarm gets no second attempt.
-    for _ in range(4 if comment == "invalid" and not exact else 1):
+    wanted = EXIT_CODES.get(comment, 0)
+    for _ in range(most_runs(*HUNTS[command]) if command in HUNTS else 1):
         code, output = on_terminal(command.replace(STAGING, redis))
         print(f"$ {command}\n{output}", end="", flush=True)
         if command.startswith("cleave install") and code == 255:
             skip(output.strip())
         missing = missing_lines(shown, output.replace(redis, STAGING), exact)
-        if code == EXIT_CODES.get(comment, 0) and not missing:
+        if code == wanted and not missing:
             return
+        if code not in (0, wanted):  # Luck explains neither an error nor a false alarm.
+            break
     sys.exit("\n".join([f"FAILED: exit code {code}. These lines are missing:", *missing]))
 
 
