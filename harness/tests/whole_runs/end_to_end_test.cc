@@ -20,14 +20,8 @@ class EndToEnd : public testing::Test {
   }
   std::string Store() const { return " --store " + directory_.path().string() + "/store "; }
   std::string Latest() const { return directory_.path().string() + "/store/latest"; }
-  /// For a race in a run with --keep-going: makes ever longer runs, until one prints `words`.
-  ProgramResult RunUntil(const std::string& words, const std::string& arguments) const {
-    ProgramResult result;
-    for (int seconds = 5; seconds <= 80; seconds *= 2) {
-      result = RunCleave(arguments + " --time-limit " + std::to_string(seconds) + "s" + Store());
-      if (result.output.find(words) != std::string::npos) break;
-    }
-    return result;
+  std::string Schedule(const std::string& steps) const {
+    return " --schedule " + directory_.Write("faults.json", R"({"faults": [)" + steps + "]}");
   }
   /// Presses Ctrl-C once a client has had an answer. SIGALRM makes `timeout` send its signal.
   ProgramResult Interrupted(const std::string& command) const {
@@ -86,10 +80,13 @@ TEST_F(EndToEnd, PostgresAtAWeakLevelRecoversFromKillsAndIsInvalid) {
   const ProgramResult installed =
       RunShell(std::string("CLEAVE_NO_INSTALL=1 ") + kProgram + " install postgres");
   if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
-  const ProgramResult result =
-      RunUntil("G-single",
-               "test postgres --workload append --isolation read-committed --nemesis kill"
-               " --nemesis-interval 1s --seed 3 --keep-going");
+  // One thread sends the statements of all clients, so their transactions interleave at any speed.
+  const ProgramResult result = RunCleave(
+      "test postgres --workload append --isolation read-committed --key-count 4 --rate 0"
+      " --ops 1000 --op-timeout 30s --keep-going" +
+      Schedule(R"({"after": {"ok": 300}, "f": "start-kill"},
+                  {"after": {"ms": 0}, "f": "stop-kill"})") +
+      Store());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, "G-single")) << result.output;
   EXPECT_TRUE(std::filesystem::exists(Latest() + "/nodes/n1/postgres.log"));
@@ -102,9 +99,10 @@ TEST_F(EndToEnd, APromotedStandbyLacksWritesThatThePrimaryAcknowledgedDuringAPar
   const ProgramResult installed =
       RunShell(std::string("CLEAVE_NO_INSTALL=1 ") + kProgram + " install postgres");
   if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
+  // The partition lasts until a read on the promoted standby misses a write, which ends the run.
   const ProgramResult result = RunCleave(
-      "test postgres --topology standby --workload set --nemesis partition:leader"
-      " --time-limit 30s --seed 1" +
+      "test postgres --topology standby --workload set --rate 50 --op-timeout 10s --time-limit 1h" +
+      Schedule(R"({"after": {"ok": 20}, "f": "start-partition", "value": {"shape": "leader"}})") +
       Store());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, " lost: the store had acknowledged ")) << result.output;
@@ -123,18 +121,19 @@ TEST_F(EndToEnd, ASeededBugIsCaughtWithItsEvidence) {
 }
 
 TEST_F(EndToEnd, EveryTransactionBugIsReportedAsTheRightAnomaly) {
-  for (const auto& [bug, workload, anomaly] :
-       std::vector<std::tuple<std::string, std::string, std::string>>{
-           {"lost-update", "append", "lost-update"},
-           {"write-skew", "append", "G2-item"},
-           {"write-skew", "read-only-anomaly", "form a read-only anomaly"},
-           {"fractured-read", "wr", "read-committed holds"},
-           {"dirty-read", "wr", "G1a"}}) {
-    const ProgramResult result =
-        RunUntil(anomaly, "test raft --bug " + bug + " --workload " + workload +
-                              " --nemesis none --nodes 3 --keep-going");
-    EXPECT_EQ(result.exit_code, 1) << bug << "\n" << result.output;
-    EXPECT_TRUE(Has(result, anomaly)) << bug << "\n" << result.output;
+  // The delay holds each commit back, so the transactions of all clients overlap at any speed.
+  const std::string overlapping =
+      " --nodes 3 --concurrency 20 --ops 600 --op-timeout 30s --keep-going" +
+      Schedule(R"({"at": 0, "f": "start-delay", "value": {"ms": 20, "jitter-ms": 0}})") + Store();
+  for (const auto& [options, anomaly] : std::vector<std::pair<std::string, std::string>>{
+           {"--bug lost-update --workload append", "lost-update"},
+           {"--bug write-skew --workload append", "G2-item"},
+           {"--bug write-skew --workload read-only-anomaly", "form a read-only anomaly"},
+           {"--bug fractured-read --workload wr --key-count 3", "read-committed holds"},
+           {"--bug dirty-read --workload wr", "G1a"}}) {
+    const ProgramResult result = RunCleave(("test raft " + options).append(overlapping));
+    EXPECT_EQ(result.exit_code, 1) << options << "\n" << result.output;
+    EXPECT_TRUE(Has(result, anomaly)) << options << "\n" << result.output;
   }
 }
 

@@ -53,17 +53,32 @@ TEST_F(UserStoreEndToEnd, AMigrationWithoutItsProgramDoesNotCrash) {
 }
 
 TEST_F(UserStoreEndToEnd, AMigrationThatIsKilledAgainAndAgainEndsWithTheSameData) {
-  // All kills of a run may fall between its steps.
-  for (int seed = 1; seed <= 5; ++seed) {
-    const ProgramResult result =
-        Run("test mariadb-dump --seed " + std::to_string(seed) +
-            " --nemesis kill:procedure --nemesis-interval 2s --time-limit 40s");
-    if (result.output.find("cleave install") != std::string::npos) GTEST_SKIP() << result.output;
-    ASSERT_EQ(result.exit_code, 0) << result.output;
-    const auto history = directory_.path() / "store/mariadb-dump-rows/latest/history.jsonl";
-    if (FileText(history).find("\"attempt\":2") != std::string::npos) return;
+  // The first attempt of each step does its work, but does not end before it is killed.
+  directory_.Write("step.sh", R"sh(
+      [ "$ATTEMPT" = 1 ] || exec "$@"
+      "$@" &
+      while sleep 0.1; do echo "waits for the kill"; done)sh");
+  const std::filesystem::path shipped = SourceRoot() / "targets/migration/mariadb-dump";
+  Json migration = ParseJson(FileText(shipped / "mariadb-dump.json"));
+  migration["name"] = "killed";
+  migration["prepare"][0] = (shipped / "move.sh").string();
+  const std::vector<std::string> steps = {"snapshot", "load", "catch-up", "cutover"};
+  for (const std::string& step : steps) {
+    Json& command = migration[step];
+    command[0] = migration["prepare"][0];
+    command.insert(command.begin(), {"sh", (directory_ / "step.sh").string()});
   }
-  FAIL() << "no kill met a step";
+  const std::string kills = directory_.Write("kills.json", R"({"repeat": true, "faults": [
+      {"after": {"log": "waits for the kill"}, "f": "start-kill",
+       "value": {"nodes": ["procedure"]}},
+      {"after": {"ms": 0}, "f": "stop-kill"}]})");
+  const ProgramResult result = Run("test " + directory_.Write("killed.json", DumpJson(migration)) +
+                                   " --schedule " + kills + " --rate 200 --time-limit 1h");
+  if (result.output.find("cleave install") != std::string::npos) GTEST_SKIP() << result.output;
+  ASSERT_EQ(result.exit_code, 0) << result.output;
+  const std::string history = FileText(directory_ / "store/latest/history.jsonl");
+  for (const std::string& step : steps)
+    EXPECT_THAT(history, HasSubstr(R"("step":")" + step + R"(","attempt":2)"));
 }
 
 TEST_F(UserStoreEndToEnd, TheRunKeepsTheDescriptionAndTheCommandThatRepeatsIt) {

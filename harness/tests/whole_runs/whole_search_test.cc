@@ -44,8 +44,10 @@ class ExploringEndToEnd : public ExploreCommand {
 };
 
 TEST_F(ExploringEndToEnd, TheDefaultFaultsCatchADeposedLeader) {
-  EXPECT_THAT(Cleave("test raft --bug stale-read --nodes 3 --rate 200 --time-limit 2m", 1),
-              HasSubstr("stale"));
+  // The first sequence keeps the leader cut off until the others serve, however long that takes.
+  EXPECT_THAT(
+      Cleave("test raft --bug stale-read --nodes 3 --rate 200 --rounds 1 --time-limit 1h", 1),
+      HasSubstr("stale"));
 }
 
 TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
@@ -71,9 +73,10 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
 }
 
 TEST_F(ExploringEndToEnd, ARunThatOutlastsTheBudgetEndsEarlyAndGetsItsVerdict) {
+  // All clients send at once, so their first requests are enough for a valid run.
   Cleave(
-      "explore raft --nodes 1 --workload set --nemesis none --rate 50 --op-timeout 20s "
-      "--time-limit 1h --budget 2s --jobs 1 --output out",
+      "explore raft --nodes 1 --workload set --nemesis none --concurrency 20 --rate 0 "
+      "--op-timeout 20s --time-limit 1h --budget 3s --jobs 1 --output out",
       0);
   const Night night = ReadNight(top_ / "out");
   ASSERT_EQ(night.runs.size(), 1U);
