@@ -27,6 +27,7 @@ TEST(Gallery, TheCommandsOfEveryFindingAndControlAreAccepted) {
     EXPECT_EQ(FindFinding(finding.name), &finding);
     EXPECT_NE(finding.breaks, finding.holds) << finding.name;
     EXPECT_FALSE(finding.why.empty() || finding.source.empty()) << finding.name;
+    EXPECT_GE(finding.measured.runs, 5u) << finding.name;
     for (const SuiteTest* test : {&finding.test, &finding.control}) {
       const Plan plan = PlanOfTest(*test);
       EXPECT_GT(plan.options.time_limit, 0) << finding.name;
