@@ -123,10 +123,11 @@ TEST_F(EndToEnd, ASeededBugIsCaughtWithItsEvidence) {
 TEST_F(EndToEnd, EveryTransactionBugIsReportedAsTheRightAnomaly) {
   // The delay holds each commit back, so the transactions of all clients overlap at any speed.
   const std::string overlapping =
-      " --nodes 3 --concurrency 20 --ops 600 --op-timeout 30s --keep-going" +
+      " --nodes 3 --concurrency 20 --ops 1200 --op-timeout 30s --keep-going" +
       Schedule(R"({"at": 0, "f": "start-delay", "value": {"ms": 20, "jitter-ms": 0}})") + Store();
   for (const auto& [options, anomaly] : std::vector<std::pair<std::string, std::string>>{
-           {"--bug lost-update --workload append", "lost-update"},
+           // On one key, many of those transactions read the same version and then append to it.
+           {"--bug lost-update --workload append --key-count 1 --max-txn-length 2", "lost-update"},
            {"--bug write-skew --workload append", "G2-item"},
            {"--bug write-skew --workload read-only-anomaly", "form a read-only anomaly"},
            {"--bug fractured-read --workload wr --key-count 3", "read-committed holds"},
