@@ -289,7 +289,8 @@ selftest() {
     [ -z "$include$all" ] || tiers=(quick ci slow)
     [ -z "$slow" ] || tiers=(ci slow)
     [ -z "$ci" ] || tiers=(ci)
-    [ -z "$all" ] || resumable=1
+    # The slow tests wait more, so more of them run at once.
+    [ -z "$all" ] || resumable=1 jobs=6
     run_tests "$build" error --any "${tiers[@]}"
   else
     if [ -n "$core" ]; then

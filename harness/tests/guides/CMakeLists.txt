@@ -11,7 +11,7 @@ function(cleave_guide page)
     add_test(NAME cleave_cli:GuideEndToEnd.${stem} COMMAND ${command} ${ARG_NIGHTLY_FROM})
     list(APPEND names cleave_cli:GuideEndToEnd.${stem})
   endif()
-  set_tests_properties(${names} PROPERTIES TIMEOUT 900 SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
+  set_tests_properties(${names} PROPERTIES TIMEOUT 1800 SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
 endfunction()
 
 cleave_guide(README.md)

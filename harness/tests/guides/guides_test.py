@@ -10,6 +10,8 @@ Without --whole the guide ends before HEADING, and a test that is to be valid is
 has no faults.
 """
 import contextlib
+import itertools
+import math
 import os
 import re
 import shutil
@@ -141,13 +143,10 @@ def patch(file: Path, diff: list[str]) -> None:
 def most_runs(hits: int, runs: int) -> int:
     """So many misses in a row have a chance of at most 1 in 10,000.
 
-    A few runs do not prove a rate, so this takes each chance from Laplace's rule of succession.
+    This is the gallery's rule: Fisher's exact test against the runs that were measured.
     """
-    misses, luck = 0, 1.0
-    while luck > 1e-4:
-        luck *= (runs - hits + misses + 1) / (runs + misses + 2)
-        misses += 1
-    return misses
+    return next(misses for misses in itertools.count(1)
+                if math.comb(runs + misses, hits) >= 10_000 * math.comb(runs, hits))
 
 
 def follow(command, comment, shown, redis=STAGING):

@@ -227,6 +227,10 @@ class LongShrinks(Case):
                     *QUICK, "--ops=400", "--seed=2")
         self.assertIn("to 2 requests and no faults: failed 1 of 1", self.cleave(1, *SHRINK))
 
+
+class TimedShrinks(Case):
+    """The shrinker moves faults by the clock, so a very busy machine leaves more requests."""
+
     def test_a_bug_that_needs_two_faults_is_shrunk_at_the_original_times(self):
         texts = ["set api000:a 1", "lock api000:b", "drop api000:a", "double api000:b"]
         requests = [{"text": text, "at-ms": at} for text, at in zip(texts, [0, 3000, 8000, 8000])]

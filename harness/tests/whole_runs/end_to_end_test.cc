@@ -112,8 +112,9 @@ TEST_F(EndToEnd, APromotedStandbyLacksWritesThatThePrimaryAcknowledgedDuringAPar
 }
 
 TEST_F(EndToEnd, ASeededBugIsCaughtWithItsEvidence) {
+  // The violation ends the run.
   const ProgramResult result = RunCleave(
-      "test raft --bug lost-update-cas --time-limit 100s --nemesis none --nodes 3" + Store());
+      "test raft --bug lost-update-cas --time-limit 1h --nemesis none --nodes 3" + Store());
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(Has(result, "INVALID")) << result.output;
   EXPECT_TRUE(Has(result, "process ")) << result.output;
@@ -182,9 +183,10 @@ TEST_F(EndToEnd, ARollingUpgradeIsRepeatedFromItsSchedule) {
 }
 
 TEST_F(EndToEnd, AMemberOfEtcdThatIsCutOffGivesStaleSerializableReads) {
+  // The member stays cut off until it has served a stale read, which ends the run.
   const ProgramResult result = RunCleave(
-      "test etcd --nodes 3 --serializable --nemesis partition:one --nemesis-interval 2s"
-      " --time-limit 90s" +
+      "test etcd --nodes 3 --serializable --time-limit 1h" +
+      Schedule(R"({"after": {"ok": 20}, "f": "start-partition", "value": {"shape": "one"}})") +
       Store());
   if (Has(result, "is not installed")) GTEST_SKIP() << result.output;
   EXPECT_EQ(result.exit_code, 1) << result.output;
@@ -193,8 +195,8 @@ TEST_F(EndToEnd, AMemberOfEtcdThatIsCutOffGivesStaleSerializableReads) {
 
 class GalleryEndToEnd : public EndToEnd, public testing::WithParamInterface<const char*> {};
 
-// The other entries are slow, or find their bug by chance, so they run at night.
-INSTANTIATE_TEST_SUITE_P(Quickest, GalleryEndToEnd, testing::Values("mariadb-write-skew"));
+// A script orders the statements of this entry, so it needs no luck. The night hunts the others.
+INSTANTIATE_TEST_SUITE_P(Quickest, GalleryEndToEnd, testing::Values("postgres-reused-key"));
 
 TEST_P(GalleryEndToEnd, ShowsTheKnownAnomalyAndAValidControl) {
   const ProgramResult result = RunCleave(std::string("gallery run ") + GetParam() + Store());
