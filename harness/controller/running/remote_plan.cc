@@ -14,6 +14,7 @@
 #include "harness/remote/look/fault_risk.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "harness/run/request/run_place.h"
+#include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 
