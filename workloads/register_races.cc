@@ -83,6 +83,7 @@ Workload WorkloadOfRaces(const WorkloadOptions& options, const PlanOfKey& plan,
   const auto read = [](int64_t key, int64_t) { return MakeOp("read", nullptr, KeyName(key)); };
   AddReadBack(options, {.live = keys, .read = read}, &workload);
   workload.checkers = {"conditions", "stats", "availability", "vacuous"};
+  workload.repeatable_reads = true;
   return workload;
 }
 

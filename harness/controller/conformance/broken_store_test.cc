@@ -376,17 +376,22 @@ std::vector<Breakage> BreakagesOf(const Workload& workload, int* turn) {
 void ExpectConformance(const std::vector<Candidate>& candidates) {
   const TemporaryDirectory store;
   // The short timeouts of the stores that hang must not expire because other runs are busy.
-  asio::io_context busy, hanging;
+  // A store that forgets must be read within moments of its last write. Among the others, the
+  // seconds that tell a loss from a lag would pass by themselves.
+  asio::io_context busy, hanging, forgetting;
   std::list<BrokenRun> runs;
   int turn = 0;
   for (const Candidate& candidate : candidates) {
     TestOptions options;
     options.workload = candidate.name;
     for (const Breakage& how : BreakagesOf(candidate.make(options), &turn)) {
-      runs.emplace_back(store / std::to_string(runs.size()), candidate, how)
-          .Start(how.defect == Defect::kHanging ? hanging : busy);
+      asio::io_context& io = how.defect == Defect::kAmnesia   ? forgetting
+                             : how.defect == Defect::kHanging ? hanging
+                                                              : busy;
+      runs.emplace_back(store / std::to_string(runs.size()), candidate, how).Start(io);
     }
   }
+  forgetting.run();
   busy.run();
   hanging.run();
   for (const BrokenRun& run : runs) run.ExpectTheRightVerdict();
