@@ -60,8 +60,9 @@ TEST_F(BlameEndToEnd, ARunGoesOnUntilItsFaultsHaveTakenEffect) {
 
 TEST_F(BlameEndToEnd, TheTextThatASearchPrintsAcceptsItsFinding) {
   const ProgramResult run = Script(R"(search() {
-        "$c" explore "$ledger" --workload set --set bug=two-writes --nemesis crash-point:kill \
-          --nemesis-interval 300ms --first --no-shrink --quiet --output out "$@"; }
+        "$c" explore "$ledger" --workload set --set bug=two-writes-once-read --concurrency 1 \
+          --op-timeout 30s --nemesis crash-point:kill --nemesis-interval 300ms --first \
+          --no-shrink --quiet --output out "$@"; }
       search | tee first; search --budget 1s $(sed -n 's/.*To accept it: //p' first))");
   EXPECT_THAT(run.output, testing::HasSubstr("--known id:crashed-the-header-is-torn\n"));
   EXPECT_EQ(run.exit_code, 0) << run.output;

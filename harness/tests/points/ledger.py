@@ -1,6 +1,7 @@
 """ledger.py IP BUG TIMER: a set with a log, snapshots and a header, for the tests of crash points.
 
 BUG is none, rename-before-sync or two-writes. Both bugs are a single misplaced system call.
+two-writes-once-read waits until an add has been read back, so that its run has something to judge.
 If TIMER is on, a signal arrives every millisecond. Python repeats no rename after an EINTR.
 """
 import json
@@ -19,6 +20,7 @@ class Ledger:
         self.bug = bug
         self.folder = os.open(".", os.O_RDONLY)
         self.elements: list[int] = []
+        self.has_added = False
         self.generation = 0
         self.head = os.open("head", os.O_RDWR | os.O_CREAT)
         head = os.pread(self.head, 16, 0)
@@ -67,8 +69,14 @@ class Ledger:
             line = line[os.write(self.log, line):]
         os.fsync(self.log)
         self.elements.append(element)
+        self.has_added = True
         if len(self.elements) % ADDS_PER_SNAPSHOT == 0:
             self.save()
+
+    def read(self) -> list[int]:
+        if self.has_added:
+            self.bug = self.bug.removesuffix("-once-read")
+        return self.elements
 
 
 def main() -> None:
@@ -88,7 +96,7 @@ def main() -> None:
                 if request["f"] == "add":
                     ledger.add(request["value"])
                 else:
-                    answer["value"] = ledger.elements
+                    answer["value"] = ledger.read()
                 client.sendall(json.dumps(answer).encode() + b"\n")
             except ConnectionError:
                 continue
