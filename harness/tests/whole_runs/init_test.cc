@@ -127,7 +127,9 @@ TEST_P(ShippedEndToEnd, IsInstalledAndValid) {
   const ProgramResult result =
       RunShell(kProgram + (" test " + GetParam()) + nodes +
                " --nemesis none --ops 200 --op-timeout 20s --store " + runs.path().string());
-  EXPECT_EQ(result.exit_code, 0) << result.output;
+  // The output quotes only one node, which may be waiting for another.
+  const std::string logs = "tail -n 30 " + runs.path().string() + "/latest/nodes/*/*.log";
+  EXPECT_EQ(result.exit_code, 0) << result.output << RunShell(logs).output;
 }
 
 std::vector<std::string> ShippedStores() {
