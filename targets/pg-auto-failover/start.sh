@@ -20,7 +20,9 @@ if [ ! -e created ]; then
     pg_autoctl create monitor --hostname "$ip" --auth trust --no-ssl --run
   else
     # The first server that registers becomes the primary, so they register in the order of their numbers.
-    registered="select count(*) from pgautofailover.node where reportedstate <> 'init'"
+    # A primary that learns of two new servers at once lets only the first one in, so each waits until
+    # the one before it has its copy of the data.
+    registered="select count(*) from pgautofailover.node where reportedstate not in ('init', 'wait_standby')"
     until [ "$(psql -h "$monitor" -U autoctl_node -d pg_auto_failover -Atc "$registered" 2>/dev/null)" = $((id - 2)) ]; do
       sleep 0.2
     done
