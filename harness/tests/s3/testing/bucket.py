@@ -86,8 +86,9 @@ class Bucket(ThreadingHTTPServer):
             self.store(key, None)
         if method == "DELETE":
             return 204, b""
-        stale = "stale-reads" in self.switches and of_run
-        found = self.before.get(key) if stale else self.body_of(key)
+        # Only the first read after a change is stale. A write that never shows would be lost.
+        stale = "stale-reads" in self.switches and of_run and key in self.before
+        found = self.before.pop(key) if stale else self.body_of(key)
         return error(404, "NoSuchKey") if found is None else (200, found, etag(found))
 
     def put(self, key, headers, body):
