@@ -55,6 +55,7 @@ Workload MakeReadOnlyAnomaly(const WorkloadOptions& options) {
   AddReadBack(options, ReadByTransactions(lists, at_once), &workload);
   AddLastWrites("append", &workload);
   workload.checkers = {"append", "stats", "availability", "vacuous"};
+  workload.repeatable_reads = true;
   return workload;
 }
 

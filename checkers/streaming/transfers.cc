@@ -203,6 +203,23 @@ uint32_t FirstSettledRead(const History& history) {
   return first;
 }
 
+/// Whether the run has asked for the balances kLongestLag after a final read, and always in vain.
+bool LacksSettledRead(const History& history) {
+  const auto ops = history.operations();
+  const Position final_phase = FinalPhase(history);
+  uint32_t early = kNone;
+  bool asked = false;
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    if (ops[i].call < final_phase || ops[i].function != kRead) continue;
+    const bool ok = ops[i].outcome == Outcome::kOk;
+    if (early == kNone && ok) early = i;
+    if (early == kNone || TimeBetween(history, early, i) < kLongestLag) continue;
+    if (ok) return false;
+    asked = true;
+  }
+  return asked;
+}
+
 }  // namespace
 
 Shown AccountForTransfers(Findings* findings) {
@@ -218,7 +235,10 @@ Shown AccountForTransfers(Findings* findings) {
   SameNumbers same(history.values());
   const Moments moments(history);
   for (size_t i = 0; i < moments.keys(); ++i) Ledger(findings, &same, fresh).Run(moments.Of(i));
-  if (fresh == kNone) return {"no settled final reads show whether the transfers took effect", ""};
+  if (fresh == kNone) {
+    const std::string doubt = "no settled final reads show whether the transfers took effect";
+    return {doubt, LacksSettledRead(history) ? doubt : ""};
+  }
   return {std::string(strict ? "the" : "the final") + " balances follow from " +
               NumberOf("acknowledged transfer", acknowledged) +
               (unknown == 0 ? "" : ", give or take " + std::to_string(unknown) + " unanswered"),

@@ -350,7 +350,13 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   if (!named_leader_.empty()) co_await NoteLastLeader(/*only_new=*/true);
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);
   if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
-  if (phase.limit > 0 && !outcome_.interrupted) co_await AwaitMissedWrites(last, last.nodes);
+  // The verdict on the data needs this wait, so it does not depend on the recovery time.
+  bool settled = true;
+  if (!outcome_.interrupted) settled = co_await AwaitMissedWrites(last, last.nodes);
+  if (!settled) {
+    recovery.LeaveOut({CheckEnding::kUnfinished, "whether a write that a final read missed is lost",
+                       "no node answered that read again"});
+  }
   if (!violation_.empty() || missed_.first_miss() > 0) co_await NoteLastLeader(/*only_new=*/false);
   co_await AtRest(last, RunPart::kBeforeLastWrites);
   if (held_) co_return;

@@ -8,6 +8,7 @@
 
 #include "checkers/promise.h"
 #include "harness/base/manual_pages_test.h"
+#include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/conformance/small_store_test.h"
 #include "harness/controller/plan/plan_workload.h"
@@ -34,6 +35,7 @@ enum class Defect : uint8_t {
   kStuckGroup,       // its polls return nothing
   kStuckLog,         // polls fail behind the first record of k1
   kAmnesia,
+  kAmnesiaThenSilence,  // it answers the final reads, but not their repetitions
   // From the beginning:
   kStaleReads,
   kInventedValue,
@@ -46,7 +48,13 @@ struct Breakage {
   /// "read" includes transactions that only read. "": every function that writes.
   std::string function = {};
   std::string node = {};  // "": all
+  /// With no recovery time, and with a promise that allows stale reads if the workload has one.
+  bool lenient = false;
 };
+
+bool Forgets(const Breakage& how) {
+  return how.defect == Defect::kAmnesia || how.defect == Defect::kAmnesiaThenSilence;
+}
 
 /// A workload, and the model of SmallStore that serves it.
 struct Candidate {
@@ -62,6 +70,19 @@ std::shared_ptr<const TargetInfo> SmallTarget(const std::string& description) {
     for (const DataFunction& function : type.functions) offer.functions.push_back(function.name);
   }
   return target;
+}
+
+/// "" if the workload needs fresh reads.
+std::string LevelWithLag(const Candidate& candidate, TestOptions options) {
+  for (const char* level : {"serializable", "sequential"}) {
+    options.consistency = level;
+    try {
+      return RequireFit(*SmallTarget(""), options, candidate.make(options));
+    } catch (const UsageError&) {
+      continue;
+    }
+  }
+  return "";
 }
 
 bool HasGroup(const Workload& workload) {
@@ -138,6 +159,10 @@ class BrokenRun {
     options.op_timeout = how_.defect == Defect::kHanging ? kSecond : 60 * kSecond;
     const bool recovers = how_.defect == Defect::kNone || how_.defect >= Defect::kNoWrites;
     options.recovery_time = recovers ? 120 * kSecond : kMillisecond;
+    if (how_.lenient) {
+      options.recovery_time = 0;
+      options.consistency = LevelWithLag(candidate, options);
+    }
     if (candidate.model == "lock") {  // Half of the clients hold their locks for seconds.
       options.key_count = options.concurrency = 90;
       options.ops = 130;
@@ -151,7 +176,7 @@ class BrokenRun {
     }
     nemesis_.on_stop = [this] {
       healed_ = true;
-      if (how_.defect == Defect::kAmnesia) store_ = {};
+      if (Forgets(how_)) store_ = {};
     };
     target_.open = [this](Node& node) { return std::make_unique<Connection>(this, node.name()); };
   }
@@ -190,6 +215,8 @@ class BrokenRun {
       EXPECT_EQ(judgement.results.at(0).verdict, Verdict::kInvalid);
     } else if (how_.defect == Defect::kAmnesia && setup_.workload.final_generator) {
       EXPECT_EQ(verdict, Verdict::kInvalid);
+    } else if (how_.defect == Defect::kAmnesiaThenSilence) {
+      EXPECT_NE(verdict, Verdict::kValid);
     } else if (how_.defect >= Defect::kAmnesia) {
       const bool claims = headline.starts_with("VALID (promised") && headline.ends_with(")");
       EXPECT_FALSE(claims && (how_.defect == Defect::kAmnesia || reads_ > 0));
@@ -245,9 +272,14 @@ class BrokenRun {
     return !IsRead(op.f, op.value) && ChangesData(op.f, op.value);
   }
 
+  static Json NameOf(const Invocation& read, const std::string& node) {
+    return {node, read.f, read.key, read.value};
+  }
+
   bool Fails(const Invocation& op, const std::string& node) const {
     if (how_.defect == Defect::kNoWrites) return Writes(op) && op.f != "create";
     if (how_.defect == Defect::kNoReads) return !Writes(op);
+    if (how_.defect == Defect::kAmnesiaThenSilence) return final_reads_.contains(NameOf(op, node));
     if (!healed_ || how_.defect == Defect::kNone || how_.defect >= Defect::kAmnesia) return false;
     if (how_.defect == Defect::kStuckGroup) return false;
     if (how_.defect == Defect::kStuckLog) return op.f == "poll" && op.key == "k1" && op.value > 0;
@@ -273,6 +305,7 @@ class BrokenRun {
   Completion Serve(const Invocation& op, const std::string& node) {
     const bool stale = how_.defect == Defect::kStaleReads;
     reads_ += !Writes(op);
+    if (healed_ && !Writes(op)) final_reads_.insert(NameOf(op, node));
     if (stale && served_ % 30 == 0) copy_ = std::exchange(next_copy_, store_);
     Completion done = (stale && !Writes(op) ? copy_ : store_).Apply(candidate_.model, op);
     if (healed_ && how_.defect == Defect::kStuckGroup && op.f == "txn" &&
@@ -337,6 +370,7 @@ class BrokenRun {
   int served_ = 0, reads_ = 0, refusals_ = 0;
   std::map<std::string, std::map<std::string, int>> answers_;  // by function and node
   std::map<Json, size_t> old_keys_;                            // in the order of their first writes
+  std::set<Json> final_reads_;
   RunDirectory directory_;
   MemoryCluster cluster_;
   NotingTarget target_;
@@ -352,6 +386,10 @@ std::vector<Breakage> BreakagesOf(const Workload& workload, int* turn) {
   std::vector<Breakage> all = {
       {}, {Defect::kOldKeysReadOnly}, {Defect::kNoWrites}, {Defect::kNoReads}};
   if (workload.follows_promise) all.insert(all.end(), {{Defect::kAmnesia}, {Defect::kStaleReads}});
+  if (workload.follows_promise && workload.final_generator) {
+    for (const Defect defect : {Defect::kAmnesia, Defect::kAmnesiaThenSilence})
+      all.push_back({.defect = defect, .lenient = true});
+  }
   if (WhyInventionsPass(workload).empty()) all.push_back({Defect::kInventedValue});
   if (HasGroup(workload)) all.insert(all.end(), {{Defect::kStuckGroup}, {Defect::kStuckLog}});
   std::vector<std::string> functions = workload.functions;
@@ -385,7 +423,7 @@ void ExpectConformance(const std::vector<Candidate>& candidates) {
     TestOptions options;
     options.workload = candidate.name;
     for (const Breakage& how : BreakagesOf(candidate.make(options), &turn)) {
-      asio::io_context& io = how.defect == Defect::kAmnesia   ? forgetting
+      asio::io_context& io = Forgets(how)                     ? forgetting
                              : how.defect == Defect::kHanging ? hanging
                                                               : busy;
       runs.emplace_back(store / std::to_string(runs.size()), candidate, how).Start(io);

@@ -221,13 +221,13 @@ class TourOfLeaders {
     const NodeRequests ok =
         co_await phase_.clients.AskEach(one, reads, kTimeToReadReplica, Recorded::kYes);
     const bool whole = ok.size() == reads.size() || (!ok.empty() && phase_.runner.Now() >= end);
-    co_await AwaitMissedWrites(phase_, Present());
+    const bool settled = co_await AwaitMissedWrites(phase_, Present());
     Leaders after = before;
     if (!followers_refuse_) after = co_await AwaitLeaders();
     std::erase_if(after,
                   [&](const auto& led) { return led.second != node || before[led.first] != node; });
     Attribute(after.empty() ? nullptr : node);
-    if (!whole || after.empty()) co_return;
+    if (!whole || !settled || after.empty()) co_return;
     answers_[node] = followers_refuse_ ? AnswersThrough(node) : ok.size();
     for (const auto& [group, leader] : after) visits_.at(group).read.insert(node);
   }

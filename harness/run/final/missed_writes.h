@@ -1,6 +1,6 @@
 // Notices the final reads that miss an acknowledged write, so that the run can repeat them until
-// the store has settled. It knows registers, sets and lists of numbers. It decides no verdict: a
-// wrong suspicion only costs time.
+// the store has settled. It knows registers, sets and lists of numbers. It blames no store: the
+// checkers judge the repeated reads.
 #pragma once
 
 #include <map>

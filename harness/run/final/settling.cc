@@ -12,9 +12,13 @@ namespace {
 constexpr size_t kReadsOfSample = 3;
 constexpr int64_t kTimeToReadMissed = 20 * kSecond, kLongestSettlingPause = kSecond;
 
-/// Those of the reads that no node has answered, or that have missed a write on some node.
-asio::awaitable<std::vector<Op>> StillMissing(const LastPhase& phase, std::vector<Node*> nodes,
-                                              std::vector<Op> reads, Recorded recorded) {
+struct OpenReads {
+  std::vector<Op> reads;  // no node has answered them, or they have missed a write on some node
+  bool answered = true;   // some node has answered each of them
+};
+
+asio::awaitable<OpenReads> StillMissing(const LastPhase& phase, std::vector<Node*> nodes,
+                                        std::vector<Op> reads, Recorded recorded) {
   const NodeRequests answers =
       co_await phase.clients.AskEach(nodes, reads, kTimeToReadMissed, recorded);
   const auto name = [](const Op& read) { return DumpJson(read.key) + DumpJson(read.value); };
@@ -22,28 +26,30 @@ asio::awaitable<std::vector<Op>> StillMissing(const LastPhase& phase, std::vecto
   for (const auto& [node, read, done] : answers) {
     missed[name(read)] |= phase.missed.Misses(EventOf(read, &done));
   }
+  const bool answered = missed.size() == reads.size();
   std::erase_if(reads, [&](const Op& op) { return !missed.emplace(name(op), true).first->second; });
-  co_return reads;
+  co_return OpenReads{std::move(reads), answered};
 }
 
 }  // namespace
 
-asio::awaitable<void> AwaitMissedWrites(const LastPhase& phase, std::vector<Node*> nodes) {
-  std::vector<Op> reads = phase.missed.TakeReads();
+asio::awaitable<bool> AwaitMissedWrites(const LastPhase& phase, std::vector<Node*> nodes) {
+  OpenReads open = {phase.missed.TakeReads()};
   const int64_t end = phase.runner.Now() + kLongestLag;
   int64_t pause = kSecond / 20;
-  for (bool over = false; !over && !reads.empty() && !*phase.recovery.give_up;) {
+  for (bool over = false; !over && !open.reads.empty() && !*phase.recovery.give_up;) {
     pause = std::min(2 * pause, kLongestSettlingPause);
     co_await Sleep(std::chrono::nanoseconds(std::min(pause, end - phase.runner.Now())));
     over = phase.runner.Now() >= end;
-    std::vector<Op> sample = reads;
-    sample.resize(over ? 0 : std::min(reads.size(), kReadsOfSample));
-    sample = co_await StillMissing(phase, nodes, sample, Recorded::kNo);
-    if (!sample.empty()) continue;
+    std::vector<Op> sample = open.reads;
+    sample.resize(over ? 0 : std::min(sample.size(), kReadsOfSample));
+    const OpenReads of_sample = co_await StillMissing(phase, nodes, sample, Recorded::kNo);
+    if (!of_sample.reads.empty()) continue;
     if (phase.missed.fresh_reads()) phase.runner.Mark(kSettledMark, Json::object());
-    reads = co_await StillMissing(phase, nodes, reads, Recorded::kYes);
+    open = co_await StillMissing(phase, nodes, open.reads, Recorded::kYes);
   }
   phase.missed.TakeReads();  // These are its own.
+  co_return open.answered;
 }
 
 }  // namespace cleave

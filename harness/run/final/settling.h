@@ -7,7 +7,8 @@
 
 namespace cleave {
 
-/// Does nothing unless a final read has missed a write since the last call.
-asio::awaitable<void> AwaitMissedWrites(const LastPhase& phase, std::vector<Node*> nodes);
+/// Does nothing unless a final read has missed a write since the last call. Returns false if no
+/// node has answered the last repetition of such a read, so that nobody knows the write's fate.
+asio::awaitable<bool> AwaitMissedWrites(const LastPhase& phase, std::vector<Node*> nodes);
 
 }  // namespace cleave
