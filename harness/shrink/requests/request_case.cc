@@ -100,6 +100,15 @@ RequestWay WithOneFault(const std::vector<ApiRequests>& scopes, const Scenario& 
   return {Divided(scopes, spans, width), {{}, scenario}};
 }
 
+/// The requests go by the clock, so the faults must not wait for any of them. Otherwise a list
+/// whose first request comes late, or was left out, would move the faults.
+Scenario ByClockAlone(Scenario scenario) {
+  scenario.schedule.from_start = true;
+  scenario.after_write = false;
+  for (ScheduledFault& fault : scenario.schedule.faults) fault.served.reset();
+  return scenario;
+}
+
 }  // namespace
 
 std::vector<RequestWay> WaysToRepeat(const std::vector<ApiRequests>& scopes, const Scenario& whole,
@@ -115,7 +124,7 @@ std::vector<RequestWay> WaysToRepeat(const std::vector<ApiRequests>& scopes, con
     // With a shorter timeout, a busy store would skip or repeat requests by chance.
     way.common.scenario.op_timeout = std::max(whole.op_timeout, 2 * kSecond);
   }
-  ways.push_back({scopes, {{}, FaultCount(whole) == 0 ? calm : whole, true}});
+  ways.push_back({scopes, {{}, FaultCount(whole) == 0 ? calm : ByClockAlone(whole), true}});
   return ways;
 }
 

@@ -50,6 +50,19 @@ TEST(RequestCase, NoFaultsComeFirstThenOneOfEachKindAndThenTheOriginalTimes) {
   EXPECT_EQ(FaultCount(ways[3].common.scenario), 3U);
 }
 
+TEST(RequestCase, AtTheOriginalTimesNoFaultWaitsForARequest) {
+  Scenario whole = PauseAndTwoKills();
+  whole.after_write = true;
+  whole.schedule.faults[2].served = kSecond;
+  const RequestWay way = WaysToRepeat({ScopeAroundFirstKill()}, whole, 48).back();
+  for (const RequestCase& one :
+       {way.common, Tightened({way.lists[0], way.common.scenario, true})}) {
+    const Schedule schedule = ParseSchedule(ScheduleText(one.scenario), "schedule");
+    EXPECT_TRUE(schedule.from_start);
+    for (const ScheduledFault& fault : schedule.faults) EXPECT_FALSE(fault.served) << fault.f;
+  }
+}
+
 TEST(RequestCase, EveryScopeIsTriedEvenInARunThatIsTooNarrow) {
   const std::vector<ApiRequests> scopes(3, ScopeAroundFirstKill());
   EXPECT_EQ(StepsOfLists(WaysToRepeat(scopes, PauseAndTwoKills(), 2)[1]),

@@ -229,7 +229,7 @@ class LongShrinks(Case):
 
 
 class TimedShrinks(Case):
-    """The shrinker moves faults by the clock, so a very busy machine leaves more requests."""
+    """Requests and faults go by the clock, so the toy must restart within seconds."""
 
     def test_a_bug_that_needs_two_faults_is_shrunk_at_the_original_times(self):
         texts = ["set api000:a 1", "lock api000:b", "drop api000:a", "double api000:b"]
