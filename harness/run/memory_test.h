@@ -139,7 +139,10 @@ class MemoryNemesis : public NemesisDriver {
     if (!start && --stops_that_fail < 0) active_.erase(fault);
     co_return Completion{};
   }
-  void MainPhaseBegan(int64_t) override { ++began; }
+  void MainPhaseBegan(int64_t time) override {
+    ++began;
+    began_at = time;
+  }
   std::vector<Op> HealOps() const override {
     std::vector<Op> ops;
     for (const std::string& fault : active_) {
@@ -152,6 +155,7 @@ class MemoryNemesis : public NemesisDriver {
 
   std::function<void()> on_start, on_stop;
   int began = 0, stops_that_fail = 0;
+  int64_t began_at = 0;
 
  private:
   std::set<std::string> active_;

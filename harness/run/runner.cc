@@ -432,7 +432,7 @@ void Runner::Append(Event* event) {
   }
 }
 
-void Runner::Mark(std::string_view what, Json value) {
+int64_t Runner::Mark(std::string_view what, Json value) {
   event_ = Event{};
   event_.time = Now();
   event_.process = kNemesis;
@@ -440,6 +440,7 @@ void Runner::Mark(std::string_view what, Json value) {
   event_.f = what;
   event_.value = std::move(value);
   Append(&event_);
+  return event_.time;
 }
 
 void Runner::Arm(int64_t time) {

@@ -96,7 +96,8 @@ class Runner {
   /// Gives the event its index, and writes and counts it. RunnerConfig::observe does not get it.
   void Append(Event* event);
   /// Records what neither a client nor a fault did, e.g. that a phase of the test begins.
-  void Mark(std::string_view what, Json value);
+  /// Returns the mark's time.
+  int64_t Mark(std::string_view what, Json value);
   /// Nanoseconds since the runner was made.
   int64_t Now() const;
   const RunnerCounts& counts() const { return counts_; }

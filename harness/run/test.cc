@@ -152,10 +152,11 @@ void RunningTest::Enter(RunPhase phase) {
   }
   if (Phase() == kDone) mark["stop-ms"] = (runner_.Now() - stopped_at_) / kMillisecond;
   if (Phase() == kDone) mark["restarts"] = restarts_;
-  Mark("phase", std::move(mark));
+  const int64_t marked_at = Mark("phase", std::move(mark));
+  if (phase == kMain) main_at_ = marked_at;
 }
 
-void RunningTest::Mark(const std::string& what, Json value) {
+int64_t RunningTest::Mark(const std::string& what, Json value) {
   Event event;
   event.time = runner_.Now();
   event.process = kNemesis;
@@ -164,7 +165,7 @@ void RunningTest::Mark(const std::string& what, Json value) {
   event.value = value;
   if (what == "leader") named_leader_ = TextAt(value, "node", named_leader_);
   try {
-    runner_.Mark(what, std::move(value));
+    event.time = runner_.Mark(what, std::move(value));
   } catch (const std::exception& e) {
     Failed(e.what());
   }
@@ -176,9 +177,10 @@ void RunningTest::Mark(const std::string& what, Json value) {
         "on)");
     StopSoon(kMain);
   }
-  if (what != kViolationMark) return;
+  if (what != kViolationMark) return event.time;
   Violated("the first violation: " + event.value.value("what", ""));
   StopFor(event.value.value("anomaly", ""));
+  return event.time;
 }
 
 void RunningTest::Failed(const std::string& why, const char* cause) {
@@ -231,7 +233,6 @@ asio::awaitable<void> RunningTest::Body() {
   writes_.emplace(setup_.workload, view_.survey());  // It may have changed just now.
   prepared_ = true;
   Enter(kMain);
-  main_at_ = runner_.Now();
   const GeneratorPtr faults = WrappedFaults(setup_);
   GeneratorPtr clients = setup_.workload.generator;
   if (GeneratorPtr ballast = BallastOf(setup_.options, &clients)) {
@@ -240,7 +241,7 @@ asio::awaitable<void> RunningTest::Body() {
     ballast_time_ = runner_.Now() - before;
   }
   limit_at_ = runner_.Now() + setup_.options.time_limit;
-  if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(runner_.Now());
+  StartClockOfFaults();
   const auto overtime = [this](int64_t now) -> GeneratorPtr {
     for (const auto& part : parts_) {
       if (GeneratorPtr more = part->AtTimeLimit(now)) return more;
@@ -258,10 +259,18 @@ asio::awaitable<void> RunningTest::Body() {
     co_await runner_.Run(generator);
 }
 
+/// The recorded schedule counts from the moment that the history's marks give, in their whole
+/// milliseconds. With any other, a request just before a fault would later seem to follow it.
+void RunningTest::StartClockOfFaults() {
+  const int64_t waited_ms = ballast_time_ / kMillisecond + warm_up_time_ / kMillisecond;
+  const int64_t begin = main_at_ + waited_ms * kMillisecond;
+  if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(begin);
+}
+
 void RunningTest::StartClock(int64_t now, bool in_vain) {
   warm_up_time_ = now - main_at_ - ballast_time_;
   limit_at_ = now + setup_.options.time_limit;
-  if (setup_.nemesis != nullptr) setup_.nemesis->MainPhaseBegan(now);
+  StartClockOfFaults();
   if (!in_vain) return;
   Warn("no operation succeeded in the first " + Duration(warm_up_time_) +
        ", before any fault: if the store needs longer to serve, let \"ready\" in the target file "

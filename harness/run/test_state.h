@@ -64,7 +64,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   /// So is a server that goes into the background, although it may be ready a moment before.
   bool EndsForDaemon(const Json& name);
   /// The journal may fail, e.g. because the disk is full.
-  void Mark(const std::string& what, Json value);
+  int64_t Mark(const std::string& what, Json value);  // returns its time
   // The first failure is the one to report: others may follow from it.
   void Failed(const std::string& why, const char* cause = nullptr);
   void Warn(const std::string& what);
@@ -72,6 +72,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   asio::awaitable<void> Guarded(asio::awaitable<void> (RunningTest::*step)());
   asio::awaitable<void> Body();
   void StartClock(int64_t now, bool in_vain);  // see WarmUp
+  void StartClockOfFaults();
   /// Most checkers need a whole history, so they are asked before each step that changes the store.
   asio::awaitable<void> LookAtScene();
   asio::awaitable<void> AfterFaults();

@@ -9,6 +9,8 @@
 #include <fstream>
 #include <map>
 
+#include "harness/history/reader.h"
+#include "harness/history/run_course.h"
 #include "harness/run/memory_test.h"
 #include "harness/run/nodes/nodes.h"
 
@@ -27,6 +29,14 @@ TEST_F(TestTest, GoesThroughAllPhasesInOrder) {
   EXPECT_EQ(outcome.counts.ok, 23);
   EXPECT_EQ(nemesis_.began, 1);
   ExpectAllStopped();
+}
+
+TEST_F(TestTest, TheRecordedFaultsCountFromTheMomentThatTheHistoryGives) {
+  target_.traits.users_client = true;  // It gets a warm-up.
+  Run();
+  EXPECT_EQ(nemesis_.began, 2);
+  const RunPhases phases = ReadHistory(directory_.history()).course().phases;
+  EXPECT_EQ(nemesis_.began_at, phases.main.time + phases.ballast + phases.warm_up);
 }
 
 TEST_F(TestTest, AFaultAfterTheTimeLimitDoesNotEndTheRunWhileAllClientsWait) {
