@@ -32,6 +32,10 @@ class BuildCase(Case):
     def setUp(self):
         super().setUp()
         self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.folder / "cache")))
+        # Cleave cannot tell who opens a file of the project. The survey of another test may copy
+        # the small folders of /tmp, so this sparse file makes the folder a large one.
+        (self.folder / ".large").mkdir()
+        os.truncate(self.folder / self.write(".large/file", ""), 1 << 27)
         self.write("client.py", CLIENT)
         self.describe("kvd")
 
