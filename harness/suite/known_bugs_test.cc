@@ -296,6 +296,19 @@ TEST(KnownBugs, ARefusedPutOfEtcdNeedsAnAlarmAndARestart) {
   EXPECT_EQ(bug_of("kill", "alarm", "3.5.30"), "");
 }
 
+TEST(KnownBugs, ADumpOfMariaDbThatDoesNotLoadIsKnownOnlyByItsError) {
+  const auto bug_of = [](const char* error) {
+    NightRun run;
+    run.first.anomalies = {{"backup-differs", "backup-differs", "It cannot be restored."}};
+    run.first.anomalies[0].explanation = error;
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), "mariadb"), "--workload api --audit", &run);
+    return run.first.anomalies[0].bug.id;
+  };
+  EXPECT_EQ(bug_of("ERROR 1525 (HY000) at line 48: Incorrect row_start value: '2027-01-04'"),
+            "mariadb-empty-history-row");
+  EXPECT_EQ(bug_of("ERROR 1525 (HY000) at line 48: Incorrect DATE value: '2027-13-04'"), "");
+}
+
 TEST(KnownBugs, TheMessageOfAnAnomalyWithoutACrashIsItsExplanation) {
   KnownBug bug;
   bug.about.id = "groups";
