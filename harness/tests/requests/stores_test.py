@@ -11,19 +11,37 @@ from pathlib import Path
 from scripted_test import needs_namespaces, run_and_report
 
 CLEAVE = sys.argv.pop(1)
+TARGETS = Path(__file__).resolve().parents[3] / "targets"
 AGREE, SOUND, RESTARTED = "agree on", "integrity check passes", "restart"
-# The options, and what the audit must say. The skipped requests meet known bugs.
+# The options, and what the audit must say.
 STORES = [
     ("etcd --nodes 1", ['"snapshot"', RESTARTED]),
-    ("etcd --nodes 3 --skip-requests txn-with-revision", [AGREE, RESTARTED]),
+    ("etcd --nodes 3", [AGREE, RESTARTED]),
     ("postgres", [SOUND, '"pg_basebackup"', RESTARTED]),
     ("postgres --topology standby", [AGREE, SOUND, RESTARTED]),
-    ("mariadb --skip-requests system-versioning", [SOUND, RESTARTED]),
-    ("mariadb-replicas --nodes 2 --skip-requests system-versioning", [AGREE, SOUND, RESTARTED]),
+    ("mariadb", [SOUND, RESTARTED]),
+    ("mariadb-replicas --nodes 2", [AGREE, SOUND, RESTARTED]),
     ("zookeeper", [AGREE, SOUND, RESTARTED]),
     ("mongodb", [AGREE, SOUND, RESTARTED]),
     ("rabbitmq --nodes 3", [AGREE, RESTARTED]),
 ]
+
+
+def listed(value: str | list[str]) -> list[str]:
+    return [value] if isinstance(value, str) else value
+
+
+def past_known_bugs(options: str) -> list[str]:
+    """The requests are random, so a run skips each kind that meets a known bug in any release."""
+    target, given, kinds = options.split()[0], f"{options} --nemesis none ", set()
+    for file in TARGETS.glob("*/known-bugs.json"):
+        known = json.loads(file.read_text())
+        for bug in known["bugs"]:
+            safe = [text for texts in listed(bug.get("unless", [])) for text in texts.split("|")]
+            if target in listed(bug.get("targets", known["targets"])) and not any(
+                    text in given for text in safe):
+                kinds.update(listed(bug.get("skip", [])))
+    return ["--skip-requests", ",".join(sorted(kinds))] if kinds else []
 
 
 def lacks_a_replica(folder: str, said: str) -> bool:
@@ -58,7 +76,8 @@ class Case(unittest.TestCase):
 
     def expect_full_audit(self, options, words, requests):
         with self.subTest(options), tempfile.TemporaryDirectory() as folder:
-            said = self.run_api(folder, 0, *options.split(), "--ops", str(requests))
+            said = self.run_api(folder, 0, *options.split(), *past_known_bugs(options),
+                                "--ops", str(requests))
             audit = re.search(r"audit: valid .*", said)[0]
             for word in words:
                 self.assertIn(word, audit)
