@@ -25,7 +25,7 @@ struct Omissions {
   std::vector<std::string> untried = {};  // of the faults that every store meets
   std::set<std::string> struck = {};      // all that took effect
   bool cut_short = false;                 // its clients stopped at a violation
-  double seconds = 0, planned = 0;        // of the main phase; 0: unknown
+  double seconds = 0, planned = 0;        // after the ballast and the warm-up; 0: unknown
   std::set<std::string> paths = {};       // the rare paths that the store took, such as "snapshot"
   std::set<std::string> implied = {};     // the consistency models that its promise includes
 };

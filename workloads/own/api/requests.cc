@@ -44,12 +44,13 @@ void ReplaceEach(const std::string& from, const std::string& to, std::string* te
 
 ApiRequests RequestsOfHistory(const History& history) {
   ApiRequests requests;
+  if (history.operations().empty()) return requests;
   // The schedule counts from the end of the warm-up, and a request must keep its side of a fault.
   const RunPhases& phases = history.course().phases;
+  const int64_t began = phases.main ? phases.schedule_start() : history.times()[0].call;
   for (size_t i = 0; i < history.operations().size(); ++i) {
     const Json value = RequestAt(history, i);
     if (value.is_null() || WasNeverSent(history, i)) continue;
-    const int64_t began = phases.main ? phases.schedule_start() : history.times()[0].call;
     const std::string& node = history.node_names()[history.nodes()[i]];  // "n1"
     const int number = node.empty() ? 0 : static_cast<int>(std::strtol(&node[1], nullptr, 10));
     requests.push_back({value["scope"], value["kind"], value["text"],
