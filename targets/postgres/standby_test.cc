@@ -104,6 +104,34 @@ TEST_F(PostgresStandbyTest, AKilledPrimaryIsReplacedAndFollowsAfterItsRestart) {
   EXPECT_THAT(OperatorLog(), HasSubstr(" UTC n2 is promoted"));
 }
 
+TEST_F(PostgresStandbyTest, AStandbyIsNotReadyUntilItCouldTakeOver) {
+  flags_["topology"] = "standby";
+  LaunchNodes(2, MakeTarget("register"));
+  if (IsSkipped()) return;
+  const auto streams = [this] {
+    try {
+      return Query(1, "SELECT status FROM pg_stat_wal_receiver") == "streaming";
+    } catch (const StoreError&) {
+      return false;  // It is still starting.
+    }
+  };
+  const auto deadline = std::chrono::steady_clock::now() + 60s;
+  while (!streams()) {
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline);
+    Wait(20ms);
+  }
+  // The primary gets its tables, and the operator's extension, when it is first found ready.
+  Query(1, "SELECT pg_wal_replay_pause()");
+  AwaitReady(0);
+  EXPECT_FALSE(Ready(1));
+  Query(1, "SELECT pg_wal_replay_resume()");
+  AwaitReady(1);
+  Run(NodeOf(0).Kill());
+  AwaitPrimary("n2");
+  AwaitReady(1);
+  Ok(*Open(1), "write", 1, "k");
+}
+
 TEST_F(PostgresStandbyTest, AnEmptyNodeInThePlaceOfThePrimaryFollowsTheOther) {
   START_POSTGRES("sync-standby");
   Ok(*Open(0), "write", 5, "k");

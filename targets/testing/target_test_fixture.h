@@ -81,6 +81,11 @@ class TargetTestFixture : public testing::Test {
   /// reason, when the store is not installed.
   void StartNodes(int nodes) { StartNodes(nodes, MakeTarget("register")); }
   void StartNodes(int nodes, std::unique_ptr<Target> target) {
+    LaunchNodes(nodes, std::move(target));
+    for (int i = 0; i < nodes && !IsSkipped(); ++i) AwaitReady(i);
+  }
+  /// Does the same, but does not wait.
+  void LaunchNodes(int nodes, std::unique_ptr<Target> target) {
     cluster_.emplace(nodes);
     target_ = std::move(target);
     try {
@@ -89,7 +94,6 @@ class TargetTestFixture : public testing::Test {
       GTEST_SKIP() << error.what();
     }
     for (const auto& node : cluster_->nodes()) Run(target_->Start(*node));
-    for (int i = 0; i < nodes; ++i) AwaitReady(i);
   }
   /// Does what the fault replace does.
   void Replace(int node) {
