@@ -176,14 +176,15 @@ class Checks(Case):
 
     def test_an_alarm_after_the_end_of_an_operation_does_not_end_the_client(self):
         client = textwrap.dedent("""
-            import signal, sys, time, cleave_client
-            def outcome(error, sent):
+            import signal, sys, cleave_client
+            def alarm(*_):
                 signal.raise_signal(signal.SIGALRM)
+            def outcome(error, sent):
+                alarm()
                 return {"type": "info", "error": str(error)}
-            cleave_client.answer_requests(
-                sys.stdin, sys.stdout, object, lambda *_: time.sleep(60), outcome)""")
+            cleave_client.answer_requests(sys.stdin, sys.stdout, object, alarm, outcome)""")
         done = subprocess.run([sys.executable, "-B", "-c", client], cwd=EXAMPLES.parent, text=True,
-                              input='{"id": 1, "timeout_ms": 10}\n', capture_output=True)
+                              input='{"id": 1, "timeout_ms": 600000}\n', capture_output=True)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(json.loads(done.stdout)["error"], "no answer in time")
 
