@@ -1,28 +1,19 @@
 // Escapes text, repairs invalid UTF-8, and renders the HTML elements that several sections use.
 #include "reports/html.h"
 
+#include <unicode/utf8.h>
+
 namespace cleave {
 namespace {
 
 constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
 
-/// The length of the well-formed UTF-8 sequence at the start of `text`, or 0 if there is none
-/// (Unicode 15, table 3-7: no overlong forms, no surrogates).
+/// The length of the well-formed UTF-8 sequence at the start of `text`, or 0 if there is none.
 size_t SequenceLength(std::string_view text) {
-  const auto byte = [&](size_t i) -> uint8_t { return i < text.size() ? text[i] : 0; };
-  const auto tail = [&](size_t i) { return (byte(i) & 0xC0) == 0x80; };
-  const uint8_t first = byte(0), second = byte(1);
-  if (first < 0x80) return 1;
-  if (first >= 0xC2 && first <= 0xDF) return tail(1) ? 2 : 0;
-  if (first >= 0xE0 && first <= 0xEF) {
-    const bool fits = (first != 0xE0 || second >= 0xA0) && (first != 0xED || second < 0xA0);
-    return tail(1) && tail(2) && fits ? 3 : 0;
-  }
-  if (first >= 0xF0 && first <= 0xF4) {
-    const bool fits = (first != 0xF0 || second >= 0x90) && (first != 0xF4 || second < 0x90);
-    return tail(1) && tail(2) && tail(3) && fits ? 4 : 0;
-  }
-  return 0;
+  size_t length = 0;
+  UChar32 code = 0;
+  U8_NEXT(text, length, text.size(), code);
+  return code < 0 ? 0 : length;
 }
 
 /// U+2400 + c: the picture of a control character. U+2421 for DEL.

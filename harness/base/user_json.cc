@@ -1,20 +1,13 @@
 // See user_json.h. Comments are overwritten with spaces, so that errors keep their positions.
 #include "harness/base/user_json.h"
 
-#include <fcntl.h>
-
 #include <algorithm>
 #include <stdexcept>
 
-#include "harness/base/file_error.h"
-#include "harness/base/scoped_fd.h"
 #include "harness/base/text.h"
-#include "harness/base/utf16.h"
 
 namespace cleave {
 namespace {
-
-constexpr size_t kLargestUserJson = size_t{64} << 20;
 
 /// Columns count characters, as editors do.
 [[noreturn]] void RefuseUserJson(const std::string& name, std::string_view text, size_t at,
@@ -72,13 +65,7 @@ std::string JsonErrorCause(const Json::exception& error) {
   return cause;
 }
 
-Json ParseUserJson(std::string text, const std::string& name) {
-  if (const auto order = Utf16Order(text)) {
-    std::string utf8;
-    AppendUtf16(text, *order, utf8);
-    text = std::move(utf8);
-  }
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+Json ParseUserJson(const std::string& text, const std::string& name) {
   const std::string plain = WithoutJsonComments(text, name);
   try {
     return ParseJson(plain);
@@ -94,23 +81,6 @@ Json ParseUserJson(std::string text, const std::string& name) {
     const std::string cause = JsonErrorCause(error), number = cause.substr(cause.find('\'') + 1);
     RefuseUserJson(name, text, plain.find(number.substr(0, number.find('\''))), cause);
   }
-}
-
-Json ReadUserJson(const std::filesystem::path& path) {
-  const ScopedFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) ThrowFileError(errno, "cannot read", path);
-  std::string text;
-  char buffer[16384];
-  while (const ssize_t size = read(file.get(), buffer, sizeof buffer)) {
-    if (size < 0 && errno != EINTR) ThrowFileError(errno, "cannot read", path);
-    if (size > 0) text.append(buffer, size);
-    if (text.size() > kLargestUserJson) {
-      throw std::runtime_error(path.string() + " is larger than the limit of 64 MiB");
-    }
-  }
-  Json json = ParseUserJson(std::move(text), path.string());
-  if (json.is_object()) json.erase("$schema");
-  return json;
 }
 
 }  // namespace cleave

@@ -8,14 +8,14 @@
 
 namespace cleave {
 
-/// Reads a file or a pipe of at most 64 MiB, in UTF-8 or UTF-16, with or without a byte order mark.
+/// Reads a file or a pipe with ReadUserText.
 /// The text may have comments: `//` or `#` to the end of the line, and `/* … */`.
 /// "$schema" is for editors, and is left out.
 /// Throws std::runtime_error: "store.json: line 3, column 14: unexpected '}'; expected ':'".
 Json ReadUserJson(const std::filesystem::path& path);
 
-/// The same for bytes in memory. Messages call them `name`.
-Json ParseUserJson(std::string text, const std::string& name);
+/// The same for UTF-8 in memory. Messages call them `name`.
+Json ParseUserJson(const std::string& text, const std::string& name);
 
 /// Why the JSON library refused a text, without its error number and position.
 std::string JsonErrorCause(const Json::exception& error);

@@ -21,19 +21,6 @@ TEST(UserJson, CommentsAreSkippedOutsideOfStrings) {
             R"({"u":"http://x/#/*\""})");
 }
 
-TEST(UserJson, ByteOrderMarksAndUtf16AreRead) {
-  EXPECT_EQ(UserJsonOutcome("\xEF\xBB\xBF[1]"), "[1]");
-  for (const std::u16string_view text : {u"\uFEFF[\"é€😀\"]", u"[\"é€😀\"]"}) {
-    std::string little, big;
-    for (const char16_t unit : text) {
-      little += {static_cast<char>(unit), static_cast<char>(unit >> 8)};
-      big += {static_cast<char>(unit >> 8), static_cast<char>(unit)};
-    }
-    EXPECT_EQ(UserJsonOutcome(little), "[\"é€😀\"]");
-    EXPECT_EQ(UserJsonOutcome(big), "[\"é€😀\"]");
-  }
-}
-
 TEST(UserJson, AnErrorNamesLineColumnAndCause) {
   EXPECT_EQ(UserJsonOutcome("{\r\n/*é*/\"a\"}"),
             "f: line 2, column 9: unexpected '}'; expected ':'");

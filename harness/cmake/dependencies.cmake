@@ -27,6 +27,8 @@ find_library(ZSTD zstd)
 cleave_needs(ZSTD zstd)
 find_library(CADICAL cadical)  # it has no package file
 cleave_needs(CADICAL cadical)
+cleave_module(ICU icu-uc)
+include_directories(SYSTEM ${ICU_INCLUDE_DIRS})
 if(NOT CLEAVE_FUZZ)
   find_package(Boost 1.81 QUIET CONFIG COMPONENTS filesystem)
   if(Boost_VERSION VERSION_GREATER_EQUAL 1.86)  # before that, Boost.Process is header-only

@@ -2,7 +2,8 @@ cleave_library(cleave_history cleave_pch_core
   GLOB *.cc columns/*.cc edn/*.cc faults/*.cc formats/*.cc json/*.cc numbers/*.cc reading/*.cc
     records/*.cc
   FOR_TESTS notation.cc
-  LINK nlohmann_json::nlohmann_json simdjson::simdjson ZLIB::ZLIB ${ZSTD} Threads::Threads)
+  LINK nlohmann_json::nlohmann_json simdjson::simdjson ZLIB::ZLIB ${ZSTD} ${ICU_LINK_LIBRARIES}
+    Threads::Threads)
 # It flattens a function, which in a batch would inline half of the library, for minutes.
 set_source_files_properties(edn/edn_fast_path.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Programs that embed Cleave link this one archive, so it holds the helpers too.

@@ -225,6 +225,9 @@ void RefuseNothing(std::string_view text, EventCollector* collector) {
   if (text.find_first_not_of('\0') == std::string_view::npos) {
     collector->Abort(1, "the file holds only zeros: it was created, and nothing was recorded");
   }
+  if (text.size() >= 2 && (text[0] == '\0') != (text[1] == '\0')) {
+    collector->Abort(1, "the file is not text, or it is UTF-16 without a byte order mark");
+  }
 }
 
 /// Whether --columns says that JSON holds records. Events too may name a key or ignore a field.
@@ -283,7 +286,7 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
     ReadDbcop(source, 0, &collector);
     return collector.Finish();
   }
-  bytes = AsUtf8(std::move(bytes));
+  bytes = AsUtf8(std::move(bytes), std::string(name));
   const size_t blank = SkipBlankLines(source);
   RefuseNothing(source->pending(), &collector);
   HistoryFormat format = options.format;

@@ -4,6 +4,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
+#include "harness/base/user_text.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/result/json_output.h"
 #include "harness/cli/suites/suite_rows.h"
@@ -39,18 +40,23 @@ std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
 std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
   std::vector<std::string> patterns;
   for (const std::string& word : words) {
-    std::ifstream file;
-    if (word.find('/') != std::string::npos || word.ends_with(".txt")) file.open(word);
+    const bool may_be_a_file = word.find('/') != std::string::npos || word.ends_with(".txt");
     const bool only_a_file = word.ends_with(".txt") && word.find('@') == std::string::npos;
-    if (!file.is_open() && !only_a_file) {
+    std::error_code none;
+    if (!only_a_file && !(may_be_a_file && std::filesystem::exists(word, none))) {
       patterns.push_back(word);
       continue;
+    }
+    std::istringstream file;
+    try {
+      file.str(ReadUserText(word));
+    } catch (const std::runtime_error& error) {
+      throw UsageError(std::string("--known: ") + error.what());
     }
     for (std::string line; std::getline(file, line);) {
       const std::string_view pattern = WithoutBlanksAround(line);
       if (!pattern.empty() && !pattern.starts_with('#')) patterns.emplace_back(pattern);
     }
-    if (!file.eof()) throw UsageError("--known: cannot read the file " + word);
   }
   return patterns;
 }

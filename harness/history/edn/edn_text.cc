@@ -3,13 +3,13 @@
 #include "harness/history/edn/edn_text.h"
 
 #include <simdjson.h>
+#include <unicode/utf8.h>
 
 #include <algorithm>
 #include <charconv>
 #include <optional>
 
 #include "harness/base/text.h"
-#include "harness/base/utf16.h"
 #include "harness/history/numbers/decimal.h"
 
 namespace cleave {
@@ -26,6 +26,13 @@ std::optional<Number> Whole(std::string_view text, Format format) {
   const auto [behind, error] = std::from_chars(text.data(), end, number, format);
   if (error != std::errc() || behind != end) return std::nullopt;
   return number;
+}
+
+void AppendUtf8(uint32_t code, std::string& text) {
+  char bytes[U8_MAX_LENGTH];
+  size_t size = 0;
+  U8_APPEND_UNSAFE(bytes, size, code);
+  text.append(bytes, size);
 }
 
 /// The value of the four hexadecimal digits at p, or nothing if one of them is not a digit.

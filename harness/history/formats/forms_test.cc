@@ -98,6 +98,11 @@ TEST(Forms, Utf16IsReadWhereABlockEndsInsideACharacter) {
   }
 }
 
+TEST(Forms, Utf16WithoutItsMarkOrCutOffIsRefusedWithItsCause) {
+  EXPECT_THAT(FormAsRead(std::string("{\0}\0", 4)), HasSubstr("UTF-16 without a byte order mark"));
+  EXPECT_THAT(FormAsRead(std::string("\xFF\xFE{\0}", 5)), HasSubstr("h begins as UTF-16LE, but"));
+}
+
 TEST(Forms, ZstdIsReadInAllItsFramesAndRefusedIfItIsCutOff) {
   const std::string text = kFormInEdn + std::string(1 << 20, '\n');
   std::string frame(text.size(), '\0');

@@ -4,7 +4,7 @@
 #include <zstd.h>
 #include <zstd_errors.h>
 
-#include "harness/base/utf16.h"
+#include "harness/base/user_text.h"
 #include "harness/history/reader.h"
 
 namespace cleave {
@@ -54,23 +54,29 @@ class ZstdDecoder {
   bool in_frame_ = false;
 };
 
-class Utf16Decoder {
+class ConvertedText {
  public:
-  Utf16Decoder(TextSource source, std::endian order) : source_(std::move(source)), order_(order) {}
+  ConvertedText(TextSource source, TextDecoder decoder)
+      : source_(std::move(source)), decoder_(std::move(decoder)) {}
 
-  size_t operator()(char* to, size_t room) {
-    do {
-      source_.Consume(AppendUtf16(source_.pending(), order_, text_));
-    } while (text_.size() < room && source_.Load());
+  size_t operator()(char* to, size_t room) try {
+    while (text_.size() < room && !ended_) {
+      ended_ = source_.pending().empty() && !source_.Load();
+      decoder_.Append(source_.pending(), ended_, text_);
+      source_.Consume(source_.pending().size());
+    }
     const size_t size = text_.copy(to, room);
     text_.erase(0, size);
     return size;
+  } catch (const std::runtime_error& error) {
+    throw HistoryError(error.what());
   }
 
  private:
   TextSource source_;
-  std::endian order_;
+  TextDecoder decoder_;
   std::string text_;
+  bool ended_ = false;
 };
 
 }  // namespace
@@ -83,14 +89,14 @@ TextSource WithoutZstd(TextSource source, const std::string& name) {
   return unpacked;
 }
 
-TextSource AsUtf8(TextSource source) {
+TextSource AsUtf8(TextSource source, const std::string& name) {
   if (source.pending().empty()) source.Load();
-  if (const auto order = Utf16Order(source.pending())) {
-    source = TextSource(Utf16Decoder(std::move(source), *order), 0);
-    source.Load();
-  }
-  if (source.pending().starts_with("\xef\xbb\xbf")) source.Consume(3);
-  return source;
+  TextDecoder decoder(source.pending(), name);
+  source.Consume(decoder.size_of_mark());
+  if (!decoder.converts()) return source;
+  TextSource converted(ConvertedText(std::move(source), std::move(decoder)), 0);
+  converted.Load();
+  return converted;
 }
 
 }  // namespace cleave

@@ -11,7 +11,8 @@ namespace cleave {
 /// Unpacks zstd. Loading throws a HistoryError with `name` if the data is damaged or cut off.
 TextSource WithoutZstd(TextSource source, const std::string& name);
 
-/// Converts UTF-16 to UTF-8, and skips a byte order mark.
-TextSource AsUtf8(TextSource source);
+/// Decodes by the byte order mark, and skips it. Loading throws a HistoryError with `name` at a
+/// damaged character.
+TextSource AsUtf8(TextSource source, const std::string& name);
 
 }  // namespace cleave

@@ -195,6 +195,10 @@ std::vector<std::filesystem::path> FilesOfClients(const std::filesystem::path& f
   return files;
 }
 
+TextSource TextOfReport(const std::filesystem::path& file) {
+  return AsUtf8(WithoutZstd(TextSource::OpenFile(file), file), file);
+}
+
 }  // namespace
 
 bool IsEtcdReport(const std::filesystem::path& folder) {
@@ -206,7 +210,7 @@ History ReadEtcdReport(const std::filesystem::path& folder) {
   Column<EtcdRecord> operations;
   for (const std::filesystem::path& file : FilesOfClients(folder, "operations.json")) {
     collector.Rename((folder / file).string());
-    TextSource source = AsUtf8(WithoutZstd(TextSource::OpenFile(folder / file), folder / file));
+    TextSource source = TextOfReport(folder / file);
     if (source.pending().empty()) continue;
     const uint32_t number = collector.builder().AddFile(file.string());
     EtcdFileReader(&source, 0, number, &collector, &operations).Requests();
@@ -215,7 +219,7 @@ History ReadEtcdReport(const std::filesystem::path& folder) {
   for (const EtcdRecord& op : operations) end = std::max({end, op.call, op.ret});
   for (const std::filesystem::path& file : FilesOfClients(folder, "watch.json")) {
     collector.Rename((folder / file).string());
-    TextSource source = AsUtf8(WithoutZstd(TextSource::OpenFile(folder / file), folder / file));
+    TextSource source = TextOfReport(folder / file);
     if (source.pending().empty()) continue;
     const uint32_t number = collector.builder().AddFile(file.string());
     EtcdFileReader(&source, 0, number, &collector, &operations)

@@ -11,6 +11,7 @@
 #include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
+#include "harness/base/user_text.h"
 #include "harness/base/words.h"
 #include "harness/controller/build/code_files.h"
 #include "harness/controller/script/script_calls.h"
@@ -30,12 +31,12 @@ constexpr const char* kAboutContainers =
     "the containers yourself and test them with --cluster: see docs/clusters.md";
 
 std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
-  std::ifstream in(file);
-  if (!in) throw UsageError("cannot read the Procfile " + file.string());
+  if (!std::ifstream(file)) throw UsageError("cannot read the Procfile " + file.string());
+  std::istringstream in(ReadUserText(file));
   std::vector<std::string> commands;
   int number = 0;
   for (std::string line; std::getline(in, line);) {
-    if (++number == 1 && line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
+    ++number;
     if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
     if (RE2::FullMatch(line, R"(\s*[\w.-]+\s*:\s*(.*?)\s*)", &commands.emplace_back())) continue;
     throw UsageError(file.string() + ": line " + std::to_string(number) + " must be NAME: COMMAND");
@@ -222,7 +223,7 @@ WatchedLines LinesToWatch(const ReadmeCommands& commands) {
   WatchedLines watched = {listed ? commands.starts : LinesOfProcfile(commands.procfile),
                           commands.ports};
   watched.files = {std::filesystem::current_path(), HomeOfUser()};
-  if (!listed) watched.variables = ParseDotEnv(ContentOfFile(".env"));
+  if (!listed) watched.variables = DotEnvOfProject();
   std::vector<std::string>& lines = watched.lines;
   if (watched.ports.empty())
     watched.ports = PortsInAddresses(

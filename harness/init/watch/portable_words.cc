@@ -7,7 +7,6 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
-#include "harness/base/read_file.h"
 #include "harness/controller/script/script_secrets.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/programs.h"
@@ -31,7 +30,7 @@ bool IsFoundByNodes(const std::string& name, const fs::path& file) {
 }  // namespace
 
 PortableWords::PortableWords(const SeenStart& seen, std::string typed, StoreLayout* layout)
-    : typed_(std::move(typed)), dot_env_(ParseDotEnv(ContentOfFile(".env"))), layout_(*layout) {
+    : typed_(std::move(typed)), dot_env_(DotEnvOfProject()), layout_(*layout) {
   if (seen.programs.empty()) return;
   inherited_ = seen.programs.front().variables;
   std::erase_if(inherited_, [](auto& one) { return std::getenv(one.first.c_str()) == nullptr; });

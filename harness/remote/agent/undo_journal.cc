@@ -4,6 +4,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/base/read_file.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
@@ -36,7 +37,7 @@ std::string JournalBoot() {
 Json UndoJournal::Read() const {
   // A crash of the machine may leave an empty file.
   if (!std::filesystem::exists(file_) || std::filesystem::is_empty(file_)) return Json::object();
-  const Json journal = ReadUserJson(file_);
+  const Json journal = ParseUserJson(ContentOfFile(file_), file_);
   return journal.value("boot", "") == JournalBoot() ? journal.at("entries") : Json::object();
 }
 

@@ -132,6 +132,10 @@ class Findings(Case):
         self.assertEqual(self.ids(), ["id:diverged-in-members", "id:crashed-panic-no-entry-at"])
         shutil.copy(self.folder / "out/finding-ids.txt", self.folder / "mine.txt")
         self.again(0, "--known", "mine.txt")
+        for encoding in ("utf-8-sig", "utf-16"):
+            ids = "\r\n".join(["id:diverged-in-members", "id:crashed-panic-no-entry-at"])
+            (self.folder / "saved.txt").write_text(ids, encoding=encoding)
+            self.again(0, "--known", "saved.txt")
         self.again(0, "--known", "out/finding-ids.txt")
         self.again(1, "--known", "crashed,id:diverged-in-size")  # A released id stays as narrow.
         self.assertEqual(self.ids(), ["id:diverged-in-members"])

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include "harness/base/environment.h"
+#include "harness/base/user_text.h"
 
 namespace cleave {
 namespace {
@@ -32,7 +33,7 @@ std::map<std::string, std::string> ParseDotEnv(const std::string& text) {
   static const RE2 kName(R"([ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*)"),
       kSingle(R"('([^']*)')", RE2::Latin1), kDouble(R"re((?s)"((?:[^"\\]|\\.)*)")re", RE2::Latin1),
       kLine(R"((.*)\n?)", RE2::Latin1), kComment(R"((?:^#.*|[ \t]+#.*|[ \t]+)$)", RE2::Latin1);
-  std::string lines = text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0);
+  std::string lines = text;
   std::erase(lines, '\r');
   std::map<std::string, std::string> variables;
   for (re2::StringPiece rest(lines); !rest.empty();) {
@@ -47,6 +48,11 @@ std::map<std::string, std::string> ParseDotEnv(const std::string& text) {
     variables[name] = value;
   }
   return variables;
+}
+
+std::map<std::string, std::string> DotEnvOfProject() {
+  std::error_code none;
+  return ParseDotEnv(std::filesystem::is_regular_file(".env", none) ? ReadUserText(".env") : "");
 }
 
 }  // namespace cleave

@@ -11,4 +11,7 @@ namespace cleave {
 /// earlier variable, or for one of this process. Other lines are skipped.
 std::map<std::string, std::string> ParseDotEnv(const std::string& text);
 
+/// The variables of the file .env in the working directory, if there is one.
+std::map<std::string, std::string> DotEnvOfProject();
+
 }  // namespace cleave

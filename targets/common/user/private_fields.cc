@@ -6,8 +6,8 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
-#include "harness/base/read_file.h"
 #include "harness/base/unprivileged.h"
+#include "harness/base/user_text.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/kernel_settings.h"
 #include "targets/common/user/dot_env.h"
@@ -34,7 +34,7 @@ void ReadEnvFile(const DescriptionReader& in, UserDescription* out) {
   if (std::error_code none; !is_regular_file(file, none)) {
     in.Fail("\"env_file\": there is no file " + file.string());
   }
-  for (const auto& [name, value] : ParseDotEnv(ContentOfFile(file))) {
+  for (const auto& [name, value] : ParseDotEnv(ReadUserText(file))) {
     if (IsSecretName(name)) AddSecret(value);
     for (const std::string& part : SecretsIn(value)) AddSecret(part);
     out->environment.emplace(name, WithoutPlaceholders(value));

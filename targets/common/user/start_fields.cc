@@ -8,6 +8,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/base/read_file.h"
+#include "harness/base/user_text.h"
 #include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
 #include "targets/common/user/near_placeholders.h"
@@ -21,10 +22,10 @@ constexpr const char* kFilesExpected =
 
 std::vector<std::string> LinesOfTemplate(const DescriptionReader& in,
                                          const std::filesystem::path& path) {
-  std::ifstream file(path);
-  if (std::error_code none; !file || !is_regular_file(path, none)) {
+  if (std::error_code none; !is_regular_file(path, none) || !std::ifstream(path)) {
     in.Fail("\"files\": cannot read the template " + path.string());
   }
+  std::istringstream file(ReadUserText(path));
   std::vector<std::string> lines;
   for (std::string line; std::getline(file, line);) lines.push_back(line);
   return lines;
