@@ -68,10 +68,7 @@ jobs:
             --shard "$SHARD/${{ strategy.job-total }}" --output "shards/$SHARD" || [ $? -le 2 ]
       - name: Pack it, because servers leave files that an artifact cannot hold
         if: always()
-        # The servers' data, its copies and core files can hold secrets.
-        run: |
-          tar -cf "shard-$SHARD.tar" --exclude '*/nodes/*/data' --exclude '*/nodes/*/cores' \
-            --exclude '*/saved' shards
+        run: tar -cf "shard-$SHARD.tar" shards
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -123,12 +120,7 @@ jobs:
         with:
           name: night
           overwrite: true
-          # These can hold secrets, if the shards were packed with them.
-          path: |
-            night
-            !night/runs/*/*/nodes/*/data
-            !night/runs/*/*/nodes/*/cores
-            !night/runs/*/*/saved
+          path: night
       - name: Write the job summary
         if: ${{ !cancelled() && hashFiles('night/summary.md') != '' }}
         env:

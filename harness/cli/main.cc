@@ -26,6 +26,7 @@
 #include "harness/history/verdict.h"
 #include "harness/remote/agent_command.h"
 #include "harness/run/logins/secret_arguments.h"
+#include "harness/run/record/data_folder.h"
 #include "targets/common/system/bundled_libraries.h"
 
 namespace cleave {
@@ -128,6 +129,7 @@ int Main(std::vector<std::string> words) {
   }
   BeginJsonOutput(Chosen(app), words);
   const int code = action();
+  FreeDataOfDeletedRuns();  // Suites and searches delete runs, and so do users.
   return RelayedInterrupt() == 0 ? code : DieBy(RelayedInterrupt());
 }
 

@@ -9,6 +9,7 @@
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/test_arguments.h"
 #include "harness/controller/scene/restart_store.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/request/run_place.h"
 #include "harness/shrink/test_words.h"
 #include "reports/sections/destroyed.h"
@@ -22,12 +23,14 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
   namespace fs = std::filesystem;
   Original original = ReadOriginal(arguments.run, "");
   std::vector<std::string> copies;
-  if (fs::is_directory(original.directory / "nodes/n1/data")) copies.emplace_back(kDataAtEnd);
+  const fs::path data = DataOfRun(original.directory);
+  if (fs::is_directory(data / "nodes/n1/data")) copies.emplace_back(kDataAtEnd);
   for (const SavedCopy& copy : SavedCopies(original.directory)) copies.push_back(copy.name);
   const TestOptions recorded = ParseTestWords(original.words).options();
   if (copies.empty() || !IsLocal(recorded)) {
-    throw UsageError(arguments.run + " has no data of its servers. Only runs on local nodes keep " +
-                     "it, and suites remove it from runs that passed");
+    throw UsageError(
+        arguments.run + " has no data of its servers. Only runs on local nodes keep " +
+        "it, on the machine where they ran, and suites remove it from runs that passed");
   }
   if (from.empty()) from = copies.back();
   if (std::ranges::count(copies, from) == 0) throw UsageError(UnknownWord("copy", from, copies));
@@ -43,11 +46,10 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
     throw UsageError("restart starts local nodes: leave out --connect and --cluster");
   }
   std::cerr << "cleave: starting " << plan.target->name << " from the copy " << from
-            << " (the run has " << Join(copies) << ")\n  Logs and data are in "
+            << " (the run has " << Join(copies) << ")\n  The logs are in "
             << (rerun.output / "nodes").string() << ", and the run stays as it is.\n";
   const fs::path nodes = from == kDataAtEnd ? fs::path("nodes") : fs::path("saved") / from;
-  return RestartStore(plan, original.directory, original.directory / nodes,
-                      fs::absolute(rerun.output));
+  return RestartStore(plan, original.directory, data / nodes, fs::absolute(rerun.output));
 }
 
 }  // namespace

@@ -40,7 +40,9 @@
 #include "harness/run/asio.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/first_nodes.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/log_times.h"
+#include "harness/run/record/published_logs.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
 #include "harness/run/workload_error.h"
@@ -91,17 +93,16 @@ void RequireMechanisms(const Plan& plan) {
 }
 
 std::shared_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
-                                      const RunDirectory& directory,
+                                      const std::filesystem::path& home,
                                       std::unique_ptr<RemoteCluster> remote) {
   if (remote) return remote;
-  if (plan.options.running) return MakeConnectedCluster(plan.options.connect, directory.path());
-  LocalClusterOptions nodes =
-      ClusterFor(FaultsWithIngredients(plan), plan.options.nodes, directory.path());
+  if (plan.options.running) return MakeConnectedCluster(plan.options.connect, home);
+  LocalClusterOptions nodes = ClusterFor(FaultsWithIngredients(plan), plan.options.nodes, home);
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
   nodes.core_files = plan.options.core_files;
   std::shared_ptr<Cluster> cluster = MakeClusterOfBuild(io, *plan.build, nodes);
-  const std::string note = NoteOnSubstitute(directory.path());
+  const std::string note = NoteOnSubstitute(home);
   if (!note.empty() && !plan.brief) std::cerr << "cleave: note: " << note << "\n";
   return cluster;
 }
@@ -114,9 +115,11 @@ struct CallerSide {
 
 /// `connected`: the machines of --cluster, or nullptr.
 TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& caller,
-                    RunDirectory& directory, std::unique_ptr<RemoteCluster> connected) {
+                    RunDirectory& directory, const PublishedLogs& logs,
+                    std::unique_ptr<RemoteCluster> connected) {
   RemoteCluster* const remote = connected.get();
-  const std::shared_ptr<Cluster> cluster = ClusterOfRun(io, plan, directory, std::move(connected));
+  const std::shared_ptr<Cluster> cluster =
+      ClusterOfRun(io, plan, logs.home(), std::move(connected));
   const std::unique_ptr<Target> target = MakeTarget(plan);
   ActionBoard actions{plan.target->actions, RolesOfNodes(plan.target->roles, plan.options.nodes)};
   const std::vector<FaultInfo> faults = FaultsAndActions();
@@ -150,7 +153,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& ca
   for (SetUpPart* set_up : kParts) set_up(run);
   if (!plan.options.schedule.empty())
     directory.WriteFile(kRequestedSchedule, ToText(plan.schedule));
-  const std::jthread log_times = WatchLogTimes(directory.path());
+  const std::jthread log_times = WatchLogTimes(directory.path(), logs.home() / "nodes");
   // The many runs of a search would together spend a tenth of the processor on their samples.
   const std::chrono::milliseconds between_samples(plan.search_ends ? 1000 : 200);
   const std::jthread resources = WatchResources(directory.path(), between_samples);
@@ -228,9 +231,11 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = JudgeAndSummarize(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
-  SettleSavedData(directory, judgement.verdict == Verdict::kInvalid);
+  std::error_code ignored;
   if (judgement.verdict == Verdict::kInvalid) {
     KeepFilesOfRun(directory, [&plan](const std::string& name) { return plan.build->Copy(name); });
+  } else {
+    std::filesystem::remove_all(DataOfRun(directory) / "saved", ignored);
   }
   // If the store never came up, its error has said everything.
   const std::string mistake = MistakeOfWorkload(judgement);
@@ -258,7 +263,6 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   }
   RecordLastPhases(directory, judged_at - began, std::chrono::steady_clock::now() - judged_at);
   const std::filesystem::path report = directory / "report.html";
-  std::error_code ignored;
   if (!brief && std::filesystem::exists(report, ignored)) {
     std::cout << "  report: " << (PrintsToScreen() ? ShortPath(report) : report).string()
               << std::endl;
@@ -276,18 +280,17 @@ int RunInside(Plan* fitted, const CallerSide& caller, SharedText* path) {
   std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, fitted);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
   path->Set(directory.path());
+  PublishedLogs logs(directory.path(), IsLocal(plan.options));
   if (remote) {
-    remote->MakeNodes(directory.path());
+    remote->MakeNodes(logs.home());
     KeepDataOfStore(*io, *remote, fitted);
   }
   ScheduleFailovers(fitted);
   std::optional<OutliveCaller> to_clean_up;
   if (OnlyConnects(plan.options)) to_clean_up.emplace();
-  const TestOutcome outcome = Execute(*io, plan, caller, directory, std::move(remote));
+  const TestOutcome outcome = Execute(*io, plan, caller, directory, logs, std::move(remote));
   io.reset();  // ends abandoned clients
-  for (const std::string& log : RedactLogs(directory.path() / "nodes")) {
-    std::cerr << "cleave: cannot remove secrets from " << log << "\n";
-  }
+  for (const std::string& problem : logs.Publish()) std::cerr << "cleave: " << problem << "\n";
   for (const std::string& warning : outcome.warnings) std::cerr << "cleave: " << warning << "\n";
   to_clean_up.reset();
   if (!outcome.error.empty()) {
@@ -358,6 +361,7 @@ PlanOutcome RunPlan(const Plan& planned) {
   std::signal(SIGPIPE, [](int) {});
   const bool local = IsLocal(plan.options);
   RemoveDeadAuditScratch();
+  FreeDataOfDeletedRuns();
   RequireMachine(plan);
   plan.build = RequireBuild(plan);
   std::ranges::move(plan.build->Warnings(), std::back_inserter(plan.options.warnings));

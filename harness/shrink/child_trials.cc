@@ -6,6 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/run/audit/audit_haste.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/results.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/severity.h"
@@ -188,8 +189,7 @@ TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& att
 
 void ChildTrials::KeepOnly(const std::optional<Scenario>& scenario) {
   const std::filesystem::path& output = directory_.path();
-  if (scenario)
-    std::filesystem::rename(output / examples_.at(ScenarioKey(*scenario)), output / "run");
+  if (scenario) MoveRuns(output / examples_.at(ScenarioKey(*scenario)), output / "run");
   std::error_code ignored;
   for (const auto& [key, run] : examples_) std::filesystem::remove_all(output / run, ignored);
   std::filesystem::remove(output / "runs", ignored);  // if it is empty

@@ -16,6 +16,7 @@
 #include "harness/base/write_file.h"
 #include "harness/run/logins/secret_arguments.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/phase_file.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/run/record/severity.h"
@@ -132,7 +133,7 @@ std::string MoveRun(const fs::path& store, const fs::path& to) {
   const fs::path from = RunInStore(store);
   if (!from.empty()) {
     fs::create_directories(to.parent_path());
-    fs::rename(from, to);
+    MoveRuns(from, to);
     RedirectReport(from, to);
   }
   fs::remove_all(store, ignored);
@@ -293,9 +294,8 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   if (attempt.verdict == "invalid" && attempt.error == kInterruptedRun && !end.timed_out)
     attempt.error.clear();
   if (attempt.verdict.empty()) {  // the run did not get that far
-    RedactLogs(directory / "nodes");
     std::error_code ignored;
-    fs::remove_all(directory / "saved", ignored);
+    fs::remove_all(DataOfRun(directory) / "saved", ignored);
   }
   ExplainEnd(end, run.test->timeout, &attempt);
   CleanTexts(run, old_path, &attempt, &end.output);

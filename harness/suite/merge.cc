@@ -5,6 +5,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/suite/night_builds.h"
 #include "harness/suite/results/changes.h"
 #include "harness/suite/suite.h"
@@ -105,6 +106,7 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
     }
   }
   whole->started = std::min(whole->started, night.started);
+  KeepDataOfCopiedRuns(shard.directory, output);
   std::string lacking;
   for (const NightRun& run : night.runs) {
     whole->runs.push_back(run);

@@ -12,6 +12,7 @@
 #include "harness/base/file_error.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/pages/night_pages.h"
 
@@ -200,7 +201,7 @@ NightDirectory::NightDirectory(const fs::path& path) {
 fs::path NightDirectory::SetAside() const {
   fs::path aside = MakeDatedDirectory(path_ / "earlier");
   for (const char* name : kFilesBesidePlan) {
-    if (fs::exists(path_ / name)) fs::rename(path_ / name, aside / name);
+    if (fs::exists(path_ / name)) MoveRuns(path_ / name, aside / name);
   }
   fs::rename(path_ / kPlanFile, aside / kPlanFile);
   return aside;

@@ -14,6 +14,7 @@
 #include "harness/run/nodes/crash_words.h"
 #include "harness/run/record/anomaly_context.h"
 #include "harness/run/record/calm_failure.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/left_data.h"
 #include "harness/run/record/refused_requests.h"
 #include "harness/suite/results/findings.h"
@@ -195,15 +196,6 @@ RunAttempt ReadAttempt(const fs::path& run) {
   return attempt;
 }
 
-void RemoveServerData(const fs::path& run) {
-  std::error_code ignored;
-  for (const auto& node : fs::directory_iterator(run / "nodes", ignored)) {
-    fs::remove_all(node.path() / "data", ignored);
-    fs::remove_all(node.path() / "cores", ignored);
-  }
-  fs::remove_all(run / "saved", ignored);
-}
-
 void TrimNodeFiles(const fs::path& run) {
   constexpr uint64_t kLongLog = uint64_t{1} << 20, kKeptOfLog = kLongLog / 4;
   std::error_code ignored;
@@ -220,9 +212,10 @@ void TrimNodeFiles(const fs::path& run) {
 }
 
 void KeepOnlyRecords(const fs::path& run) {
+  RemoveServerData(run);
   std::error_code ignored;
-  for (const char* name : {"nodes", "saved", "history.jsonl", "beside.jsonl", "report.html",
-                           "junit.xml", "timeline.txt"})
+  for (const char* name :
+       {"nodes", "history.jsonl", "beside.jsonl", "report.html", "junit.xml", "timeline.txt"})
     fs::remove_all(run / name, ignored);
 }
 

@@ -18,8 +18,6 @@ RunAttempt ReadAttempt(const std::filesystem::path& run);
 /// The part of it that results.json has.
 RunAttempt AttemptOfResults(const Json& results);
 
-/// Removes the servers' data.
-void RemoveServerData(const std::filesystem::path& run);
 /// Removes captured packets, and cuts the nodes' long logs down to their ends.
 void TrimNodeFiles(const std::filesystem::path& run);
 

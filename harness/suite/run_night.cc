@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/base/suggest.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/run_directory.h"
 #include "harness/suite/child_run.h"
 #include "harness/suite/classify.h"

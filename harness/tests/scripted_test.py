@@ -19,6 +19,11 @@ def run(*words, **options):
                           stdin=subprocess.DEVNULL, timeout=500, **options)
 
 
+def data_of(run):
+    """The folder with the data directories, saved copies and core files of a run."""
+    return Path((Path(run) / "data-folder.txt").read_text().rstrip("\n"))
+
+
 def run_and_report():
     """Runs the tests. unittest calls a skip a pass, so the launcher must be told."""
     result = unittest.main(exit=False).result

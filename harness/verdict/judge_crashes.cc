@@ -65,7 +65,9 @@ Anomaly CrashAnomaly(const History& history, const FaultMoment& event, const Jso
     if (frame.is_string())
       text += "\n  #" + std::to_string(depth++) + " " + frame.get<std::string>();
   }
-  if (exit.contains("core")) text += "\nCore file: nodes/" + node + "/" + TextAt(exit, "core");
+  if (exit.contains("core")) {
+    text += "\nCore file: nodes/" + node + "/" + TextAt(exit, "core") + " in the run's data folder";
+  }
   anomaly.detail = exit;
   anomaly.detail.erase("log");
   anomaly.detail["event"] = event.position;
@@ -208,7 +210,7 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
     result.reason = "crashed: " + WithTimes(crashed);
   } else if (!starved.empty()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = "the disk of the results was full, which ended " + WithTimes(starved);
+    result.reason = "the disk of the run was full, which ended " + WithTimes(starved);
   } else if (!killed.empty()) {
     result.verdict = Verdict::kUnknown;
     result.reason = "a SIGKILL that Cleave did not send ended " + WithTimes(killed) +

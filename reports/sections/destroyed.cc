@@ -3,6 +3,7 @@
 
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
+#include "harness/run/record/data_folder.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -144,12 +145,13 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
 std::vector<SavedCopy> SavedCopies(const std::filesystem::path& run) {
   std::vector<SavedCopy> copies;
   if (run.empty()) return copies;
-  const Json index = TryParseJson(ContentOfFile(run / "saved/index.json"));
+  const std::filesystem::path saved = DataOfRun(run) / "saved";
+  const Json index = TryParseJson(ContentOfFile(saved / "index.json"));
   for (const Json& copy : ListAt(index, "copies")) {
     const std::string name = TextAt(copy, "name");
     std::error_code ignored;
     if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos ||
-        name.empty() || !std::filesystem::is_directory(run / "saved" / name, ignored)) {
+        name.empty() || !std::filesystem::is_directory(saved / name, ignored)) {
       continue;
     }
     copies.push_back({name, {}});

@@ -16,7 +16,7 @@ struct SavedCopy {
   std::string name;  // of its folder in saved/
   std::vector<std::string> nodes;
 };
-/// The copies that the run directory still has, the oldest first.
+/// The copies that the run still has, the oldest first.
 std::vector<SavedCopy> SavedCopies(const std::filesystem::path& run);
 
 }  // namespace cleave

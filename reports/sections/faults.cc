@@ -1,6 +1,7 @@
 // The section "Faults" is one table of all injected faults and what they did. The section "Schedule
 // and saved data" has what repeats them.
 #include "harness/base/words.h"
+#include "harness/run/record/data_folder.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -108,12 +109,16 @@ std::string KeptFiles(const ReportInput& input) {
   std::string html = captures.empty() ? "" : "<p>Packet captures: " + Join(captures) + "</p>";
   std::vector<Row> rows;
   for (const SavedCopy& copy : SavedCopies(input.run_directory)) {
-    rows.push_back({link("saved/" + copy.name + "/", copy.name), Escape(Join(copy.nodes)),
+    rows.push_back({Escape(copy.name), Escape(Join(copy.nodes)),
                     "<code>cleave restart RUN --from " + copy.name + "</code>"});
   }
   if (rows.empty()) return html;
-  return html + Table({"Saved data", "Nodes", "Start the store from it"}, rows,
-                      "Copies of the data directories");
+  return html +
+         Table({"Saved data", "Nodes", "Start the store from it"}, rows,
+               "Copies of the data directories") +
+         "<p>The copies are in <code>" +
+         Escape((DataOfRun(input.run_directory) / "saved").string()) +
+         "</code> on the machine of the run.</p>";
 }
 
 /// The entries of schedule.json.

@@ -2,6 +2,7 @@
 #include <fstream>
 
 #include "harness/run/nodes/private_files.h"
+#include "harness/run/record/published_logs.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -40,12 +41,14 @@ std::string Tail(const fs::path& file, uint64_t size) {
   return text.substr(start);
 }
 
-/// A log on the disk of a node with private files has the name that its server used.
+/// A log of the data directory has the name that its server used.
 std::string TitleOfLog(const fs::path& nodes, const fs::path& file) {
   const fs::path name = file.lexically_relative(nodes), node = *name.begin();
-  const fs::path stored = name.lexically_relative(node / "data");
+  const fs::path folder = *std::next(name.begin(), name.has_parent_path());
+  if (folder != kLogsOfData && folder != "data") return name;
+  const fs::path stored = name.lexically_relative(node / folder);
   const std::optional<ViewRecord> view = ViewRecord::Read(nodes / node);
-  if (!view || *stored.begin() == "..") return name;
+  if (!view) return node / "data" / stored;
   return node.string() + ": " + view->NameOfStored(stored);
 }
 
@@ -65,7 +68,7 @@ std::string RenderLogs(const ReportInput& input) {
             Escape(TitleOfLog(input.run_directory / "nodes", files[i])) +
             "</b> <span class=\"quiet\">" + Grouped((size + 1023) / 1024) +
             " KiB</span></summary><p><a href=\"" + RelativeLink(name) +
-            "\">Open the whole file</a>. Its last lines:</p>" +
+            "\">Open the file</a>. Its last lines:</p>" +
             "<pre tabindex=\"0\" aria-label=\"Last lines of the log\">" +
             (tail.empty() ? "(empty)" : Escape(tail)) + "</pre></details>";
   }

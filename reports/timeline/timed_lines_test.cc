@@ -121,7 +121,7 @@ TEST_F(TimedLog, OfTooManyLinesTheWarningsTheLeadersAndTheNearestStay) {
 
 TEST_F(TimedLog, TheWatcherSeesWhatWasWrittenBeforeItsEnd) {
   Log(-1, "n1", "last");
-  WatchLogTimes(run_.path());
+  WatchLogTimes(run_.path(), run_.path() / "nodes");
   EXPECT_THAT(Text(Timed()), ::testing::EndsWith(" last;"));
 }
 

@@ -229,7 +229,6 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
   }
   for (const auto& node : cluster->nodes()) RunUntilDone(io, node->Kill());
   if (options.at_end) options.at_end(stage);
-  RedactLogs(folder / "nodes");
 
   result.kinds = stage.store.responses()->Kinds();
   if (files && !files->survey) NotePrivateFiles(*cluster, &result);

@@ -12,7 +12,7 @@ class ClientClocksPart : public RunPart, public ClientClocks {
  public:
   explicit ClientClocksPart(const TestSetup& setup) {
     for (const auto& node : setup.cluster.nodes()) {
-      const std::filesystem::path file = ClientClockIn(canonical(setup.directory.path()), *node);
+      const std::filesystem::path file = ClientClockIn(canonical(HomeOfNodes(*node)), *node);
       create_directories(file.parent_path());
       clocks_.try_emplace(node->name(), file);
     }

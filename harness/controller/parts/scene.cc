@@ -12,6 +12,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/work_aside.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/write_record.h"
 #include "harness/run/request/run_place.h"
 #include "harness/verdict/judge.h"
@@ -29,7 +30,8 @@ class KeptScene : public FailureScene {
         plan_(run.plan),
         outside_(run.outside),
         setup_(run.setup),
-        saved_(setup_.directory.path(), static_cast<uint64_t>(plan_.options.save_data) << 20) {}
+        saved_(DataOfRun(setup_.directory.path()), static_cast<uint64_t>(plan_.options.save_data)
+                                                       << 20) {}
 
   ~KeptScene() override { CollectCopy(1min); }
 

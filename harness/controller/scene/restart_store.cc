@@ -17,6 +17,8 @@
 #include "harness/controller/scene/hold.h"
 #include "harness/controller/scene/saved_data.h"
 #include "harness/run/logins/secrets.h"
+#include "harness/run/record/data_folder.h"
+#include "harness/run/record/published_logs.h"
 #include "harness/run/run_until_done.h"
 #include "targets/common/user/server_start.h"
 
@@ -86,10 +88,13 @@ int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
                  const fs::path& output) {
   const std::shared_ptr<const Build> build = RequireBuild(plan);
   const Outside outside;
+  FreeDataOfDeletedRuns();
   std::signal(SIGPIPE, [](int) {});
   return EnterPrivateNamespaces([&] {
     int code = 0;
+    std::optional<PublishedLogs> logs;
     try {
+      logs.emplace(output, true);
       asio::io_context io(1);
       std::optional<PrivateFiles> files = build->private_files;
       if (files) files->earlier_run = run;
@@ -106,8 +111,8 @@ int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
       std::cerr << "cleave: " << Redact(error.what()) << "\n";
       code = kEnvironment;
     }
-    for (const std::string& log : RedactLogs(output / "nodes"))
-      std::cerr << "cleave: cannot remove secrets from " << log << "\n";
+    if (!logs) return code;
+    for (const std::string& problem : logs->Publish()) std::cerr << "cleave: " << problem << "\n";
     return code;
   });
 }

@@ -84,7 +84,7 @@ std::string SavedData::Save(const std::string& name,
     if (most > limit_) {
       return "the data takes " + Mebibytes(most) + ", and --save-data allows " + Mebibytes(limit_);
     }
-    if (most > RoomForEvidence(folder_.parent_path())) return "the disk of the results is too full";
+    if (most > RoomForEvidence(folder_.parent_path())) return "the disk of the data is too full";
     MakeRoom(most);
     Json names = Json::array();
     for (const auto& [node, source] : nodes) {

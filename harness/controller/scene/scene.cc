@@ -1,10 +1,7 @@
 // See scene.h.
 #include "harness/controller/scene/scene.h"
 
-#include <iostream>
-
 #include "harness/base/suggest.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/request/run_place.h"
 
 namespace cleave {
@@ -18,16 +15,6 @@ void RequireSceneOptions(const TestOptions& options) {
     throw UsageError("--save-data must be a number of MiB, or 0 for no copies");
   if (options.core_files && !IsLocal(options))
     throw UsageError("--core-files needs local nodes, so it excludes --connect and --cluster");
-}
-
-void SettleSavedData(const std::filesystem::path& run, bool invalid) {
-  std::error_code ignored;
-  if (!invalid) std::filesystem::remove_all(run / "saved", ignored);
-  for (const auto& copy : std::filesystem::directory_iterator(run / "saved", ignored)) {
-    if (!copy.is_directory(ignored)) continue;
-    for (const std::string& log : RedactLogs(copy))
-      std::cerr << "cleave: cannot remove secrets from " << log << "\n";
-  }
 }
 
 }  // namespace cleave

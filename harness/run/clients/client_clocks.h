@@ -29,9 +29,14 @@ inline std::filesystem::path ClientClockIn(const std::filesystem::path& run, con
   return run / "clients" / node.name() / "clock";
 }
 
+/// The folder that has the nodes' folders and the clients' clocks.
+inline std::filesystem::path HomeOfNodes(const Node& node) {
+  return node.log_directory().parent_path().parent_path();
+}
+
 /// Changes nothing unless the run has made a clock for the node's clients.
 inline void GiveClientItsClock(const Node& node, ChildOptions* child) {
-  std::filesystem::path run = node.log_directory().parent_path().parent_path();
+  std::filesystem::path run = HomeOfNodes(node);
   if (!exists(ClientClockIn(run, node))) return;
   if (child->environment.contains(kViewVariable)) run = kRunInView;
   child->argv.insert(child->argv.begin(),

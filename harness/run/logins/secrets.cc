@@ -2,27 +2,49 @@
 #include "harness/run/logins/secrets.h"
 
 #include <algorithm>
-#include <fstream>
+#include <memory>
+#include <mutex>
 #include <sstream>
 
+#include "harness/base/base64.h"
 #include "harness/run/logins/store_url.h"
 #include "harness/run/record/test_record.h"
 
 namespace cleave {
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr size_t kShortestSecret = 4;
-constexpr size_t kRedactedAtOnce = 1 << 20;
 
-/// The longest comes first, because it may contain another one.
-std::vector<std::string>& KnownSecrets() {
-  static std::vector<std::string> secrets;
-  return secrets;
+struct SecretList {
+  std::vector<std::string> secrets;  // The longest comes first, because it may contain another.
+  std::string private_folder, published_folder;
+};
+
+/// A reader gets a list that never changes, so it holds the lock only for a moment.
+class SharedSecrets {
+ public:
+  static std::shared_ptr<const SecretList> Get() {
+    const std::lock_guard lock(mutex_);
+    return list_;
+  }
+
+  template <class Edit>
+  static void Change(Edit edit) {
+    const std::lock_guard lock(mutex_);
+    auto changed = std::make_shared<SecretList>(*list_);
+    edit(*changed);
+    list_ = std::move(changed);
+  }
+
+ private:
+  static inline std::mutex mutex_;
+  static inline std::shared_ptr<const SecretList> list_ = std::make_shared<SecretList>();
+};
+
+bool IsKnownSecret(const std::string& text) {
+  const auto known = SharedSecrets::Get();
+  return std::ranges::count(known->secrets, text) > 0;
 }
-
-bool IsKnownSecret(const std::string& text) { return std::ranges::count(KnownSecrets(), text) > 0; }
 
 bool Overwrite(const std::string& secret, const std::string& with, std::string* text) {
   size_t at = text->find(secret);
@@ -49,24 +71,17 @@ void ChangeStrings(std::string (*change)(std::string), Json* json) {
   for (Json& part : *json) ChangeStrings(change, &part);
 }
 
-bool RedactFile(const fs::path& path) {
-  std::ifstream in(path, std::ios::binary);
-  // Blocks overlap, so that each secret is whole in one of them.
-  std::string block;
-  for (std::streamoff at = 0; in; at += kRedactedAtOnce) {
-    block.resize(kRedactedAtOnce + 2 * KnownSecrets().front().size());
-    in.seekg(at).read(block.data(), std::ssize(block));
-    block.resize(static_cast<size_t>(in.gcount()));
-    bool changed = false;
-    for (const std::string& secret : KnownSecrets()) {
-      if (secret.size() < kShortestSecret) break;
-      changed = Overwrite(secret, std::string(secret.size(), '*'), &block) || changed;
-    }
-    if (!changed) continue;
-    std::fstream out(path, std::ios::binary | std::ios::in | std::ios::out);
-    if (!out.seekp(at).write(block.data(), std::ssize(block)).flush()) return false;
+/// A value can begin at three places in a group of three bytes. For each, these are the digits that
+/// depend on the value alone, in both alphabets.
+void AddBase64Forms(const std::string& value, std::vector<std::string>* forms) {
+  for (size_t before = 0; before < 3; ++before) {
+    const size_t begin = (8 * before + 5) / 6, end = 8 * (before + value.size()) / 6;
+    std::string digits = Base64Encode(std::string(before, ' ') + value).substr(begin, end - begin);
+    forms->push_back(digits);
+    std::ranges::replace(digits, '+', '-');
+    std::ranges::replace(digits, '/', '_');
+    forms->push_back(digits);
   }
-  return in.eof();
 }
 
 }  // namespace
@@ -77,25 +92,40 @@ void AddSecret(const std::string& value) {
        {"", "0", "1", "true", "false", "yes", "no", "on", "off", "none", "trust"}) {
     if (value == word) return;
   }
-  // A search plans runs while other threads read the list.
   const std::string quoted = DumpJson(value);
   std::vector<std::string> forms = {value, PercentDecoded(value),
                                     quoted.substr(1, quoted.size() - 2)};
-  if (value.size() >= kShortestSecret) forms.push_back(PercentEncoded(value));
-  if (std::ranges::all_of(forms, IsKnownSecret)) return;
-  for (const std::string& form : forms) {
-    if (!IsKnownSecret(form)) KnownSecrets().push_back(form);
+  if (value.size() >= kShortestSecret) {
+    forms.push_back(PercentEncoded(value));
+    AddBase64Forms(value, &forms);
+    AddBase64Forms(PercentDecoded(value), &forms);
   }
-  std::ranges::sort(KnownSecrets(),
-                    [](const auto& a, const auto& b) { return a.size() > b.size(); });
+  if (std::ranges::all_of(forms, IsKnownSecret)) return;
+  SharedSecrets::Change([&forms](SecretList& list) {
+    for (const std::string& form : forms) {
+      if (std::ranges::count(list.secrets, form) == 0) list.secrets.push_back(form);
+    }
+    std::ranges::sort(list.secrets, std::greater(), &std::string::size);
+  });
   // Logs are quoted line by line, and a private key has several.
   if (value.find('\n') == std::string::npos) return;
   std::istringstream lines(value);
   for (std::string line; std::getline(lines, line);) AddSecret(line);
 }
 
+void ShowPathAs(const std::string& folder, const std::string& published) {
+  SharedSecrets::Change([&](SecretList& list) {
+    list.private_folder = folder;
+    list.published_folder = published;
+  });
+}
+
 std::string Redact(std::string text) {
-  for (const std::string& secret : KnownSecrets()) {
+  const auto known = SharedSecrets::Get();
+  if (!known->private_folder.empty()) {
+    Overwrite(known->private_folder, known->published_folder, &text);
+  }
+  for (const std::string& secret : known->secrets) {
     if (secret.size() >= kShortestSecret) Overwrite(secret, kRedacted, &text);
   }
   return text;
@@ -127,23 +157,21 @@ void RedactRecord(TestRecord* record) {
   }
 }
 
-std::vector<std::string> RedactLogs(const fs::path& nodes) {
-  std::vector<std::string> failed;
-  std::error_code error, ignored;
-  if (KnownSecrets().empty() || !fs::exists(nodes, ignored)) return failed;
-  fs::recursive_directory_iterator it(nodes, fs::directory_options::skip_permission_denied, error);
-  for (; !error && it != fs::recursive_directory_iterator(); it.increment(error)) {
-    // Cleave has written these itself: from templates, and from the audit's dumps.
-    const fs::path folder = it->path().parent_path().filename();
-    const bool written = it.depth() == 2 && (folder == "files" || folder == "audit");
-    if (it.depth() > 1 && it->path().extension() != ".log" && !written) continue;
-    if (!it->is_regular_file(ignored)) continue;
-    // A link may lead to a file that does not belong to the run.
-    const bool own = !it->is_symlink(ignored) && it->hard_link_count(ignored) == 1;
-    if (!own || !RedactFile(it->path())) failed.push_back(it->path());
+std::string WithSecretsMasked(const std::string& text) {
+  std::string masked = text;
+  const auto known = SharedSecrets::Get();
+  for (const std::string& secret : known->secrets) {
+    if (secret.size() < kShortestSecret) break;
+    for (size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + 1)) {
+      masked.replace(at, secret.size(), secret.size(), '*');
+    }
   }
-  if (error) failed.push_back(nodes);
-  return failed;
+  return masked;
+}
+
+size_t SizeOfLongestSecret() {
+  const auto known = SharedSecrets::Get();
+  return known->secrets.empty() ? 0 : known->secrets.front().size();
 }
 
 }  // namespace cleave

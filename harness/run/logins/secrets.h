@@ -1,8 +1,7 @@
 // Keeps passwords and tokens out of the files of a run. The process has one list of secrets,
-// because any text may quote one. Add all secrets before a second thread redacts.
+// because any text may quote one. Any thread may use it.
 #pragma once
 
-#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -22,15 +21,18 @@ std::vector<std::string> SecretsIn(const std::string& text);
 /// The text with *** for each of these.
 std::string WithoutSecrets(std::string text);
 
-/// From now on, the functions below hide this value.
+/// From now on, the functions below hide this value: also in a URL, in JSON, and in the base64 of
+/// any text that contains it, such as a basic login.
 void AddSecret(const std::string& value);
+/// From now on, Redact names the files of a private folder by the place of their clean copies.
+void ShowPathAs(const std::string& folder, const std::string& published);
 /// Leaves secrets of fewer than four characters, which most texts contain by chance.
 std::string Redact(std::string text);
 void RedactStrings(Json* json);
 /// Hides secrets of any length in the options and the description, and all of its environment.
 void RedactRecord(TestRecord* record);
-/// Overwrites secrets with as many asterisks: in the files of each node's folder and of its
-/// folder "files", and in every *.log. No server may run. Returns the files for which that failed.
-std::vector<std::string> RedactLogs(const std::filesystem::path& nodes);
+/// Overwrites secrets with as many asterisks, so that the positions in a log stay the same.
+std::string WithSecretsMasked(const std::string& text);
+size_t SizeOfLongestSecret();
 
 }  // namespace cleave

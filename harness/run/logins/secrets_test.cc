@@ -4,7 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/base/temporary_directory_test.h"
+#include "harness/base/base64.h"
+#include "harness/base/random.h"
 #include "harness/run/record/test_record.h"
 
 namespace cleave {
@@ -38,19 +39,18 @@ TEST(Secrets, AShortOneIsHiddenInTheRecordAndChangesNoOtherText) {
   EXPECT_EQ(record.target_description.value("client", ""), "pg://me:***@h");
 }
 
-TEST(Secrets, LeaveALogAcrossBlocksButNoLinkIsFollowed) {
-  AddSecret("open%20sesame");
-  const TemporaryDirectory run;
-  const std::string filler((1 << 20) - 5, '.');
-  const std::string log = run.Write("nodes/n1/a.log", filler + "open sesame!");
-  const std::string outside = run.Write("outside", "open sesame");
-  std::filesystem::create_symlink(outside, run / "nodes/n1/b.log");
-  EXPECT_THAT(RedactLogs(run / "nodes"), testing::ElementsAre(testing::EndsWith("b.log")));
-  std::string text;
-  std::getline(std::ifstream(log), text);
-  EXPECT_EQ(text.substr(filler.size()), "***********!");
-  std::getline(std::ifstream(outside), text);
-  EXPECT_EQ(text, "open sesame");
+TEST(Secrets, NoBase64OfATextThatContainsOneGivesItBack) {
+  Random random(1);
+  for (int i = 0; i < 60; ++i) {
+    std::string secret;
+    while (secret.size() < 6u + i % 5) secret += static_cast<char>('&' + random.Below(89));
+    AddSecret(secret);
+    const std::string login = std::string(i % 3, 'u') + ":" + secret + std::string(i % 4, '!');
+    const std::string hidden = WithSecretsMasked(Base64Encode(login));
+    // A digit that stays can hold at most four bits of the secret's first or last byte.
+    EXPECT_GE(std::ranges::count(hidden, '*') * 6 + 8, std::ssize(secret) * 8) << secret;
+    EXPECT_THAT(Redact("Basic " + Base64Encode(login)), testing::HasSubstr("***"));
+  }
 }
 
 }  // namespace

@@ -253,7 +253,12 @@ const char* CrashWatch::WhoElse(const Node& node, const Life& life, ExitKind end
 }
 
 const std::string& CrashWatch::FullDisk(bool server_complains) {
-  if (full_disk_.empty() && !disk_.empty()) full_disk_ = LackOfRoom(disk_, server_complains);
+  if (!full_disk_.empty() || disk_.empty()) return full_disk_;
+  if (const std::string lack = LackOfRoom(disk_, server_complains); !lack.empty()) {
+    full_disk_ = "the disk of the results has " + lack + ". Make room, or choose another --store";
+  } else if (const std::string rest = LackOfRoom(data_, server_complains); !rest.empty()) {
+    full_disk_ = "the disk of the servers' data has " + rest + ". Make room, or set XDG_STATE_HOME";
+  }
   return full_disk_;
 }
 

@@ -18,8 +18,8 @@ namespace cleave {
 
 class CrashWatch : public NodeWatcher {
  public:
-  /// `record` gets the value of each event. `nemesis` may be nullptr. `disk` is a directory on the
-  /// disk of the servers' data; "" if they run on other machines.
+  /// `record` gets the value of each event. `nemesis` may be nullptr. `disk` is the directory of
+  /// the run; "" if the servers run on other machines.
   CrashWatch(Target& target, const NemesisDriver* nemesis, std::function<void(Json)> record,
              std::filesystem::path disk = {})
       : target_(target), nemesis_(nemesis), record_(std::move(record)), disk_(std::move(disk)) {}
@@ -97,7 +97,7 @@ class CrashWatch : public NodeWatcher {
   Target& target_;
   const NemesisDriver* nemesis_;
   std::function<void(Json)> record_;
-  const std::filesystem::path disk_;
+  const std::filesystem::path disk_, data_ = disk_ / "nodes";  // mounted from the data folder
   std::string full_disk_;
   std::set<const Node*> interrupted_;
   std::map<const Node*, Life> lives_;

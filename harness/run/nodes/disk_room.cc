@@ -41,11 +41,10 @@ std::string LackOfRoom(const std::filesystem::path& directory, bool server_compl
   const bool suspect = server_complains || no_inodes || room < kNoRoom;
   const bool enough = !no_inodes && room >= kLittleRoom;
   if (!suspect || ((enough || !server_complains) && !RefusesAFile(directory))) return "";
-  return "the disk of the results has " +
-         (no_inodes        ? "no inodes"
-          : room < kNoRoom ? "no space"
-                           : std::string("too little space")) +
-         " left for " + directory.string() + ". Make room, or choose another --store";
+  const std::string lack = no_inodes        ? "no inodes"
+                           : room < kNoRoom ? "no space"
+                                            : "too little space";
+  return lack + " left for " + directory.string();
 }
 
 }  // namespace cleave

@@ -1,5 +1,5 @@
-// Tells whether the disk of a run is full. Local servers keep their data beside the results, so
-// what they do then is the fault of the environment.
+// Tells whether the disk of a run is full. What local servers do then is the fault of the
+// environment.
 #pragma once
 
 #include <filesystem>
@@ -7,7 +7,7 @@
 
 namespace cleave {
 
-/// Why nothing more can be written in the directory; "" if there is room. With `server_complains`,
+/// Such as "no space left for DIRECTORY"; "" if there is room. With `server_complains`,
 /// little room counts as none, because a server may have asked for a large file at once.
 std::string LackOfRoom(const std::filesystem::path& directory, bool server_complains = false);
 

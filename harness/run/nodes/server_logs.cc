@@ -16,9 +16,7 @@ namespace {
 /// Also "store.log.1" and "store.log-20250101", which may come and go between two looks.
 bool IsNameOfServerLog(const std::string& name) {
   if (name.starts_with("client.log") || name.starts_with("operator.log")) return false;
-  for (const char* packed : {".gz", ".bz2", ".xz", ".zst", ".zip"}) {
-    if (name.ends_with(packed)) return false;
-  }
+  if (IsNameOfPackedFile(name)) return false;
   return name.ends_with(".log") || name.find(".log.") != std::string::npos ||
          name.find(".log-") != std::string::npos;
 }
@@ -36,6 +34,11 @@ std::string BytesOfLogBefore(const ScopedFd& file, uint64_t end) {
 }
 
 }  // namespace
+
+bool IsNameOfPackedFile(const std::string& name) {
+  constexpr const char* kEndings[] = {".gz", ".bz2", ".xz", ".zst", ".zip"};
+  return std::ranges::any_of(kEndings, [&](const char* end) { return name.ends_with(end); });
+}
 
 ServerLogs::ServerLogs(std::filesystem::path folder, std::string output, Others others)
     : folder_(std::move(folder)), output_(std::move(output)), others_(others), logs_(Open()) {

@@ -14,6 +14,9 @@
 
 namespace cleave {
 
+/// Whether the name is that of a log which its rotation has compressed.
+bool IsNameOfPackedFile(const std::string& name);
+
 struct ServerLogLine {
   std::string text;
   std::string file;               // its name in the folder

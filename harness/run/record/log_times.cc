@@ -23,12 +23,11 @@ void FindNewLogs(const fs::path& nodes, LogSizes* sizes) {
 
 }  // namespace
 
-std::jthread WatchLogTimes(const fs::path& run) {
+std::jthread WatchLogTimes(const fs::path& run, const fs::path& nodes) {
   using std::chrono::steady_clock;
-  return std::jthread([run, start = steady_clock::now()](const std::stop_token& stop) {
+  return std::jthread([run, nodes, start = steady_clock::now()](const std::stop_token& stop) {
     // A long run looks less often, to keep the file small.
     constexpr int64_t kFineMs = 20, kCoarseMs = 200, kLongRunMs = 600'000;
-    const fs::path nodes = run / "nodes";
     std::ofstream out(run / kLogTimesFile);
     out << kLogTimesHead << '\n';
     LogSizes sizes;

@@ -11,6 +11,6 @@ namespace cleave {
 inline constexpr char kLogTimesFile[] = "log-times.tsv", kLogTimesHead[] = "version 1";
 
 /// Watches until the thread is destroyed. Times count from now. Errors only cost the notes.
-std::jthread WatchLogTimes(const std::filesystem::path& run);
+std::jthread WatchLogTimes(const std::filesystem::path& run, const std::filesystem::path& nodes);
 
 }  // namespace cleave

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from scripted_test import run_and_report
+from scripted_test import data_of, run_and_report
 
 CLEAVE = sys.argv.pop(1)
 SCRIPT = str(Path(__file__).resolve().parent / "store.py")
@@ -52,7 +52,7 @@ class Audit(Case):
                            "--op-timeout", "30s", *(options or CALM))
 
     def starts(self):
-        return len((self.run_folder / "nodes/n1/data/starts").read_text())
+        return len((data_of(self.run_folder) / "nodes/n1/data/starts").read_text())
 
     def test_a_replica_that_only_lags_or_is_not_ready_yet_agrees(self):
         for mode in "lags", "late":
@@ -131,7 +131,8 @@ class Audit(Case):
         self.assertEqual(self.starts(), 1)
         self.store(1, "diverged", audit)
         self.assertEqual(self.starts(), 2)
-        self.assertEqual((self.run_folder / "saved/violation/n1/data/starts").read_text(), "x")
+        saved = data_of(self.run_folder) / "saved/violation/n1/data/starts"
+        self.assertEqual(saved.read_text(), "x")
         self.assertIn("phase audit", (self.run_folder / "harness.log").read_text())
 
     def test_a_store_in_memory_is_restarted_only_on_request(self):

@@ -91,9 +91,6 @@ class Scratch(unittest.TestCase):
                    env=os.environ | {"STAGING_PASSWORD": SECRET})
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
         self.assertIn("login", Path("shards/latest/nodes/n2/audit/dump.jsonl").read_text())
-        for folder in "saved/violation/n1/data", "nodes/n1/cores":
-            Path("shards/latest", folder).mkdir(parents=True, exist_ok=True)
-            Path("shards/latest", folder, "login").write_text(SECRET)
         recipe = (ROOT / "docs/recipes/github-actions.yml").read_text()
         (pack,) = re.findall(r"tar -cf (?:.*\\\n)*.*", recipe)
         self.assertEqual(run("sh", "-c", f"SHARD=1; {pack}").returncode, 0)

@@ -9,7 +9,7 @@ import textwrap
 import unittest
 from pathlib import Path
 
-from scripted_test import run_and_report
+from scripted_test import data_of, run_and_report
 
 CLEAVE = str(Path(sys.argv.pop(1)).resolve())
 HERE = Path(__file__).resolve().parent
@@ -53,6 +53,9 @@ class Case(unittest.TestCase):
 
     def stored(self, name):
         return (self.folder / "store/latest" / name).read_text()
+
+    def data(self):
+        return data_of(self.folder / "store/latest")
 
     def events(self):
         return [json.loads(line) for line in self.stored("history.jsonl").splitlines()]
@@ -324,7 +327,7 @@ class Restarts(Case):
         self.assertRegex(said, r'still waiting for n1 to recover after \d+ s\. n1: "ready" exited '
                                r"with 1: Traceback: … no quorum\n")
         self.assertIn("server.log:\n    up\n", said)
-        self.assertEqual(len(set(self.stored("nodes/n1/data/pids").split())), 2)
+        self.assertEqual(len(set((self.data() / "nodes/n1/data/pids").read_text().split())), 2)
 
     def test_a_start_that_goes_on_logging_gets_one_line(self):
         store = self.STORE | {

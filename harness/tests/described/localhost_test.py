@@ -9,7 +9,7 @@ from pathlib import Path
 
 from described_test import CALM, CLEAVE, KILL, Case
 
-from scripted_test import needs_namespaces, run_and_report
+from scripted_test import data_of, needs_namespaces, run_and_report
 
 # server.py HOST PORT [--join PORT]: a store without replication, which notes each start.
 SERVER = """
@@ -174,15 +174,19 @@ class Starts(LocalCase):
             ["env", "A=1", *SERVE, "{index}", {"first": ["--join", "9001"]}]]}
         self.run_store(0, store, "--schedule", self.write("kill.json", KILL), "--ops", 100,
                        "--rate", 100, "--op-timeout", "30s")
-        self.assertEqual(self.stored("nodes/n1/data/starts"), "--bootstrap 0\n0\n")
-        self.assertEqual(self.stored("nodes/n2/data/starts"), "1 --join 9001\n")
-        self.assertEqual(self.stored("nodes/n2/data/conf/1.yaml"), "id: {id} {unknown}")
+        self.assertEqual((self.data() / "nodes/n1/data/starts").read_text(), "--bootstrap 0\n0\n")
+        self.assertEqual((self.data() / "nodes/n2/data/starts").read_text(), "1 --join 9001\n")
+        self.assertEqual((self.data() / "nodes/n2/data/conf/1.yaml").read_text(),
+                         "id: {id} {unknown}")
 
     def test_a_restart_from_the_data_of_a_run_is_no_first_start(self):
         self.run_store(0, STORE | {"start": [*SERVE, "any", {"first": ["once"]}]}, *SHORT)
-        starts = self.folder / "again/nodes/n1/data/starts"
+        again = self.folder / "again"
         words = [CLEAVE, "restart", "store/latest", "--yes", "--from", "end", "--output", "again"]
         with subprocess.Popen(words, cwd=self.folder, stdin=subprocess.PIPE) as child:
+            while not (again / "nodes").exists():
+                self.assertRaises(subprocess.TimeoutExpired, child.wait, 0.05)
+            starts = data_of(again) / "nodes/n1/data/starts"
             while not (starts.exists() and starts.read_text().count("\n") == 2):
                 self.assertRaises(subprocess.TimeoutExpired, child.wait, 0.05)
             child.communicate(b"\n")
@@ -191,7 +195,7 @@ class Starts(LocalCase):
     def test_a_setting_may_be_called_index(self):
         self.run_store(0, STORE | {"settings": {"index": "btree"}, "start": [*SERVE, "{index}"]},
                        *SHORT)
-        self.assertEqual(self.stored("nodes/n2/data/starts"), "btree\n")
+        self.assertEqual((self.data() / "nodes/n2/data/starts").read_text(), "btree\n")
 
     def test_no_node_starts_after_one_that_has_failed(self):
         store = STORE | {"start_in_order": True, "start": [["sh", "-c", "exit 3"], SERVE]}

@@ -383,7 +383,7 @@ class Machines(Project):
         self.write("settings", "old ")
         self.inside("mount -t tmpfs none old")
         self.run_store(1, store("echo new >>settings", nodes=2), *CALM)
-        files = [file for file in (self.folder / "store").rglob("*") if file.is_file()]
+        files = [file for file in self.data().rglob("*") if file.is_file()]
         self.assertEqual([file for file in files if file.name in (".env", "journal_store.py")], [])
         settings = {file.read_text() for file in files if file.name == "settings"}
         self.assertEqual(settings, {"old new\n"})

@@ -289,7 +289,7 @@ class Drafts(Scripted):
             until curl -sf localhost:900$n/assign -d @node900$n/id; do sleep 0.1; done; done""",
                    self.ASSIGNED + "serve(answer)", keep_data=True)
         self.assertEqual(self.stored("nodes/n1/setup.log"), "")
-        self.assertFalse(list(self.folder.glob("store/latest/nodes/n1/data/**/node9002")))
+        self.assertFalse(list(self.data().glob("nodes/n1/data/**/node9002")))
 
     def test_a_tool_that_starts_the_servers_and_calls_them(self):
         self.write("tool.py", f"""
@@ -311,7 +311,7 @@ class Drafts(Scripted):
             done; {KV} 9002""", self.ASSIGNED + """
         assert (own / "id").read_text(); open(own / "log", "a").close(); assign(); serve(answer)""",
                    keep_data=True)
-        ids = {file.read_text() for file in self.folder.glob("store/latest/nodes/*/data/**/id")}
+        ids = {file.read_text() for file in self.data().glob("nodes/*/data/**/id")}
         self.assertEqual([len(one) for one in ids], [18])
 
     def test_a_server_that_reads_the_file_of_another(self):

@@ -71,7 +71,7 @@ class Scripts(Watched):
             self.init(0, "--ports", 9001, "--procfile", "Procfile",
                       "--setup", "curl -f localhost:9001/greeted -d 1")
         self.verdict()
-        self.assertTrue(list(self.folder.glob("store/latest/nodes/n1/data/root/**/greeted")))
+        self.assertTrue(list(self.data().glob("nodes/n1/data/root/**/greeted")))
 
     def test_the_output_of_a_single_command_needs_no_folder(self):
         self.store()

@@ -20,11 +20,13 @@ class BlameEndToEnd : public testing::Test {
                     "' timeout 120 bash script");
   }
   /// Runs a correct store on a small disk, which `fill` fills as soon as the clients work.
-  ProgramResult WithDiskFilledBy(const std::string& fill) const {
-    folder_.Write("inner", R"(mount -t tmpfs -o size=64m,nr_inodes=500 none disk
+  ProgramResult WithDiskFilledBy(const std::string& fill,
+                                 const std::string& store = "disk/store") const {
+    folder_.Write("inner", "store=" + store + R"(; export XDG_STATE_HOME=$PWD/disk/state
+      mount -t tmpfs -o size=64m,nr_inodes=500 none disk
       "$c" test "$ledger" --workload set --nemesis none --rate 50 --time-limit 100s --quiet \
-        --store disk/store &
-      until grep -qs '"ok"' disk/store/latest/history.jsonl; do sleep 0.1; done
+        --store $store &
+      until grep -qs '"ok"' $store/latest/history.jsonl; do sleep 0.1; done
       )" + fill + "; wait $!");
     return Script("mkdir disk; unshare -rm bash inner");
   }
@@ -36,6 +38,12 @@ TEST_F(BlameEndToEnd, AFullDiskIsAnErrorOfTheEnvironment) {
   const ProgramResult run = WithDiskFilledBy("cat /dev/zero >disk/neighbour");
   EXPECT_EQ(run.exit_code, 255) << run.output;
   EXPECT_THAT(run.output, testing::HasSubstr("the disk of the results has no space left"));
+}
+
+TEST_F(BlameEndToEnd, SoIsAFullDiskOfTheServersData) {
+  const ProgramResult run = WithDiskFilledBy("cat /dev/zero >disk/neighbour", "store");
+  EXPECT_EQ(run.exit_code, 255) << run.output;
+  EXPECT_THAT(run.output, testing::HasSubstr("the disk of the servers' data has no space left"));
 }
 
 TEST_F(BlameEndToEnd, SoIsALackOfInodes) {

@@ -13,7 +13,7 @@ import time
 import unittest
 from pathlib import Path
 
-from scripted_test import run_and_report
+from scripted_test import data_of, run_and_report
 
 CLEAVE, COMPILER = sys.argv.pop(1), sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
@@ -138,7 +138,7 @@ class Scene(unittest.TestCase):
         self.ends_with(1)
         if re.search("core_pattern|forbids core files", self.output()):
             return  # The run has said why there is none.
-        (core,) = (self.latest / "nodes/n1/cores").iterdir()
+        (core,) = (data_of(self.latest) / "nodes/n1/cores").iterdir()
         self.assertEqual(core.read_bytes()[:4], b"\x7fELF")
         self.assertIn("Core file: nodes/n1/cores/", (self.latest / "report.html").read_text())
 
@@ -174,7 +174,7 @@ class Scene(unittest.TestCase):
         self.assertEqual({link for link in traffic if traffic[link]["dropped"]} - set(cut), set())
         self.assertEqual({link for link in traffic if traffic[link]["passed"]} & set(cut), set())
         self.assertRegex((self.latest / "report.html").read_text(), r"0 packets passed, [1-9]")
-        self.assertEqual(len(list(self.latest.glob("saved/violation/n?/data/log"))), 3)
+        self.assertEqual(len(list(data_of(self.latest).glob("saved/violation/n?/data/log"))), 3)
         self.start("replay", self.latest, "--on-failure", "hold")
         commands = self.held()
         self.assertIn("Faults in force: partition", self.output())
@@ -201,7 +201,8 @@ class Scene(unittest.TestCase):
                          r"n1 snapshot\.\d: (\d+) bytes lost at offsets 0 to \1; written at")
         (lost,) = [file["file"] for file in self.evidence("start-power-loss")["destroyed"]["n1"][
             "files"] if file["file"].startswith("snapshot")]
-        self.assertEqual((self.latest / "saved/power-loss-1/n1/data" / lost).read_text(), "")
+        saved = data_of(self.latest) / "saved/power-loss-1/n1/data"
+        self.assertEqual((saved / lost).read_text(), "")
         self.start("restart", self.latest, "--from", "power-los-1")
         self.ends_with(254)
         self.assertIn("did you mean 'power-loss-1'", self.output())
@@ -218,7 +219,7 @@ class Scene(unittest.TestCase):
         self.cut_power("none")
         self.ends_with(0)
         self.assertEqual(self.evidence("start-power-loss")["copy"], "power-loss-1")
-        self.assertFalse((self.latest / "saved").exists())
+        self.assertFalse((data_of(self.latest) / "saved").exists())
 
     def test_options_that_cannot_work_are_refused(self):
         for options in (["--on-failure", "wait"], ["--on-failure", "hold", "--keep-going"],

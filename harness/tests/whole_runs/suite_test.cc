@@ -82,7 +82,8 @@ TEST_F(SuiteEndToEnd, ASecondNightOfShardsNamesWhatIsNewAndFixed) {
   EXPECT_THAT(output, HasSubstr("new: b ("));
   EXPECT_THAT(output, HasSubstr("not judged: a ("));
   EXPECT_THAT(Shell(R"(rm -r shards; "$c" trend out all ./all)"), HasSubstr("2 nights"));
-  Shell(R"(set -ex; cd all/runs; test -d b/*/nodes/n1/data; test ! -d a/*/nodes/n1/data
+  Shell(R"(set -ex; cd all/runs; test -d "$(cat b/*/data-folder.txt)/nodes/n1/data"
+    test ! -e a/*/data-folder.txt
     test ! -e a/*/history.jsonl; grep -q 'href="history.jsonl.gz"' a/*/report.html
     "$c" check a/*; "$c" report b/*; "$c" compare a/* b/*)");
   Shell(R"("$c" check all/runs/b/*)", 1);

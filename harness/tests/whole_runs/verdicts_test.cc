@@ -5,6 +5,7 @@
 
 #include "harness/base/json.h"
 #include "harness/cluster/machine_test.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {
@@ -69,7 +70,7 @@ class VerdictEndToEnd : public testing::Test {
         RunCleave("test " + target + " --workload set --rate 30" + faults + Store());
     if (result.output.find("is not installed") != std::string::npos) GTEST_SKIP() << result.output;
     EXPECT_THAT(result.output, HasSubstr("recovery: valid (every node"));
-    EXPECT_GT(std::filesystem::file_size(Latest() + "nodes/n2/data/" + file), 0u);
+    EXPECT_GT(std::filesystem::file_size(DataOfRun(Latest()) / "nodes/n2/data" / file), 0u);
   }
   std::string Store() const { return " --quiet --store " + (folder_ / "store").string(); }
   std::string Latest() const { return folder_ / "store/latest/"; }

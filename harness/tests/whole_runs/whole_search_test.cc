@@ -102,7 +102,7 @@ TEST_F(ExploringEndToEnd, AVacuousRunKeepsItsLogs) {
          2);
   const auto run = top_ / "out" / ReadNight(top_ / "out").runs.at(0).first.directory;
   EXPECT_TRUE(exists(run / "nodes/n1/raft.log"));
-  EXPECT_FALSE(exists(run / "nodes/n1/data"));
+  EXPECT_FALSE(exists(run / "data-folder.txt"));
 }
 
 TEST_F(ExploringEndToEnd, ARowOfASuiteExploresUntilItsCanarySings) {

@@ -122,8 +122,8 @@ class Trial:
         else:
             outcome, details = Outcome.BROKEN, "the unchanged library fails too"
         # The failed runs of one search of etcd hold gigabytes.
-        for data in [*self.folder.glob("**/nodes/*/data"), *self.folder.glob("**/saved")]:
-            shutil.rmtree(data, ignore_errors=True)
+        for name in self.folder.glob("**/data-folder.txt"):
+            shutil.rmtree(name.read_text().rstrip("\n"), ignore_errors=True)
         print(f"{outcome.value:10}{self.library.target} {self.mutant} ({details})", flush=True)
         return outcome
 

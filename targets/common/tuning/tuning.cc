@@ -9,6 +9,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/run/nodes/private_files.h"
+#include "harness/run/record/data_folder.h"
 
 namespace cleave {
 namespace {
@@ -23,10 +24,10 @@ bool SomeLineMatches(const fs::path& file, const RE2& text) {
   return false;
 }
 
-bool LeftItsTrace(const RarePath& path, const fs::path& node) {
+bool LeftItsTrace(const RarePath& path, const fs::path& node, const fs::path& data) {
   const RE2 text(path.text, RE2::Latin1), name(path.file, RE2::Latin1);
   const bool in_logs = path.file.empty();
-  const fs::path top = in_logs ? node : node / "data";
+  const fs::path top = in_logs ? node : data / "nodes" / node.filename() / "data";
   const std::optional<ViewRecord> view = ViewRecord::Read(node);
   std::error_code error, ignored;
   for (fs::recursive_directory_iterator
@@ -79,10 +80,11 @@ void ChooseSmallThresholds(const TargetInfo& target, std::map<std::string, std::
 
 std::vector<std::string> EnteredPaths(const std::vector<RarePath>& paths, const fs::path& run) {
   std::vector<std::string> entered;
+  const fs::path data = DataOfRun(run);
   for (const RarePath& path : paths) {
     std::error_code absent;
     for (const auto& node : fs::directory_iterator(run / "nodes", absent)) {
-      if (!LeftItsTrace(path, node.path())) continue;
+      if (!LeftItsTrace(path, node.path(), data)) continue;
       entered.push_back(path.name);
       break;
     }

@@ -35,7 +35,7 @@ void ReadEnvFile(const DescriptionReader& in, UserDescription* out) {
     in.Fail("\"env_file\": there is no file " + file.string());
   }
   for (const auto& [name, value] : ParseDotEnv(ReadUserText(file))) {
-    if (IsSecretName(name)) AddSecret(value);
+    AddSecret(value);  // Its name need not show that it is one.
     for (const std::string& part : SecretsIn(value)) AddSecret(part);
     out->environment.emplace(name, WithoutPlaceholders(value));
   }
