@@ -3,6 +3,7 @@ import cleave_access as access
 from cassandra.encoder import cql_quote
 from cleave_data import Data, Refusal, main
 from coordinator import Coordinator, Row
+from login import Login
 from schema import create_keyspace, create_table, place_of, quoted
 
 # The driver cannot tell that another member is down, and waits this long for its schema.
@@ -18,6 +19,10 @@ class Tables(Data):
         self.account, self.tls = self.node.login.user, self.node.login.tls
         if access.PLACE and access.PLACE not in self.keyspaces():
             raise Refusal(f"there is no keyspace {access.PLACE}")
+
+    @staticmethod
+    def read() -> None:
+        Login(access.HOST)
 
     def keyspaces(self) -> list[str]:
         rows = self.node.run("SELECT keyspace_name FROM system_schema.keyspaces")

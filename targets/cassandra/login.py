@@ -8,13 +8,30 @@ from typing import Any
 import cleave_access as access
 from cassandra.auth import PlainTextAuthProvider
 
+LOGIN = {"username", "password"}
+SETTINGS = {
+    "authentication": LOGIN | {"credentials", "keyspace"},
+    "auth_provider": LOGIN | {"module", "classname"},
+    "PlainTextAuthProvider": LOGIN,
+    "connection": {"hostname", "port", "ssl", "factory", "timeout", "request_timeout",
+                   "client_timeout"},
+    "ssl": {"certfile", "validate", "usercert", "userkey", "version"}}
+OTHER_SECTIONS = {"certfiles", "ui", "cql", "csv", "copy", "copy-to", "copy-from", "history",
+                  "protocol", "tracing"}
 
-def read(path: str) -> configparser.ConfigParser:
-    file = configparser.ConfigParser(interpolation=None)
-    try:
-        file.read(path)
-    except configparser.Error:  # Its text quotes a line, which may have the password.
-        raise ValueError(f"{path} is no valid INI file") from None
+
+def read(name: str) -> configparser.ConfigParser:
+    """A setting that is misspelt or misplaced may have asked for TLS or for another account."""
+    file, path = access.ini_file(name), access.file_path(name)
+    for section in file.sections():
+        if section not in SETTINGS and section.partition(":")[0] not in OTHER_SECTIONS:
+            raise ValueError(f"{path}: Cleave cannot honour the section [{section}]")
+        for key, value in file.items(section):
+            of_access = any(key in keys for keys in SETTINGS.values()) and key != "version"
+            if key not in SETTINGS.get(section, ()) and (section in SETTINGS or of_access):
+                raise ValueError(f"{path}: Cleave cannot honour {key} in [{section}]")
+            if of_access and not value:
+                raise ValueError(f"{path}: {key} in [{section}] is empty")
     return file
 
 
@@ -22,8 +39,7 @@ def account_in(rc: configparser.ConfigParser) -> tuple[str, str]:
     provider = rc.get("auth_provider", "classname", fallback="PlainTextAuthProvider")
     if provider != "PlainTextAuthProvider":
         raise ValueError(f"{access.CONFIG} asks for {provider}, and only passwords are supported")
-    usual = "~/.cassandra/credentials" if access.HOST else ""
-    credentials = read(access.path_of(rc.get("authentication", "credentials", fallback=usual)))
+    credentials = read("credentials")
     user, password = (rc.get("authentication", name, fallback="")
                       or credentials.get(provider, name, fallback="")
                       or rc.get("auth_provider", name, fallback="")
@@ -38,7 +54,7 @@ def account_in(rc: configparser.ConfigParser) -> tuple[str, str]:
 
 class Login:
     def __init__(self, host: str) -> None:
-        rc = read(access.CONFIG)
+        rc = read("config")
         self.user, password = account_in(rc)
         self.tls = "none"
         self.options: dict[str, Any] = {}
@@ -48,7 +64,8 @@ class Login:
                              for name in ("certfile", "usercert", "userkey"))
         cacert = access.path_of(rc.get("certfiles", host, fallback=cacert))
         # Many users turn TLS on with cqlsh --ssl, so its settings alone ask for it.
-        configured = bool(cacert or rc.has_section("ssl") and rc.options("ssl"))
+        configured = bool(cacert or rc.has_section("ssl") and rc.options("ssl")
+                          or "ssl" in rc.get("connection", "factory", fallback=""))
         if not access.TLS and not rc.getboolean("connection", "ssl", fallback=configured):
             return
         if access.CERT:

@@ -10,6 +10,7 @@ import os
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:  # Most clients need not pay for these imports.
+    from configparser import ConfigParser
     from http.client import HTTPConnection
     from ssl import SSLContext
 
@@ -24,6 +25,7 @@ HOSTS = _given("HOSTS").split(",") if HOST else []
 USER, PASSWORD, TOKEN, MECHANISM = map(_given, ("USER", "PASSWORD", "TOKEN", "MECHANISM"))
 TLS = bool(_given("TLS"))
 CACERT, CERT, KEY, CONFIG = map(_given, ("CACERT", "CERT", "KEY", "CONFIG"))
+SERVER_NAME = _given("SERVER_NAME")
 PLACE, PREFIX, RUN_PREFIX = map(_given, ("PLACE", "PREFIX", "RUN_PREFIX"))
 OPTIONS: dict[str, str] = json.loads(_given("OPTIONS") or "{}")
 
@@ -42,6 +44,24 @@ def path_of(name: str) -> str:
     return name and os.path.join(_given("USER_DIRECTORY"), name)
 
 
+def file_path(name: str) -> str:
+    """For messages about one of the "files" of the target file."""
+    return _given(f"FILE_{name.upper()}")
+
+
+def ini_file(name: str) -> ConfigParser:
+    """Parses one of the "files", which Cleave has decoded. No message quotes a value."""
+    import configparser
+    file = configparser.ConfigParser(interpolation=None)
+    try:
+        file.read_string(_given(f"TEXT_{name.upper()}"), file_path(name))
+    except (configparser.DuplicateOptionError, configparser.DuplicateSectionError) as error:
+        raise ValueError(str(error)) from None
+    except configparser.Error:
+        raise ValueError(f"{file_path(name)} is no valid INI file") from None
+    return file
+
+
 @functools.cache
 def tls_context(cacert: str = CACERT, cert: str = CERT, key: str = KEY) -> SSLContext:
     """It verifies the server's authority and name."""
@@ -56,6 +76,13 @@ def tls_context(cacert: str = CACERT, cert: str = CERT, key: str = KEY) -> SSLCo
 
 def http_connection(server: str = SERVER, timeout: float | None = None) -> HTTPConnection:
     import http.client
+
+    class Secure(http.client.HTTPSConnection):
+        def connect(self) -> None:
+            http.client.HTTPConnection.connect(self)
+            self.sock = tls_context().wrap_socket(self.sock,
+                                                  server_hostname=SERVER_NAME or self.host)
+
     if TLS:
-        return http.client.HTTPSConnection(server, timeout=timeout, context=tls_context())
+        return Secure(server, timeout=timeout, context=tls_context())
     return http.client.HTTPConnection(server, timeout=timeout)

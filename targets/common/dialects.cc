@@ -8,13 +8,15 @@
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
+#include "targets/common/access/unused_parts.h"
 #include "targets/mariadb/login.h"
 
 namespace cleave {
 namespace {
 
 /// Both sides are "name" or "name=value". Without a value, `from` matches any, and `to` keeps it.
-/// `from` is spelled as by Folded. If several rows set one parameter, the first wins.
+/// `from` is spelled as by Folded. If several rows set one parameter, they must agree.
+/// Of several kinds of TLS, the first wins.
 struct DialectRow {
   std::string from, to;
   bool only_jdbc = false;
@@ -48,6 +50,7 @@ const std::vector<UrlDialect>& UrlDialects() {
         {"gssencmode", "gssencmode"},
         {"channelbinding", "channel_binding"},
         {"options", "options"},
+        {"connecttimeout", "connect_timeout"},
         {"applicationname", "application_name"},
         {"schema", "schema"},
         {"currentschema", "schema"},
@@ -55,7 +58,10 @@ const std::vector<UrlDialect>& UrlDialects() {
        "pgbouncer supa connectionlimit pooltimeout sockettimeout statementcachesize "
        "preparedstatementcachesize statementcachecapacity defaultqueryexecmode poolmaxconns "
        "poolminconns poolmaxconnlifetime poolmaxconnidletime pool poolsize charset encoding "
-       "timezone serverversion binaryparameters uselibpqcompat"},
+       "timezone serverversion binaryparameters uselibpqcompat preparethreshold "
+       "preparedstatementcachequeries rewritebatchedinserts defaultrowfetchsize tcpkeepalive "
+       "logintimeout loadbalancehosts targetservertype stringtype binarytransfer "
+       "assumeminserverversion loggerlevel"},
       {{"mysql", "mariadb", "mysql2"},
        {{"sslaccept=strict", "ssl-mode=VERIFY_IDENTITY"},
         {"sslmode=disable", "ssl-mode=DISABLED"},
@@ -92,7 +98,11 @@ const std::vector<UrlDialect>& UrlDialects() {
        "charset collation encoding useunicode characterencoding parsetime loc timezone "
        "servertimezone serverversion timeout connecttimeout readtimeout writetimeout sockettimeout "
        "connectionlimit pooltimeout pool reconnect autocommit multistatements interpolateparams "
-       "allownativepasswords allowpublickeyretrieval maxallowedpacket binaryprefix"},
+       "allownativepasswords allowpublickeyretrieval maxallowedpacket binaryprefix autoreconnect "
+       "allowmultiqueries cacheprepstmts prepstmtcachesize prepstmtcachesqllimit "
+       "useserverprepstmts rewritebatchedstatements cacheresultsetmetadata zerodatetimebehavior "
+       "uselegacydatetimecode usejdbccomplianttimezoneshift connectiontimezone tinyint1isbit "
+       "charactersetresults connectioncollation tcpkeepalive"},
       {{"redis", "rediss", "valkey", "valkeys", "unix"},
        {{"ssl=false", ""},
         {"tls=false", ""},
@@ -114,23 +124,20 @@ std::string Folded(std::string word) {
 
 bool RowMatches(const DialectRow& row, const std::string& name, const std::string& value) {
   std::string plain = Folded(value);
-  if (plain.empty() || plain == "1" || plain == "yes" || plain == "on") plain = "true";
+  if (plain == "1" || plain == "yes" || plain == "on") plain = "true";
   if (plain == "0" || plain == "no" || plain == "off") plain = "false";
   return row.from == Folded(name) || row.from == Folded(name) + "=" + plain;
 }
 
-bool AsksForProtection(const std::string& name) {
-  const std::string folded = Folded(name);
-  const auto has = [&](const char* part) { return folded.find(part) != std::string::npos; };
-  // The letters also occur across two words, as in "lessLogging".
-  const bool ssl = folded.starts_with("ssl") || name.find("SSL") != std::string::npos ||
-                   name.find("Ssl") != std::string::npos || folded.ends_with("ssl");
-  const bool tls = folded.starts_with("tls") || name.find("TLS") != std::string::npos;
-  return ssl || tls || has("cert") || has("keystore") || has("truststore") ||
-         has("socketfactory") || has("requireauth") || has("restrictedauth");
+void SetParameterOnce(const std::string& name, const std::string& value, std::string* known) {
+  const bool same_tls = name.starts_with("ssl") && TurnsTlsOn(value).has_value() &&
+                        TurnsTlsOn(value) == TurnsTlsOn(*known);
+  if (known->empty()) *known = value;
+  if (*known == value || same_tls) return;
+  throw UsageError("--connect: the URL has more than one " + name);
 }
 
-/// JDBC drivers have hundreds of parameters, and ignore those that they do not know. So does this.
+/// The client of the store refuses the other parameters that it does not know.
 void TranslateParameters(const UrlDialect& dialect, bool jdbc, StoreUrl* url) {
   auto left = std::exchange(url->parameters, {});
   for (const DialectRow& row : dialect.rows) {
@@ -140,26 +147,27 @@ void TranslateParameters(const UrlDialect& dialect, bool jdbc, StoreUrl* url) {
       const size_t equals = row.to.find('=');
       const bool same = equals == std::string::npos;
       if (row.to.empty()) return true;
-      url->parameters.emplace(row.to.substr(0, equals),
-                              same ? given.second : row.to.substr(equals + 1));
+      const std::string name = row.to.substr(0, equals);
+      SetParameterOnce(name, same ? given.second : row.to.substr(equals + 1),
+                       &url->parameters[name]);
       return true;
     });
   }
   for (const auto& [name, value] : left) {
-    if (jdbc && AsksForProtection(name)) {
-      throw UsageError("--connect: Cleave's client cannot do what the parameter " + name +
-                       " asks for\n  docs/connect.md has the parameters for TLS");
-    }
-    const std::string word = " " + Folded(name) + " ";
+    if ((" " + dialect.dropped + " ").find(" " + Folded(name) + " ") != std::string::npos) continue;
     const bool own = name == "allow" || name == "reads";  // Cleave's, in every dialect
-    if ((jdbc && !own) || (" " + dialect.dropped + " ").find(word) != std::string::npos) continue;
-    url->parameters.emplace(name, value);
+    if (jdbc && !own) {
+      throw UsageError("--connect: Cleave's client does not know the parameter " + name +
+                       "\n  remove it if it only tunes your driver; docs/connect.md has the "
+                       "parameters for TLS");
+    }
+    SetParameterOnce(name, value, &url->parameters[name]);
   }
 }
 
-std::string TakeParameter(const char* name, StoreUrl* url) {
-  const auto parameter = url->parameters.extract(name);
-  return parameter ? parameter.mapped() : "";
+void MoveParameter(const char* name, StoreUrl* url, std::string* part) {
+  const auto given = url->parameters.extract(name);
+  if (given) SetParameterOnce(name, given.mapped(), part);
 }
 
 /// A socket's path becomes the host, as with libpq.
@@ -177,13 +185,14 @@ void TranslateRedisUrl(const std::string& family, StoreUrl* url) {
     throw UsageError("--connect: " + url->scheme + ":// is not supported; name the servers");
   }
   url->scheme = tls ? "rediss" : "redis";
-  if (url->parameters.contains("db")) url->path = TakeParameter("db", url);
-  if (url->parameters.contains("user")) url->user = TakeParameter("user", url);
+  MoveParameter("db", url, &url->path);
+  MoveParameter("user", url, &url->user);
 }
 
 }  // namespace
 
 StoreUrl InOwnDialect(StoreUrl url) {
+  RequireValuesOfParameters(url);
   const std::string family = url.Family();
   for (const UrlDialect& dialect : UrlDialects()) {
     if (std::ranges::count(dialect.families, family) == 0) continue;

@@ -7,8 +7,8 @@
 namespace cleave {
 
 /// "jdbc:postgresql://db/shop?ssl=true&prepareThreshold=0" becomes
-/// "postgresql://db/shop?sslmode=verify-full". Parameters that only tune another driver are
-/// dropped. Throws UsageError for one that asks for a protection which Cleave cannot give.
+/// "postgresql://db/shop?sslmode=verify-full". Parameters that are known to only tune another
+/// driver are dropped. Throws UsageError for empty or contradicting ones, and unknown ones of JDBC.
 StoreUrl InOwnDialect(StoreUrl url);
 
 /// The port of the built-in target whose first scheme this is; 0 if there is none.

@@ -37,12 +37,14 @@ TEST(Dialects, KeepWhatMattersAndDropWhatTunesADriver) {
   for (const auto& [given, own] : rows) EXPECT_EQ(TranslatedUrl(given).Text(), own);
 }
 
-TEST(Dialects, AProtectionThatCannotBeGivenIsRefused) {
+TEST(Dialects, AnUnclearUrlIsRefused) {
   for (const char* text :
        {"jdbc:mysql://a/d?trustCertificateKeyStoreUrl=file:/k",
         "jdbc:mysql://a/d?enabledTLSProtocols=TLSv1.3", "jdbc:postgresql://a/d?sslfactory=my.Own",
         "jdbc:postgresql://a?sslmod=x", "jdbc:postgresql:///d?socketFactory=cloud",
-        "redis+sentinel://a"}) {
+        "redis+sentinel://a", "jdbc:postgresql://a?curentSchema=s", "postgresql://a?sslrootcert=",
+        "postgresql://a?sslmode=require&sslMode=disable", "mysql://a?useSSL=false&requireSSL=true",
+        "redis://a/1?db=2", "redis://me:pw@a?username=you"}) {
     EXPECT_THROW(TranslatedUrl(text), UsageError) << text;
   }
 }

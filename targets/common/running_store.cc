@@ -72,6 +72,9 @@ void RunningStore::ReadUrls() {
     if (url.host.empty() && cluster_ != nullptr) url.host = cluster_->nodes()[i]->address();
     if (url.password.empty()) url.password = url.Parameter("password", "CLEAVE_PASSWORD");
     try {
+      if (url.parameters.contains("password") && url.Parameter("password") != url.password) {
+        throw std::runtime_error("the URL has more than one password");
+      }
       TakeOwnParameters(url);
       Configure(url);
     } catch (const std::runtime_error& error) {
@@ -174,8 +177,8 @@ asio::awaitable<void> RunningStore::MakeScope() {
   } catch (const StoreError& error) {
     claimed_ = claimed_ || !error.definite;
     // The clean-up cannot see a write that still waits in the server.
-    const std::string late = "\n  the store may still do it; then run `cleave heal --connect URL " +
-                             ("--ended " + options_.scope + "`");
+    const std::string late = "\n  the store may still do it; then run `" + HealCommand() +
+                             " --ended " + options_.scope + "`";
     throw std::runtime_error("cannot create " + ScopeWords() + ": " + Explained(error) +
                              (error.symbol == "timeout" && ListsLeftovers() ? late : ""));
   }
@@ -274,14 +277,16 @@ bool RunningStore::AfterClients() {
 asio::awaitable<void> RunningStore::CleanUp() {
   if (!claimed_) co_return;
   std::string why;
-  size_t failures = 0;
+  size_t failures = 0, most_failures = urls_.size();
   for (auto end = steady_clock::now() + kRetryTime;
-       failures < urls_.size() || (prepared_ && steady_clock::now() < end);) {
+       failures < most_failures || (prepared_ && steady_clock::now() < end);) {
     try {
       bool done = false;
       co_await FinishWithin(patience_, KeepResult(Remove(failures % urls_.size()), &done));
       if (done) co_return;
+      // After progress, every server gets another chance, and this one gets two.
       end = steady_clock::now() + kRetryTime;
+      most_failures = failures + urls_.size() + 1;
       continue;
     } catch (const StoreError& error) {
       why = Explained(error);
@@ -296,8 +301,12 @@ asio::awaitable<void> RunningStore::CleanUp() {
                            ", because Cleave could not: " + why + HealAdvice());
 }
 
+std::string RunningStore::HealCommand() const {
+  return "cleave heal " + target_word_ + " --connect URL";
+}
+
 std::string RunningStore::HealAdvice() const {
-  return prepared_ && ListsLeftovers() ? "\n  `cleave heal --connect URL` removes it later" : "";
+  return prepared_ && ListsLeftovers() ? "\n  `" + HealCommand() + "` removes it later" : "";
 }
 
 asio::awaitable<std::vector<Leftover>> RunningStore::FindLeftovers() {

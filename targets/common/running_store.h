@@ -40,6 +40,8 @@ class RunningStore : public Target, public ReplicaProbe {
   /// Behind a load balancer: `direct` is the same store with URLs that have no host. It writes
   /// nothing. Call this before Prepare.
   void AskNodesThrough(std::shared_ptr<RunningStore> direct) { direct_ = std::move(direct); }
+  /// The target as the user has named it, for the advice to heal.
+  void CallTarget(std::string word) { target_word_ = std::move(word); }
   asio::awaitable<void> BeforeClients(RunNotes notes) override;
   bool AfterClients() override;
   asio::awaitable<void> CleanUp() override;
@@ -163,6 +165,7 @@ class RunningStore : public Target, public ReplicaProbe {
   void ReadUrls();
   void TakeOwnParameters(StoreUrl& url);
   std::string Explained(const StoreError& error) const;
+  std::string HealCommand() const;
   std::string HealAdvice() const;
   asio::awaitable<void> FindServer(size_t* last, Fits fits, StoreError none);
   asio::awaitable<void> LookUp(size_t server);
@@ -190,6 +193,7 @@ class RunningStore : public Target, public ReplicaProbe {
   asio::awaitable<void> WatchRoom(size_t server, RunNotes notes);
   void EndEarly(const RunNotes& notes, const std::string& why);
 
+  std::string target_word_ = "TARGET";
   std::map<std::string, std::string> own_parameters_;
   std::vector<size_t> primaries_, replicas_;  // for each node: the server that is tried first
   std::vector<size_t> with_limit_;            // the servers whose room is watched

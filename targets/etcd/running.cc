@@ -5,6 +5,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "targets/common/access/login_words.h"
+#include "targets/common/access/unused_parts.h"
 #include "targets/common/running_store.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/etcd_target.h"
@@ -13,6 +14,26 @@
 
 namespace cleave {
 namespace {
+
+/// The password of etcdctl's variables goes only with their user.
+void CompleteEtcdLogin(StoreUrl& url) {
+  const std::string login = EnvironmentVariable("ETCDCTL_USER");  // user[:password]
+  const std::string user = login.substr(0, login.find(':'));
+  const std::string inner = login.substr(std::min(login.size(), user.size() + 1));
+  const std::string outer = EnvironmentVariable("ETCDCTL_PASSWORD");
+  if (url.user.empty()) url.user = user;
+  if (url.user.empty() && url.password != EnvironmentVariable("CLEAVE_PASSWORD")) {
+    throw std::runtime_error("the password needs a user, as in USER@HOST");
+  }
+  if (!url.password.empty() || (inner + outer).empty()) return;
+  if (!user.empty() && user != url.user) {
+    throw std::runtime_error("the password of ETCDCTL_USER belongs to another user than the URL's");
+  }
+  if (!inner.empty() && !outer.empty() && inner != outer) {
+    throw std::runtime_error("ETCDCTL_USER and ETCDCTL_PASSWORD have different passwords");
+  }
+  url.password = inner.empty() ? outer : inner;
+}
 
 /// Adds what to do to an error of the first request.
 std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
@@ -115,20 +136,17 @@ class RunningEtcd : public RunningStore {
                             url.Parameter("cert", "ETCDCTL_CERT"),
                             url.Parameter("key", "ETCDCTL_KEY")};
     const bool has_files = !files.authorities.empty() || !files.certificate.empty();
+    const bool guessed = url.scheme.empty() && !has_files;
     if (url.scheme.empty()) url.scheme = has_files ? "https" : "http";
+    if (url.parameters.contains("key") && files.certificate.empty()) {
+      throw std::runtime_error("a key needs its ?cert=FILE");
+    }
     if (url.scheme == "http" && url.parameters.count("cacert") + url.parameters.count("cert") > 0) {
       throw std::runtime_error("certificates need https://");
     }
     if (url.port == 0) url.port = kEtcdClientPort;
-    const std::string login = EnvironmentVariable("ETCDCTL_USER");  // user[:password]
-    if (url.user.empty()) url.user = login.substr(0, login.find(':'));
-    if (url.user.empty() && url.password != EnvironmentVariable("CLEAVE_PASSWORD")) {
-      throw std::runtime_error("the password needs a user, as in USER@HOST");
-    }
-    if (url.password.empty()) url.password = EnvironmentVariable("ETCDCTL_PASSWORD");
-    if (url.password.empty() && login.starts_with(url.user + ":")) {
-      url.password = login.substr(url.user.size() + 1);
-    }
+    CompleteEtcdLogin(url);
+    if (guessed && !url.user.empty()) throw std::runtime_error(WhySchemeIsNeeded("http"));
     const TlsContext tls = url.scheme == "https" ? MakeTlsContext(files) : nullptr;
     logins_.push_back(std::make_shared<EtcdLogin>(EtcdLogin{tls, url.user, url.password, ""}));
     prefix_ = urls_[0].Parameter("prefix") + options_.scope + "/";

@@ -2,6 +2,7 @@
 // client.properties, but neither can turn off the TLS or the login that the other asks for.
 import cleave.Json;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +13,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 
 final class Access {
   private static final String JAAS = "sasl.jaas.config";
   private static final String PROTOCOL = "security.protocol";
+  private static final String NAME_CHECK = "ssl.endpoint.identification.algorithm";
 
   final Map<String, String> settings = new TreeMap<>();
 
@@ -30,6 +35,10 @@ final class Access {
       options.forEach((name, value) -> settings.put((String) name, (String) value));
       Path directory = Path.of(given("USER_DIRECTORY"));
       settings.replaceAll((k, v) -> k.endsWith(".location") ? directory.resolve(v).toString() : v);
+      // "none" is librdkafka's word for Java's empty value.
+      settings.computeIfPresent(NAME_CHECK, (k, v) -> v.equalsIgnoreCase("none") ? "" : v);
+      require(settings.getOrDefault(NAME_CHECK, "").matches("(?i)|https"),
+          NAME_CHECK + " must be https or none");
       addCertificates();
       addLogin();
       // Kafka itself would ignore such settings, and connect in clear.
@@ -39,6 +48,13 @@ final class Access {
           || named.contains("SASL") || someBeginWith(names, "sasl.");
       require(!sasl || settings.containsKey(JAAS),
           "SASL needs a user and a password, or ?config=FILE with " + JAAS);
+      require(!sasl || tls || named.contains("PLAINTEXT") || given("SCHEME").endsWith("plaintext"),
+          "nothing says whether the login needs TLS: begin the URL with sasl_ssl:// or "
+          + "sasl_plaintext://, or set " + PROTOCOL);
+      String authorities = System.getenv("SSL_CERT_FILE"); // Java does not read it.
+      if (tls && authorities != null && !someBeginWith(settings.keySet(), "ssl.truststore.")) {
+        trust(authorities);
+      }
       settings.put(PROTOCOL, (sasl ? "SASL_" : "") + (tls ? "SSL" : "PLAINTEXT"));
       settings.put("bootstrap.servers", given("HOSTS"));
     } catch (IOException error) {
@@ -70,7 +86,7 @@ final class Access {
     if (!settings.get(PROTOCOL).endsWith("SSL")) {
       return "none";
     }
-    String check = settings.getOrDefault("ssl.endpoint.identification.algorithm", "https");
+    String check = settings.getOrDefault(NAME_CHECK, "https");
     return check.isBlank() ? "authority" : "verified";
   }
 
@@ -92,33 +108,55 @@ final class Access {
     return name;
   }
 
+  /** Java would let the last of two values win. */
+  private static Map<String, String> parse(String text) throws IOException {
+    Map<String, String> all = new TreeMap<>();
+    new Properties() {
+      @Override
+      public Object put(Object name, Object value) {
+        String now = value.toString().trim();
+        String before = all.put(name.toString(), now);
+        require(before == null || before.equals(now),
+            given("CONFIG") + " has more than one " + name);
+        return before;
+      }
+    }.load(new StringReader(text));
+    return all;
+  }
+
+  /** A name that no client of Kafka knows may be a misspelt request for TLS. */
   private void readFile() throws IOException {
-    Properties file = new Properties();
-    if (has("CONFIG")) {
-      try (var in = Files.newInputStream(Path.of(given("CONFIG")))) {
-        file.load(in);
-      }
-    }
-    var known = org.apache.kafka.clients.admin.AdminClientConfig.configNames();
-    for (String name : file.stringPropertyNames()) {
-      boolean secures = name.matches("(security|ssl|sasl)\\..*");
-      require(!secures || known.contains(name), "Kafka's Java client has no setting " + name);
-      if (secures || name.matches("config\\.providers.*|client\\.dns\\.lookup")) {
-        settings.put(name, file.getProperty(name).trim());
-      } else {
+    Set<String> known = new TreeSet<>(AdminClientConfig.configNames());
+    known.addAll(ProducerConfig.configNames());
+    known.addAll(ConsumerConfig.configNames());
+    parse(given("TEXT_CONFIG")).forEach((name, value) -> {
+      boolean provides = name.matches("config\\.providers.*");
+      boolean ofRegistry = name.matches("(schema\\.registry|basic\\.auth)\\..*");
+      // A word on a line of its own may be a password.
+      require(known.contains(name) || provides || ofRegistry, given("CONFIG") + ": "
+          + (value.isEmpty() ? "a line is no setting" : "Kafka's clients have no setting " + name));
+      if (!provides && !name.matches("(security|ssl|sasl)\\..*|client\\.dns\\.lookup")) {
         ignored.add(name);
+        return;
       }
-    }
+      require(!value.isEmpty() || name.equals(NAME_CHECK) || name.endsWith(".password"),
+          given("CONFIG") + ": " + name + " is empty");
+      settings.put(name, value);
+    });
     if (has("TLS")) {
-      settings.remove("ssl.endpoint.identification.algorithm");
+      settings.remove(NAME_CHECK);
     }
+  }
+
+  private void trust(String authorities) {
+    settings.keySet().removeIf(name -> name.startsWith("ssl.truststore."));
+    settings.put("ssl.truststore.type", "PEM");
+    settings.put("ssl.truststore.location", authorities);
   }
 
   private void addCertificates() throws IOException {
     if (has("CACERT")) {
-      settings.keySet().removeIf(name -> name.startsWith("ssl.truststore."));
-      settings.put("ssl.truststore.type", "PEM");
-      settings.put("ssl.truststore.location", given("CACERT"));
+      trust(given("CACERT"));
     }
     if (has("CERT")) {
       String key = Files.readString(Path.of(given(has("KEY") ? "KEY" : "CERT")));

@@ -45,6 +45,10 @@ public final class Data {
     try {
       Access.require(!PREFIX.isEmpty(), "without a prefix, the topics may be somebody else's");
       Access.require(PREFIX.matches("[\\w.-]+"), "?prefix= may have letters, digits, ., _ and -");
+      if (arguments[0].equals("read")) {
+        new Access();
+        System.exit(0);
+      }
       Data data = new Data();
       switch (arguments[0]) {
         case "check" -> data.check();

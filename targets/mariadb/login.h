@@ -20,7 +20,7 @@ struct MariadbLogin {
   const char* Option(const std::string& name) const;
 };
 
-/// The URL wins over the files, and these win over MYSQL_PWD. Completes the URL's host, port and
+/// The URL wins over the files, and these win over variables. Completes the URL's host, port and
 /// password. Throws std::runtime_error.
 MariadbLogin ReadMariadbLogin(StoreUrl& url);
 

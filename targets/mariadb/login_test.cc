@@ -1,7 +1,7 @@
 // Tests how a URL and option files make a login.
 #include "targets/mariadb/login.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include "harness/base/temporary_directory_test.h"
 
@@ -47,6 +47,31 @@ TEST(MariadbLogins, TlsThatIsAskedForIsVerifiedUnlessThatIsRefused) {
   EXPECT_EQ(LoginWithFile("mysql://a?ssl-capath=/etc", "[client]\nskip-ssl").tls,
             Tls::kVerifyIdentity);
   EXPECT_THROW(LoginWithFile("mysql://a?sslca=/ca", ""), std::runtime_error);
+}
+
+TEST(MariadbLogins, AByteOrderMarkDoesNotHideTheFirstGroup) {
+  for (const char* group : {"client", "mysql"}) {
+    const std::string file =
+        std::string("\xef\xbb\xbf[") + group + "]\r\nssl\r\nno-auto-rehash\r\n";
+    EXPECT_EQ(LoginWithFile("mysql://a", file).tls, MariadbLogin::Tls::kVerifyIdentity);
+  }
+}
+
+TEST(MariadbLogins, AFileThatIsNotWhollyUnderstoodIsRefused) {
+  const std::pair<const char*, const char*> rows[] = {
+      {"[client]\nssl-mod=REQUIRED", "line 2: Cleave cannot honour ssl-mod"},
+      {"[client]\ntls-version=TLSv1.3", "tls-version"},
+      {"[client]\nssl-ca=", "ssl-ca is empty"},
+      {"[client]\nssl\nskip-ssl", "ssl has two values"},
+      {"[client]\nssl\nssl-mode=DISABLED", "ssl-mode does not"},
+      {"[client]\npassword='a", "a quote is not closed"},
+      {"[client]\n!include /no/such/file", "/no/such/file"},
+      {"[cleint]\nssl", "no group [client]"},
+      {"ssl", "[client] is expected"}};
+  for (const auto& row : rows) {
+    EXPECT_THAT([&] { LoginWithFile("mysql://a", row.first); },
+                testing::ThrowsMessage<std::runtime_error>(testing::HasSubstr(row.second)));
+  }
 }
 
 }  // namespace

@@ -1,5 +1,4 @@
 // Connects with the access of --connect if there is one, and names and creates the run's stream.
-const {readFileSync} = require('node:fs');
 const {checkServerIdentity} = require('node:tls');
 const {jetstreamManager} = require('@nats-io/jetstream');
 const {Kvm} = require('@nats-io/kv');
@@ -9,13 +8,23 @@ const given = (name) => process.env[`CLEAVE_${name}`] || undefined;
 const PREFIX = given('RUN_PREFIX') ?? '';
 const STREAM = `${PREFIX}log`, BUCKET = `${PREFIX}registers`;
 
+// The driver would send both logins, and it finds the end of a line only by its newline.
+function credentials() {
+  if (given('USER')) throw new Error(`${given('CONFIG')} and the user are two logins: give one`);
+  const text = (given('TEXT_CONFIG') ?? '').replaceAll('\r', '');
+  if (text.match(/^-+BEGIN /gm)?.length !== 2) {
+    throw new Error(`${given('CONFIG')} must have a JWT and a seed, as a .creds file does`);
+  }
+  return Buffer.from(`${text}\n`);
+}
+
 function connect(options) {
   const host = given('HOST');
   if (!host) return nats.connect(options);
   const all = {...options, servers: `${host.includes(':') ? `[${host}]` : host}:${given('PORT')}`};
   if (given('USER')) Object.assign(all, {user: given('USER'), pass: given('PASSWORD')});
   else if (given('TOKEN')) all.token = given('TOKEN');
-  if (given('CONFIG')) all.authenticator = nats.credsAuthenticator(readFileSync(given('CONFIG')));
+  if (given('CONFIG')) all.authenticator = nats.credsAuthenticator(credentials());
   if (given('TLS')) {
     all.tls = {caFile: given('CACERT'), certFile: given('CERT'),
                keyFile: given('KEY') ?? given('CERT'),
@@ -35,4 +44,4 @@ async function create(connection, type, replicas, description) {
                                ack_wait: nats.nanos(2000)});
 }
 
-module.exports = {BUCKET, PREFIX, STREAM, connect, create, given};
+module.exports = {BUCKET, PREFIX, STREAM, connect, create, credentials, given};

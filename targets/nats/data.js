@@ -1,6 +1,6 @@
 // data.js INTERFACE STEP: the streams of runs in a NATS that the user runs.
 const {jetstreamManager} = require('@nats-io/jetstream');
-const {PREFIX, connect, create, given} = require('./connection');
+const {PREFIX, connect, create, credentials, given} = require('./connection');
 
 const [type, step] = process.argv.slice(2);
 const MOST_RUNS = 200;  // Cleave reads 64 KiB of a list.
@@ -16,6 +16,8 @@ async function take() {
   const base = given('PREFIX') ?? '';
   if (!/^[\w-]*$/.test(base)) throw new Error('?prefix= may have letters, digits, _ and -');
   if (given('PASSWORD') && !given('USER')) throw new Error('the password needs a user');
+  if (given('CONFIG')) credentials();
+  if (step === 'read') return [];
   const connection = await connect({reconnect: false, ignoreClusterUpdates: true});
   const {info} = connection, replicas = info.cluster ? 3 : 1;
   const {streams} = await jetstreamManager(connection, {timeout: 20000});

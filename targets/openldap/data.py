@@ -1,10 +1,11 @@
 """The entries of runs in a directory that the user runs. Each run has one unit below the base."""
 import contextlib
 import socket
+from typing import Iterator
 
 import cleave_access as access
 import ldap
-from cleave_data import SECONDS, Data, Refusal, main
+from cleave_data import SECONDS, Data, Page, Refusal, main
 from connection import ROOT, bind
 
 
@@ -14,6 +15,8 @@ class Entries(Data):
     def __init__(self) -> None:
         if not access.PLACE:
             raise Refusal("the URL needs a base DN, as in ldap://HOST/ou=scratch,dc=example")
+        if access.USER and not access.PASSWORD:  # A server may take that for an anonymous bind.
+            raise Refusal("the bind DN needs its password, in the URL or in CLEAVE_PASSWORD")
         try:
             self.server = bind(access.SERVER, SECONDS, SECONDS)
         except ldap.SERVER_DOWN:
@@ -44,12 +47,15 @@ class Entries(Data):
                 names.append(entries[0][0])
         return names
 
+    def pages(self, start: str, cursor: str) -> Iterator[Page]:
+        """The name of an entry is that of its unit, a slash and its DN."""
+        units = self.names(start)
+        while start == access.RUN_PREFIX and start in units and (some := self.some_children(ROOT)):
+            yield [f"{start}/{child}" for child in some], ""
+        yield units, ""
+
     def remove(self, name: str) -> None:
-        unit = f"ou={name},{access.PLACE}"
-        while children := self.some_children(unit):
-            for child in children:
-                self.server.delete_s(child)
-        self.server.delete_s(unit)
+        self.server.delete_s(name.removeprefix(access.RUN_PREFIX).removeprefix("/") or ROOT)
 
 
 main(Entries)

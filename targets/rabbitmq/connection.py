@@ -15,7 +15,9 @@ def connect(host: str, port: int) -> Any:
         server.credentials = pika.credentials.ExternalCredentials()
     elif access.USER:
         server.credentials = pika.PlainCredentials(access.USER, access.PASSWORD)
+    elif access.HOST:  # Pika would log in as guest.
+        raise PermissionError("RabbitMQ needs a login, as in amqp://USER:PASSWORD@HOST")
     if access.TLS:
-        name = access.OPTIONS.get("server_name_indication", access.HOST)
+        name = access.SERVER_NAME or access.HOST
         server.ssl_options = pika.SSLOptions(access.tls_context(), name)
     return pika.BlockingConnection(server)

@@ -9,7 +9,7 @@ from typing import Any, Iterator
 
 import cleave_access as access
 import pika
-from cleave_data import Data, Refusal, main
+from cleave_data import Data, Page, Refusal, main
 from connection import QUEUE, QUORUM, connect
 from pika.exceptions import ChannelClosedByBroker
 
@@ -21,24 +21,24 @@ class Queues(Data):
         mechanism = access.MECHANISM.upper() or "PLAIN"
         if mechanism not in ("PLAIN", "EXTERNAL"):
             raise Refusal("the mechanism must be PLAIN or EXTERNAL")
-        self.account = (access.USER or "guest" if mechanism == "PLAIN"
-                        else "the owner of the certificate")
+        self.account = access.USER if mechanism == "PLAIN" else "the owner of the certificate"
         self.server = connect(access.HOST, access.PORT)
         self.owners: dict[str, str] = {}
         atexit.register(self.server.close)
 
-    def declares(self, queue: str, unless: int, **options: bool) -> bool:
+    def declares(self, queue: str, unless: str, **options: bool) -> bool:
         try:
             with self.server.channel() as channel:
                 channel.queue_declare(queue, **options)
             return True
         except ChannelClosedByBroker as error:
-            if error.reply_code != unless:
+            if not error.reply_text.startswith(unless):
                 raise
             return False
 
     def exists(self, queue: str) -> bool:
-        return self.declares(queue, pika.spec.NOT_FOUND, passive=True)
+        """The broker also answers NOT_FOUND if the queue's node is down, but in other words."""
+        return self.declares(queue, "NOT_FOUND - no queue ", passive=True)
 
     @contextlib.contextmanager
     def runs(self) -> Iterator[tuple[Any, dict[str, tuple[int, str]]]]:
@@ -46,7 +46,7 @@ class Queues(Data):
 
         A get hides its message, so others must wait until all messages are back.
         """
-        while not self.declares(LOCK, pika.spec.RESOURCE_LOCKED, exclusive=True):
+        while not self.declares(LOCK, "RESOURCE_LOCKED", exclusive=True):
             self.server.sleep(0.1)
         channel = self.server.channel()
         channel.confirm_delivery()
@@ -85,6 +85,11 @@ class Queues(Data):
             with self.runs() as (_, found):
                 self.owners = {prefix: owner for prefix, (_, owner) in found.items()}
         return [f"{prefix}owner" for prefix in self.owners] + [QUEUE] * self.exists(QUEUE)
+
+    def pages(self, start: str, cursor: str) -> Iterator[Page]:
+        """The run's queue goes even while the node of the shared one is down."""
+        yield [QUEUE] * self.exists(QUEUE), ""
+        yield self.names(start), ""
 
     def owner(self, prefix: str) -> str:
         return self.owners.get(prefix, "")

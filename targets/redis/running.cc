@@ -4,6 +4,7 @@
 
 #include "harness/base/environment.h"
 #include "targets/common/access/login_words.h"
+#include "targets/common/access/unused_parts.h"
 #include "targets/common/running_store.h"
 #include "targets/common/served_by.h"
 #include "targets/redis/clients.h"
@@ -151,12 +152,21 @@ class RunningRedis : public RunningStore {
     if (url.host.empty()) throw std::runtime_error("the host is missing");
     if (url.port == 0) url.port = kRedisPort;
     if (url.password.empty()) url.password = EnvironmentVariable("REDISCLI_AUTH");
+    if (url.scheme.empty() && !url.password.empty()) {
+      throw std::runtime_error(WhySchemeIsNeeded("redis"));
+    }
     const auto either = [&url](const char* of_cli, const char* of_python) {
+      if (url.parameters.contains(of_cli) && url.parameters.contains(of_python)) {
+        throw std::runtime_error(std::string("the URL has more than one ") + of_cli);
+      }
       return url.Parameter(url.parameters.contains(of_cli) ? of_cli : of_python);
     };
     const TlsFiles files = {either("cacert", "ssl_ca_certs"), either("cert", "ssl_certfile"),
                             either("key", "ssl_keyfile")};
     const bool tls = url.scheme == "rediss" || url.scheme == "valkeys";
+    if (!files.key.empty() && files.certificate.empty()) {
+      throw std::runtime_error("a key needs its ?cert=FILE");
+    }
     if (!tls && !(files.authorities + files.certificate).empty()) {
       throw std::runtime_error("certificates need rediss://");
     }
@@ -379,13 +389,27 @@ class RunningRedis : public RunningStore {
     co_return master ? 1 : 0;
   }
 
+  /// A cursor is good only for the process that gave it. A scan that always starts again would look
+  /// like progress for ever.
+  void ResumeScan(const std::string& process) {
+    constexpr int kMostRestarts = 5;
+    if (cursor_ != "0" && (process.empty() || process != scanned_process_)) {
+      if (++restarts_ > kMostRestarts) {
+        throw StoreError("scan", "the scan of the keys was interrupted too often", true);
+      }
+      cursor_ = "0";
+    }
+    scanned_process_ = process;
+  }
+
   /// Takes one step through all keys, because KEYS would stop a large server. After the last step,
   /// cursor_ is "0". The connection is then in scanning_.
   asio::awaitable<std::vector<std::string>> Scan(size_t server, std::string pattern) {
     Connection master = std::move(scanning_);  // given back after success
     if (!master) {
-      cursor_ = "0";
       master = co_await ToMaster(server);
+      const RedisFacts process = co_await AskForFacts(*master, "INFO", "server");
+      ResumeScan(process.Text("run_id").value_or(""));
     }
     const RedisReply found =
         co_await TellRedis(*master, "SCAN", cursor_, "MATCH", pattern, "COUNT", "2000");
@@ -397,17 +421,21 @@ class RunningRedis : public RunningStore {
   }
 
   asio::awaitable<bool> Remove(size_t server) override {
+    const std::string before = cursor_, process = scanned_process_;
     const std::vector<std::string> keys = co_await Scan(server, Pattern());
+    // If the removal fails, this step is taken again.
+    const std::string after = std::exchange(cursor_, process == scanned_process_ ? before : "0");
     // The owner goes last, so that `cleave heal` can finish what is interrupted here.
     const std::string owner = prefix_ + kOwnerKey;
     RedisCommand remove = {"DEL"};
     for (const std::string& key : keys) {
       if (key.starts_with(prefix_) && key != owner) remove.push_back(key);
     }
-    if (cursor_ == "0") remove.push_back(owner);
+    if (after == "0") remove.push_back(owner);
     Connection master = std::move(scanning_);
     if (remove.size() > 1) co_await AskRedis(*master, std::move(remove), kRedisLoginTime);
     scanning_ = std::move(master);
+    cursor_ = after;
     co_return cursor_ == "0";
   }
 
@@ -434,7 +462,8 @@ class RunningRedis : public RunningStore {
   std::vector<TlsContext> tls_;
   std::string prefix_;
   Connection scanning_;
-  std::string cursor_;
+  std::string cursor_ = "0", scanned_process_;
+  int restarts_ = 0;
 };
 
 }  // namespace

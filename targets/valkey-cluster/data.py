@@ -1,9 +1,10 @@
 """The keys of runs in a Valkey Cluster or a Redis Cluster that the user runs."""
 import functools
+import json
 from typing import Any, Iterator
 
 import cleave_access as access
-from cleave_data import SECONDS, Data, Refusal, main
+from cleave_data import SECONDS, Data, Page, Refusal, main
 from connection import MOST_REDIRECTIONS, Server, address_in
 from wire import ServerError
 
@@ -49,11 +50,17 @@ class Keys(Data):
         call("SET", f"{access.RUN_PREFIX}owner", owner)
 
     def names(self, start: str) -> Iterator[str]:
+        return (key for keys, _ in self.pages(start, "") for key in keys)
+
+    def pages(self, start: str, cursor: str) -> Iterator[Page]:
+        """Each primary has its own cursor, so one that has just been promoted is scanned whole."""
+        cursors: dict[str, str] = json.loads(cursor or "{}")
         for one in primaries():
-            cursor = None
-            while cursor != "0":
-                cursor, keys = one.call("SCAN", cursor or 0, "MATCH", f"{start}*", "COUNT", 5000)
-                yield from keys
+            name = f"{one.host}:{one.port}"
+            while cursors.get(name) != "0":
+                cursors[name], keys = one.call("SCAN", cursors.get(name, 0), "MATCH", f"{start}*",
+                                               "COUNT", 5000)
+                yield keys, json.dumps(cursors)
 
     def owner(self, prefix: str) -> str:
         return call("GET", f"{prefix}owner") or ""

@@ -227,6 +227,7 @@ std::shared_ptr<RunningStore> MakeStoreOfEachNode(const Plan& plan) {
 std::unique_ptr<Target> MakeRunningTarget(const Plan& plan) {
   std::unique_ptr<Target> target = plan.target->connect.make(RunningTargetOptions(plan));
   auto* const store = dynamic_cast<RunningStore*>(target.get());
+  if (store != nullptr) store->CallTarget(plan.options.target);
   if (store != nullptr && DirectPortOf(plan) != 0)
     store->AskNodesThrough(MakeStoreOfEachNode(plan));
   return target;

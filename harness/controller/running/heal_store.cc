@@ -2,9 +2,11 @@
 #include "harness/controller/running/heal_store.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/base/consent.h"
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/controller/plan/plan.h"
 #include "harness/controller/running/remote_look.h"
 #include "harness/remote/look/machine_sight.h"
@@ -14,30 +16,39 @@
 #include "targets/common/running/time_limits.h"
 #include "targets/common/running_store.h"
 #include "targets/common/user/description.h"
+#include "targets/common/user/requests/route.h"
 #include "targets/registry.h"
 
 namespace cleave {
 namespace {
 
-std::shared_ptr<const TargetInfo> TargetToHeal(const std::string& name, const StoreUrl& url) {
-  const auto takes_url = [&url](const TargetInfo& target) {
-    return std::ranges::count(target.connect.schemes, InOwnDialect(url).scheme) > 0;
-  };
-  if (name.empty()) {
-    auto found = std::ranges::find_if(Targets(), takes_url);
-    if (found == Targets().end()) {
-      found = std::ranges::find_if(Targets(), [&url](const TargetInfo& target) {
-        return target.connect.why_not && !target.file.empty() &&
-               ReadUserDescription(target.file).connect.HasScheme(url.scheme);
-      });
+bool CompiledTargetTakes(const TargetInfo& target, const StoreUrl& url) {
+  return std::ranges::count(target.connect.schemes, InOwnDialect(url).scheme) > 0;
+}
+
+/// A guess could send the login of one store to another one, in that one's protocol.
+std::string OnlyTargetOf(const StoreUrl& url) {
+  std::vector<std::string> names;
+  bool compiled = false;  // Compiled targets with one scheme also have one client.
+  for (const TargetInfo& target : Targets()) {
+    const bool described = target.connect.why_not && target.file.stem() == target.name;
+    if (described ? ReadUserDescription(target.file).connect.HasScheme(url.scheme)
+                  : CompiledTargetTakes(target, url) && !std::exchange(compiled, true)) {
+      names.push_back(target.name);
     }
-    if (found != Targets().end()) return RequireTarget(found->name);
-    throw UsageError("the URL does not say which store it is: cleave heal TARGET --connect URL");
   }
+  // The requests of any target file may use a scheme such as tls://.
+  if (names.size() == 1 && !SchemeEncrypts(url.scheme).has_value()) return names[0];
+  throw UsageError("the URL does not say which store it is: cleave heal TARGET --connect URL" +
+                   (names.empty() ? "" : "\n  targets with this scheme: " + Join(names)));
+}
+
+std::shared_ptr<const TargetInfo> TargetToHeal(const std::string& name, const StoreUrl& url) {
+  if (name.empty()) return RequireTarget(OnlyTargetOf(url));
   std::shared_ptr<const TargetInfo> target = RequireTarget(name);
   const std::vector<std::string>& schemes = target->connect.schemes;
   if (!target->connect.make) throw UsageError("target " + name + " tests no running store");
-  if (url.scheme.empty() || schemes.empty() || takes_url(*target)) return target;
+  if (url.scheme.empty() || schemes.empty() || CompiledTargetTakes(*target, url)) return target;
   throw UsageError("--connect: a URL of " + name + " begins with " + schemes.front() + "://");
 }
 

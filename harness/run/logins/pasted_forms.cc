@@ -33,13 +33,17 @@ size_t ValueOfPairAt(const std::string& text, size_t at) {
   return end > at && text[equals] == '=' ? SkipPasted(text, equals + 1, kPastedBlanks) : 0;
 }
 
+void AddPastedPair(const std::string& name, const std::string& value, PastedPairs* pairs) {
+  if (pairs->emplace(name, value).first->second != value) RefusePairs(name + " has two values");
+}
+
 PastedPairs ReadLibpqPairs(const std::string& text) {
   PastedPairs pairs;
   for (size_t at = 0; (at = SkipPasted(text, at, kPastedBlanks)) < text.size();) {
     const std::string name = text.substr(at, SkipPasted(text, at, kKeywordLetters) - at);
     at = ValueOfPairAt(text, at);
     if (at == 0) RefusePairs("a word is not name=value");
-    pairs[name] = ReadLibpqValue(text, &at);
+    AddPastedPair(name, ReadLibpqValue(text, &at), &pairs);
     if (at > text.size()) RefusePairs("a ' is missing");
   }
   return pairs;
@@ -59,7 +63,7 @@ PastedPairs ReadPdoPairs(const std::string& text) {
     if (part.empty()) continue;
     const size_t value = ValueOfPairAt(part, 0);
     if (value == 0) RefusePairs("a word is not name=value");
-    pairs[part.substr(0, SkipPasted(part, 0, kKeywordLetters))] = part.substr(value);
+    AddPastedPair(part.substr(0, SkipPasted(part, 0, kKeywordLetters)), part.substr(value), &pairs);
   }
   return pairs;
 }

@@ -137,7 +137,10 @@ void ReadUrlQuery(std::string query, StoreUrl* url) {
     // MariaDB's JDBC driver alone leaves a plus as it is.
     if (IsJdbc(*url) && url->Family() != "mariadb") std::ranges::replace(value, '+', ' ');
     value = PercentDecoded(value);
-    if (value != kRedacted) url->parameters[PercentDecoded(name)] = value;
+    if (value != kRedacted &&
+        url->parameters.emplace(PercentDecoded(name), value).first->second != value) {
+      throw UsageError("--connect: the URL has more than one " + name);
+    }
     if (!IsSecretParameter(name)) RequireNoStraySecret(value);
   }
 }
@@ -177,8 +180,12 @@ void ReadOneUrl(std::string text, std::vector<StoreUrl>* urls) {
     text.erase(0, at + 1);
   }
   if (IsJdbc(url)) {
-    if (const auto user = url.parameters.extract("user")) url.user = user.mapped();
-    if (const auto password = url.parameters.extract("password")) url.password = password.mapped();
+    for (const auto& [name, part] : {std::pair("user", &url.user), {"password", &url.password}}) {
+      const auto given = url.parameters.extract(name);
+      if (!given) continue;
+      if (!part->empty() && *part != given.mapped()) RefuseUrl("the URL has two logins");
+      *part = given.mapped();
+    }
   }
   do {
     std::string server = std::move(text);

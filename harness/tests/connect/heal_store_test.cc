@@ -37,7 +37,7 @@ TEST_P(HealStoreEndToEnd, RemovesOnlyWhatDeadRunsHaveLeft) {
   Serve(store.store);
   const std::string old = "OLD=" + std::string(kOwnerless) + "; ";
   const std::string url = " --connect \"" + std::string(store.url) + "\" ";
-  const std::string heal = "\"$CLEAVE\" heal" + url;
+  const std::string heal = "\"$CLEAVE\" heal " + (store.store + url);
   // The controller is the command's child, and would clean up if only the command were killed.
   const auto start = [&](const std::string& name) {
     return "\"$CLEAVE\" test " + std::string(store.store) + url + "--yes --rate 20 --store " +

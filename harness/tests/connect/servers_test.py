@@ -101,13 +101,16 @@ class Redis(Servers):
                    "eventually rewritten")
         self.assertNotIn(DOUBT, self.strike(ASKS, "kill,shutdown"))
 
-    def behind_proxy(self, closes_at: bytes, hides: bytes) -> str:
+    def behind_proxy(self, closes_at: bytes, hides: bytes, spares: int = 0) -> str:
         """The URL of a proxy that hangs up at one word, and spoils another one in the answers."""
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
 
         def relay(source: socket.socket, sink: socket.socket) -> None:
+            seen = 0
             with contextlib.suppress(OSError):
-                while (data := source.recv(1 << 16)) and closes_at not in data:
+                while data := source.recv(1 << 16):
+                    if (seen := seen + (closes_at in data)) > spares:
+                        break
                     sink.sendall(data.replace(hides, hides.upper()))
                 source.shutdown(socket.SHUT_RDWR)
                 sink.shutdown(socket.SHUT_RDWR)
@@ -130,6 +133,13 @@ class Redis(Servers):
         said = self.cleave(ASKS, "--connect", self.behind_proxy(b"nothing", b"maxmemory:"))
         self.assertIn("whether the store is near its maxmemory", said)
         self.assertNotIn("ACL SETUSER", said)
+
+    def test_a_clean_up_resumes_its_scan_on_a_new_connection(self) -> None:
+        self.shell("""rd EVAL "for i = 1, 60000 do redis.call('SET', 'other' .. i, i) end" 0""")
+        said = self.cleave(0, "--connect", self.behind_proxy(b"SCAN", b"nothing", spares=3),
+                           "--yes", "--ops", 200, "--op-timeout", "60s", "--seed", 1)
+        self.assertNotIn("please remove", said)
+        self.shell("test -z \"$(rd KEYS 'cleave_*')\"")
 
     def test_a_fault_that_heals_after_kill_9_is_not_called_unhealed(self) -> None:
         fault = {"after": {"ok": 1}, "f": "start-command"}

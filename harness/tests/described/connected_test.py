@@ -87,7 +87,7 @@ class Routes(ConnectedCase):
         said = self.connect(254, server, url="http://me:made-up@127.0.0.1:%d?sslmode=require")
         self.assertIn("cannot honour ?sslmode=", said)
         self.assertEqual(server.saw, [])
-        self.assertIn("ignore ?pool=", self.connect(0, server, url="http://127.0.0.1:%d?pool=1"))
+        self.assertIn("honour ?tsl=", self.connect(254, server, url="http://127.0.0.1:%d?tsl=1"))
 
     def test_a_night_tells_of_the_data_that_it_had_to_leave(self):
         self.write("store.json", {"name": "web", "client": {"register": REGISTER},

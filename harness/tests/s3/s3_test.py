@@ -161,6 +161,22 @@ class Access(Case):
             self.cleave(255, bucket, *ONE_RUN, leaves=1)
         self.assertIn("DELETE: 403", self.said)
 
+    def test_a_clean_up_that_is_throttled_leaves_nothing(self):
+        with Bucket("throttles-deletes") as bucket:
+            self.cleave(0, bucket, "--workload", "folder", "--consistency", "read-after-write",
+                        *ALONE)
+
+    def test_the_advised_command_removes_what_a_run_had_to_leave(self):
+        with Bucket("keeps-objects") as bucket:
+            before, variables = bucket.contents(), {"PATH": os.environ["PATH"], **KEYS}
+            said = run(CLEAVE, "test", "s3", "--connect", bucket.url(), "--yes", *ONE_RUN,
+                       env=variables)
+            advice = re.search(r"`cleave (heal .*) URL`", said.stdout + said.stderr)[1]
+            self.assertNotEqual(bucket.contents(), before)
+            bucket.switches.clear()
+            run(CLEAVE, *advice.split(), bucket.url(), "--yes", env=variables).check_returncode()
+            self.assertEqual(bucket.contents(), before)
+
     def test_refused_uploads_and_large_values_leave_nothing(self):
         with Bucket("versions") as bucket:
             self.cleave(0, bucket, *ONE_RUN, "--set", "upload=multipart")

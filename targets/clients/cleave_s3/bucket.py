@@ -133,8 +133,10 @@ class Bucket:
                 raise OtherAnswer("a listing is truncated, and names no further page")
             onward = following
 
-    def keys(self, prefix: str, page_size: int = 1000) -> Iterator[str]:
+    def keys(self, prefix: str, page_size: int = 1000, after: str = "") -> Iterator[str]:
         query = {"list-type": 2, "prefix": prefix, "max-keys": page_size}
+        if after:
+            query["start-after"] = after
         for page in self.pages("ListBucketResult", query,
                                {"continuation-token": "NextContinuationToken"}):
             yield from (text_at(entry, "Key") for entry in page.iterfind("{*}Contents"))

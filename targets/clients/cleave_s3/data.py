@@ -2,17 +2,19 @@
 from __future__ import annotations
 
 import collections
-from typing import Iterable
+import itertools
+from typing import Iterable, Iterator
 from xml.etree.ElementTree import Element
 
 import cleave_access as access
-from cleave_data import SECONDS, Data, Refusal, main
+from cleave_data import SECONDS, Data, Page, Refusal, main
 
 from .bucket import UPLOADS, Bucket, NotSent, OtherAnswer, StoreError, text_at
-from .login import login, region
+from .login import authority, login, region
 
 ADDRESS = ("name the bucket as the path, as in https://HOST/BUCKET, or in the host, as in "
            "https://BUCKET.HOST, and a folder in it with ?prefix=")
+KEYS_OF_PAGE = 10_000
 
 
 class Denied(Exception):
@@ -41,6 +43,13 @@ class Objects(Data):
             raise Refusal(f"the URL leads to no bucket: {ADDRESS}") from None
         if listed and self.bucket.name and listed != self.bucket.name:
             raise Refusal(f"the host is the bucket {listed}, so the URL takes no path: {ADDRESS}")
+
+    @staticmethod
+    def read() -> None:
+        login()
+        region()
+        if access.TLS:
+            access.tls_context(authority())
 
     def setting(self, name: str, root: str) -> Element | None:
         """None if the store has no such setting."""
@@ -89,18 +98,29 @@ class Objects(Data):
         """It also tries a removal, so that a run without that right leaves only one object."""
         key = f"{access.RUN_PREFIX}owner"
         self.bucket.ask("PUT", key, body=owner.encode())
-        self.names(key)
+        list(self.names(key))
         self.remove(key)
         self.bucket.ask("PUT", key, body=owner.encode())
 
     def names(self, start: str) -> Iterable[str]:
+        return (key for keys, _ in self.pages(start, "") for key in keys)
+
+    def pages(self, start: str, cursor: str) -> Iterator[Page]:
+        """A store may not know the marker of a removed version, so versions are one page."""
         self.removals = collections.defaultdict(list)
         versions = self.versions(start)
-        if versions is None:
-            versions = [(key, "") for key in self.bucket.keys(start)]
-        for key, version in versions:
+        for key, version in versions or ():
             self.removals[key].append({"versionId": version} if version else {})
-        return list(self.removals)
+        if versions is not None:
+            yield list(self.removals), cursor
+            return
+        while True:
+            keys = list(itertools.islice(self.bucket.keys(start, after=cursor), KEYS_OF_PAGE))
+            if len(keys) < KEYS_OF_PAGE:
+                yield keys, cursor
+                return
+            cursor = keys[-1]
+            yield keys, cursor
 
     def owner(self, prefix: str) -> str:
         try:

@@ -26,8 +26,8 @@ ConnectKey ReadConnectKey(const JsonReader& file) {
     return key;
   }
   const JsonReader in = file.Part("connect", file.Object("connect", "an object, or a refusal"));
-  in.RequireKeys({"schemes", "tls_schemes", "tls_port", "takes", "path", "options", "data",
-                  "creates", "without"});
+  in.RequireKeys({"schemes", "tls_schemes", "tls_port", "takes", "path", "options", "ignores",
+                  "files", "data", "creates", "without"});
   key.schemes = in.Texts("schemes");
   key.tls_schemes = in.Texts("tls_schemes");
   if (!key.declared()) in.Fail(R"(it needs "schemes" or "tls_schemes", e.g. ["mystore"])");
@@ -40,6 +40,12 @@ ConnectKey ReadConnectKey(const JsonReader& file) {
   }
   key.path = in.Text("path");
   key.options = in.Texts("options");
+  key.ignores = in.Texts("ignores");
+  const JsonReader files =
+      in.Part("files", in.Object("files", R"(sources by name, e.g. {"keys": ["~/.my-keys"]})"));
+  for (const auto& [name, sources] : files.json().items()) {
+    key.files[name] = sources == Json::array() ? std::vector<std::string>() : files.Texts(name);
+  }
   if (const Json* data = in.Find("data")) key.data = in.Words("data", kCommandExpected, *data);
   key.creates = in.Text("creates", "keys");
   key.without = in.Texts("without");

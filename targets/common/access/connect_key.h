@@ -14,14 +14,17 @@ struct ConnectKey {
   std::string refusal;  // instead of all other members: why the file tests no running store
   std::vector<std::string> schemes, tls_schemes;
   uint16_t tls_port = 0;  // for a URL with TLS and no port; 0: the usual port
-  /// The honoured members of StoreAccess, each with its further sources: a parameter, "$VARIABLE"
-  /// or "~/file". With a leading "<", the source names a file that has the value.
+  /// The honoured members of StoreAccess, each with its further sources: a parameter, or one
+  /// of those in access_sources.h.
   std::map<std::string, std::vector<std::string>> takes;
   std::string path;                  // what the URL's path names: "keyspace"; "": it must be empty
   std::vector<std::string> options;  // the sources of StoreAccess::options
+  std::vector<std::string> ignores;  // parameters that change neither the login nor the place
   std::vector<std::string> data;     // see data_program.h
   std::string creates;               // "collections"
   std::vector<std::string> without;  // "leader", "groups" or actions that need Cleave's servers
+  /// The sources of StoreAccess::files. The file "config" is the one of StoreAccess::config.
+  std::map<std::string, std::vector<std::string>> files;
 
   bool declared() const { return !schemes.empty() || !tls_schemes.empty(); }
   bool HasScheme(const std::string& scheme) const;

@@ -16,7 +16,7 @@
 namespace cleave {
 namespace {
 
-constexpr char kOwnerVariable[] = "CLEAVE_OWNER";
+constexpr char kOwnerVariable[] = "CLEAVE_OWNER", kCursorVariable[] = "CLEAVE_CURSOR";
 
 std::string FolderOfDriver(const UserDescription& file, const TargetOptions& options) {
   std::string bin = BinFolder(options, file.settings);
@@ -58,6 +58,7 @@ asio::awaitable<std::vector<Json>> DataProgram::Run(std::string step, Placeholde
       commands_.OnController(field, cleanup ? file_.cleanup.command : file_.connect.data, server);
   if (!cleanup) child.argv.push_back(step);
   child.environment[kOwnerVariable] = server[kOwnerVariable];
+  child.environment[kCursorVariable] = server[kCursorVariable];
   const CommandResult result = co_await RunCommand(std::move(child), kDataTime);
   std::vector<Json> lines;
   std::istringstream output(result.output);
@@ -73,6 +74,23 @@ asio::awaitable<std::vector<Json>> DataProgram::Run(std::string step, Placeholde
   const ProbeAnswer answer = {.ending = result.ending, .output = result.output};
   throw StoreError(result.late ? "timeout" : step,
                    '"' + field + "\" " + answer.Words() + (result.late ? "" : commands_.Hint()));
+}
+
+asio::awaitable<std::vector<Json>> DataProgram::RunRound(std::string step, Placeholders server,
+                                                         DataRounds* rounds) const {
+  server[kCursorVariable] = rounds->cursor;
+  std::vector<Json> lines = co_await Run(step, std::move(server));
+  const bool more = !lines.empty() && At(lines.back(), "more") == true;
+  const std::string cursor = more ? TextAt(lines.back(), "cursor") : "";
+  if (!cursor.empty() && cursor == rounds->cursor) {
+    throw StoreError(step, "the step " + step + " of \"data\" makes no progress");
+  }
+  *rounds = {cursor, !more};
+  co_return lines;
+}
+
+asio::awaitable<void> DataProgram::Read(Placeholders server) const {
+  co_await Run("read", std::move(server));
 }
 
 asio::awaitable<std::vector<std::string>> DataProgram::Check(Placeholders server) const {
@@ -94,9 +112,9 @@ asio::awaitable<bool> DataProgram::Shows(Placeholders server) const {
   co_return !lines.empty() && At(lines.back(), "found") == true;
 }
 
-asio::awaitable<std::vector<Leftover>> DataProgram::List(Placeholders server,
-                                                         std::string base) const {
-  const std::vector<Json> lines = co_await Run("list", std::move(server));
+asio::awaitable<std::vector<Leftover>> DataProgram::List(Placeholders server, std::string base,
+                                                         DataRounds* rounds) const {
+  const std::vector<Json> lines = co_await RunRound("list", std::move(server), rounds);
   std::vector<Leftover> found;
   for (const Json& line : lines) {
     const std::string prefix = TextAt(line, "prefix");
@@ -107,10 +125,10 @@ asio::awaitable<std::vector<Leftover>> DataProgram::List(Placeholders server,
   co_return found;
 }
 
-asio::awaitable<bool> DataProgram::Drop(Placeholders server) const {
+asio::awaitable<bool> DataProgram::Drop(Placeholders server, DataRounds* rounds) const {
   if (!file_.cleanup.forms) {
-    const std::vector<Json> lines = co_await Run("drop", std::move(server));
-    co_return lines.empty() || At(lines.back(), "more") != true;
+    co_await RunRound("drop", std::move(server), rounds);
+    co_return rounds->done;
   }
   const std::shared_ptr<RequestSender> not_owned(std::shared_ptr<void>(), &commands_.sender());
   ProbeAnswer answer;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/base/environment.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -41,6 +42,10 @@ Placeholders RunAccess::Variables(const std::vector<StoreUrl>& urls, size_t serv
                       {"CLEAVE_USER_HOME", EnvironmentVariable("HOME")},
                       {"CLEAVE_USER_DIRECTORY", std::filesystem::current_path()}};
   for (const auto& [name, value] : value_.Variables()) all["CLEAVE_" + name] = value;
+  for (const auto& [name, file] : value_.files) {
+    all["CLEAVE_FILE_" + Uppercase(name)] = file.path;
+    all["CLEAVE_TEXT_" + Uppercase(name)] = file.text;
+  }
   // OpenSSL reads these, so they must mean the same to the drivers as to Cleave's own requests.
   for (const char* name : {"SSL_CERT_FILE", "SSL_CERT_DIR"}) {
     const std::string path = EnvironmentVariable(name);

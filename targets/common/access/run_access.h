@@ -17,7 +17,7 @@ class RunAccess {
 
   /// It is empty if the file declares nothing.
   const StoreAccess& value() const { return value_; }
-  /// What the run does without: "?pool=, which mine does not use"; or "".
+  /// What the run does without: "?w=, which mine does not use"; or "".
   const std::string& ignored() const { return ignored_; }
   std::string PrefixOf(const std::string& scope) const { return value_.prefix + scope + "_"; }
   /// The variables CLEAVE_* of the commands about one server. Empty if the file declares nothing.

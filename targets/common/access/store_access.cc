@@ -1,15 +1,11 @@
 // Each part of the URL is taken out as it is read, so that whatever is left counts as unused.
 #include "targets/common/access/store_access.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <filesystem>
+#include <cstdlib>
 #include <utility>
 
 #include "harness/base/environment.h"
-#include "harness/base/read_file.h"
-#include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/logins/secrets.h"
@@ -18,58 +14,39 @@ namespace cleave {
 namespace {
 
 struct AccessField {
-  enum Kind : uint8_t { kText, kSecret, kFile, kTlsFile };
+  enum Kind : uint8_t { kText, kSecret, kFile, kTlsFile, kTlsName };
   const char* name;
   std::string StoreAccess::* member;
   Kind kind;
 };
 
-constexpr AccessField kAccessFields[] = {{"user", &StoreAccess::user, AccessField::kText},
-                                         {"password", &StoreAccess::password, AccessField::kSecret},
-                                         {"token", &StoreAccess::token, AccessField::kSecret},
-                                         {"mechanism", &StoreAccess::mechanism, AccessField::kText},
-                                         {"cacert", &StoreAccess::cacert, AccessField::kTlsFile},
-                                         {"cert", &StoreAccess::cert, AccessField::kTlsFile},
-                                         {"key", &StoreAccess::key, AccessField::kTlsFile},
-                                         {"config", &StoreAccess::config, AccessField::kFile},
-                                         {"prefix", &StoreAccess::prefix, AccessField::kText}};
+constexpr AccessField kAccessFields[] = {
+    {"user", &StoreAccess::user, AccessField::kText},
+    {"password", &StoreAccess::password, AccessField::kSecret},
+    {"token", &StoreAccess::token, AccessField::kSecret},
+    {"mechanism", &StoreAccess::mechanism, AccessField::kText},
+    {"cacert", &StoreAccess::cacert, AccessField::kTlsFile},
+    {"cert", &StoreAccess::cert, AccessField::kTlsFile},
+    {"key", &StoreAccess::key, AccessField::kTlsFile},
+    {"server_name", &StoreAccess::server_name, AccessField::kTlsName},
+    {"config", &StoreAccess::config, AccessField::kFile},
+    {"prefix", &StoreAccess::prefix, AccessField::kText}};
 
-[[noreturn]] void RefuseAccess(const std::string& why) { throw UsageError("--connect: " + why); }
+bool IsOfTls(const AccessField& field) { return field.kind >= AccessField::kTlsFile; }
 
-bool IsAmbient(const std::string& source) { return source.find_first_of("$~<") == 0; }
-
-/// A shell expands no ~ inside a URL.
-std::string PathOfUser(const std::string& path) {
-  if (path.starts_with("~/")) return EnvironmentVariable("HOME") + path.substr(1);
-  return std::filesystem::absolute(path);
+std::vector<std::string> SourcesOf(const ConnectKey& declared, const std::string& field) {
+  return declared.takes.contains(field) ? declared.takes.at(field) : std::vector<std::string>();
 }
 
-std::string ReadablePath(const std::string& what, const std::string& given) {
-  std::string path = PathOfUser(given);
-  if (access(path.c_str(), R_OK) == 0 && std::filesystem::is_regular_file(path)) return path;
-  RefuseAccess("cannot read the file " + path + " (" + what + ")");
-}
-
-/// The first value that a variable or a file in the user's home has.
-std::string AmbientValue(const std::vector<std::string>& sources) {
-  for (std::string source : sources) {
-    const bool content = source.starts_with('<');
-    source.erase(0, content ? 1 : 0);
-    std::string value;
-    if (source.starts_with('$')) value = EnvironmentVariable(source.c_str() + 1);
-    if (source.starts_with('~') && access(PathOfUser(source).c_str(), F_OK) == 0) value = source;
-    if (value.empty()) continue;
-    if (!content) return value;
-    value = ContentOfFile(ReadablePath(source, value));
-    return value.erase(value.find_last_not_of(" \r\n") + 1);
-  }
-  return "";
+std::string UsualValue(const ConnectKey& declared, const std::string& field) {
+  return AmbientValue(SourcesOf(declared, field), field);
 }
 
 /// Removes the parameters that have one of these names in any case, and returns their values.
 std::vector<std::string> TakeValues(const std::vector<std::string>& names, StoreUrl* url) {
   std::vector<std::string> values;
   for (const std::string& name : names) {
+    if (IsAmbient(name)) continue;
     std::erase_if(url->parameters, [&](const auto& given) {
       if (Lowercase(given.first) != Lowercase(name)) return false;
       values.push_back(given.second);
@@ -77,6 +54,16 @@ std::vector<std::string> TakeValues(const std::vector<std::string>& names, Store
     });
   }
   return values;
+}
+
+/// All spellings of the last name must agree with each other and with `value`.
+void TakeValue(const std::vector<std::string>& names, StoreUrl* url, std::string* value) {
+  for (const std::string& given : TakeValues(names, url)) {
+    if (!value->empty() && *value != given) {
+      RefuseAccess("the URL has more than one " + names.back());
+    }
+    *value = given;
+  }
 }
 
 void TakeFields(const ConnectKey& declared, StoreUrl* url, StoreAccess* out) {
@@ -87,72 +74,110 @@ void TakeFields(const ConnectKey& declared, StoreUrl* url, StoreAccess* out) {
     if (!declared.takes.contains(field.name)) continue;
     std::vector<std::string> names = declared.takes.at(field.name);
     names.emplace_back(field.name);
-    std::string& value = out->*field.member;
-    for (const std::string& given : TakeValues(names, url)) {
-      // This is what an unset variable of the shell leaves.
-      if (given.empty()) RefuseAccess("the URL's " + names.back() + " is empty");
-      if (!value.empty() && value != given)
-        RefuseAccess("the URL has more than one " + names.back());
-      value = given;
-    }
+    TakeValue(names, url, &(out->*field.member));
   }
   for (const std::string& name : declared.options) {
-    for (const std::string& given : TakeValues({name}, url)) out->options[name] = given;
-    if (std::string value = AmbientValue({name}); !value.empty()) out->options[name] = value;
+    std::string value = AmbientValue({name});
+    TakeValue({name}, url, &value);
+    // Some tools tell an empty variable from an absent one.
+    const bool set = name.starts_with('$') && std::getenv(name.c_str() + 1) != nullptr;
+    if (set || !value.empty()) out->options[name] = value;
+    if (!value.empty() && IsSecretName(name)) AddSecret(value);
   }
 }
 
-/// A password without a user is a token.
-void TakePassword(const ConnectKey& declared, StoreUrl* url, StoreAccess* out,
-                  UnusedParts* unused) {
-  const bool token = out->user.empty() && declared.takes.contains("token");
-  const std::string usual = EnvironmentVariable("CLEAVE_PASSWORD");
-  if (!token && !declared.takes.contains("password")) {
-    if (!usual.empty()) unused->ignored.emplace_back("CLEAVE_PASSWORD");
-    return;
+/// A password without a user is a token. So is a variable among the sources of both the user and
+/// the token, if there is no password.
+void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, UnusedParts* unused) {
+  const auto secret = [&]() -> std::string* {
+    if (out->user.empty() && declared.takes.contains("token")) return &out->token;
+    return declared.takes.contains("password") ? &out->password : nullptr;
+  };
+  if (std::string* own = secret(); own != nullptr && (own->empty() || *own == url->password)) {
+    *own = std::exchange(url->password, "");
   }
-  std::string& secret = token ? out->token : out->password;
-  if (secret.empty() || secret == url->password) secret = std::exchange(url->password, "");
-  if (secret.empty()) secret = usual;
+  const std::string named = out->user;
+  if (named.empty() && !out->token.empty()) return;
+  const std::string usual = UsualValue(declared, "user");
+  if (named.empty()) out->user = usual;
+
+  const std::string given = EnvironmentVariable("CLEAVE_PASSWORD");
+  if (std::string* own = secret(); own != nullptr && own->empty()) *own = given;
+  if (secret() == nullptr && !given.empty()) unused->ignored.emplace_back("CLEAVE_PASSWORD");
+  if (out->user.empty() && !out->token.empty()) return;
+
+  if (out->password.empty()) {
+    out->password = UsualValue(declared, "password");
+    if (!out->password.empty() && !usual.empty() && usual != out->user) {
+      RefuseAccess("the URL names another login than " + Join(SourcesOf(declared, "user")) +
+                   ", so it does not get the password of " + Join(SourcesOf(declared, "password")));
+    }
+  }
+  std::vector<std::string> tokens = SourcesOf(declared, "token");
+  const std::vector<std::string> users = SourcesOf(declared, "user");
+  const size_t shared = std::erase_if(
+      tokens, [&](const std::string& one) { return std::ranges::count(users, one) > 0; });
+  if (out->token.empty()) out->token = AmbientValue(tokens, "token");
+  if (shared == 0 || !named.empty() || usual.empty() || !out->password.empty()) return;
+  if (!out->token.empty() && out->token != usual) {
+    RefuseAccess(Join(users) + " has no password, so it is a token, and " + Join(tokens) +
+                 " has another one");
+  }
+  out->token = std::exchange(out->user, "");
 }
 
-bool TakeTls(const ConnectKey& declared, const StoreAccess& given, StoreUrl* url) {
+/// Nothing if the user has not said it.
+std::optional<bool> TakeTls(const ConnectKey& declared, const StoreAccess& given, StoreUrl* url) {
   bool on = std::ranges::count(declared.tls_schemes, url->scheme) > 0 || declared.schemes.empty() ||
-            !(given.cacert + given.cert + given.key).empty();
-  if (!declared.takes.contains("tls")) return on;
+            !(given.cacert + given.cert + given.key + given.server_name).empty();
+  if (!declared.takes.contains("tls")) return on ? std::optional(true) : std::nullopt;
   std::vector<std::string> names = declared.takes.at("tls");
   names.insert(names.end(), {"tls", "ssl", "sslmode"});
   std::vector<std::string> values = TakeValues(names, url);
-  const std::string usual = AmbientValue(names);
-  if (values.empty() && !on && !usual.empty()) values = {usual};
+  // A certificate in a variable asks for TLS. Only http:// says as clearly that there is none.
+  for (const AccessField& field : kAccessFields) {
+    if (on || !values.empty() || url->scheme == "http" || !IsOfTls(field)) continue;
+    on = !UsualValue(declared, field.name).empty();
+  }
+  if (values.empty() && !on) values = {UsualValue(declared, "tls")};
   bool off = false;
   for (const std::string& value : values) {
+    if (value.empty()) continue;
     const std::optional<bool> turns = TurnsTlsOn(value);
-    if (!turns) RefuseAccess("TLS must be true or false, and not '" + value + "'");
+    if (!turns) RefuseAccess(Join(names) + " must be true or false, and not '" + value + "'");
     (*turns ? on : off) = true;
   }
   if (on && off) RefuseAccess("the URL both asks for TLS and turns it off");
-  return on;
+  return on || off ? std::optional(on) : std::nullopt;
 }
 
 void CompleteFields(const ConnectKey& declared, StoreAccess* out) {
   for (const AccessField& field : kAccessFields) {
-    if (!declared.takes.contains(field.name)) continue;
     std::string& value = out->*field.member;
-    // As for the stores' own tools, a variable with a certificate does not ask for TLS.
-    const bool wanted = field.kind != AccessField::kTlsFile || out->tls;
-    if (value.empty() && wanted) value = AmbientValue(declared.takes.at(field.name));
-    if (value.empty() || field.kind == AccessField::kText) continue;
-    if (field.kind == AccessField::kSecret) {
-      AddSecret(value);
-    } else {
-      value = ReadablePath(field.name, value);
+    if (field.kind == AccessField::kSecret && !value.empty()) AddSecret(value);
+    if (field.kind == AccessField::kSecret || field.member == &StoreAccess::user) continue;
+    std::vector<std::string> sources = SourcesOf(declared, field.name);
+    // A tool takes the login of its settings only if it has no other.
+    if (field.kind == AccessField::kFile && !(out->user + out->token + out->cert).empty()) {
+      std::erase_if(sources, [](const std::string& one) { return one.starts_with('!'); });
     }
-  }
-  for (const auto& [name, value] : out->options) {
-    if (IsSecretName(name)) AddSecret(value);
+    if (value.empty() && (out->tls || !IsOfTls(field))) value = AmbientValue(sources, field.name);
+    const bool file = field.kind == AccessField::kFile || field.kind == AccessField::kTlsFile;
+    if (file && !value.empty()) value = ReadablePath(field.name, value);
   }
   if (!out->key.empty() && out->cert.empty()) RefuseAccess("a key needs its ?cert=FILE");
+  SettingsFile config;
+  if (declared.files.contains("config")) config = ReadSettingsFile(out->config);
+  for (const auto& [name, sources] : declared.files) {
+    out->files[name] = name == "config" ? config : ReadSettingsFile(sources, config.text);
+  }
+}
+
+bool HasSecretOfAccess(const StoreAccess& access) {
+  return !(access.password + access.token).empty() ||
+         std::ranges::any_of(access.options, [](const auto& option) {
+           return IsSecretName(option.first) && !option.second.empty();
+         });
 }
 
 std::string AcceptedWords(const ConnectKey& declared) {
@@ -192,20 +217,28 @@ StoreUrl StoreAccess::AppliedTo(StoreUrl url, const ConnectKey& declared) const 
   if (!secure.empty() && std::ranges::count(secure, url.scheme) == 0) url.scheme = secure[0];
   if (url.port == 0) url.port = declared.tls_port;
   for (const AccessField& field : kAccessFields) {
-    const std::string& file = this->*field.member;
-    if (field.kind == AccessField::kTlsFile && !file.empty()) url.parameters[field.name] = file;
+    const std::string& value = this->*field.member;
+    if (IsOfTls(field) && !value.empty()) url.parameters[field.name] = value;
   }
   return url;
 }
 
 StoreAccess ReadAccess(const ConnectKey& declared, const StoreUrl& url, UnusedParts* unused) {
+  RequireValuesOfParameters(url);
   StoreUrl left = url;
   StoreAccess out;
   out.scheme = url.scheme;
   TakeFields(declared, &left, &out);
-  TakePassword(declared, &left, &out, unused);
-  out.tls = TakeTls(declared, out, &left);
+  TakeLogin(declared, &left, &out, unused);
+  const std::optional<bool> tls = TakeTls(declared, out, &left);
+  out.tls = tls.value_or(false);
   CompleteFields(declared, &out);
+  if (!tls && url.scheme.empty() && HasSecretOfAccess(out)) {
+    RefuseAccess(WhySchemeIsNeeded(declared.schemes[0]));
+  }
+  for (const std::string& name : declared.ignores) {
+    if (!TakeValues({name}, &left).empty()) unused->ignored.push_back("?" + name + "=");
+  }
 
   if (!url.scheme.empty() && !declared.HasScheme(url.scheme)) {
     unused->refused.push_back("the scheme " + url.scheme + "://");
@@ -213,7 +246,7 @@ StoreAccess ReadAccess(const ConnectKey& declared, const StoreUrl& url, UnusedPa
   if (!left.user.empty()) unused->refused.emplace_back("the user");
   if (!left.password.empty()) unused->refused.emplace_back("the password");
   if (!left.path.empty()) unused->refused.emplace_back("the path");
-  for (const auto& [name, value] : left.parameters) unused->AddParameter(name, value);
+  for (const auto& [name, value] : left.parameters) unused->refused.push_back("?" + name + "=");
   unused->accepted = AcceptedWords(declared);
   return out;
 }

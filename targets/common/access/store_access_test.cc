@@ -5,6 +5,7 @@
 
 #include <random>
 
+#include "harness/base/environment.h"
 #include "harness/base/readme_text_test.h"
 #include "harness/base/temporary_directory_test.h"
 #include "harness/base/text.h"
@@ -36,14 +37,14 @@ TEST(StoreAccess, EachPartOfARandomUrlArrivesOrTheUrlIsRefused) {
   std::mt19937 random(1);
   for (const auto& [store, file] : DeclaringFiles()) {
     int accepted = 0;
-    for (int round = 0; round < 60; ++round) {
+    for (int round = 0; round < 100; ++round) {
       StoreUrl url = ParseStoreUrls(file.connect.schemes[0] + "://db")[0];
       Placeholders expected;
       for (const std::string& name : AccessFieldNames()) {
         if (random() % 4 != 0 || (name == "key" && !url.parameters.contains("cert"))) continue;
         url.parameters[name] = expected[Uppercase(name)] =
             name == "tls" ? "1" : directory.Write(name + " &%@", "");
-        if (name.ends_with("cert")) expected["TLS"] = "1";
+        if (name.ends_with("cert") || name == "server_name") expected["TLS"] = "1";
       }
       if (random() % 4 == 0) url.path = expected["PLACE"] = "/a b";
       UnusedParts unused;
@@ -73,6 +74,97 @@ TEST(StoreAccess, AUrlThatIsUnclearIsRefused) {
   }
 }
 
+TEST(StoreAccess, AMisspeltOrEmptyParameterIsNamed) {
+  std::mt19937 random(1);
+  for (const auto& [store, file] : DeclaringFiles()) {
+    std::vector<std::string> names = AccessFieldNames();
+    std::ranges::remove_copy_if(file.connect.options, std::back_inserter(names), IsAmbient);
+    for (const std::string& name : names) {
+      std::string typo = name;
+      typo.erase(random() % typo.size(), 1);
+      for (const auto& [given, value] : {std::pair(typo, "true"), std::pair(name, "")}) {
+        TargetOptions options;
+        options.urls = {file.connect.schemes[0] + "://db?" + given + "=" + value};
+        const auto read = [&options, &own = file] { std::ignore = RunAccess(own, options); };
+        EXPECT_THAT(read, testing::ThrowsMessage<UsageError>(testing::HasSubstr(given)))
+            << store << " " << options.urls[0];
+      }
+    }
+  }
+}
+
+/// Sets variables, and an empty home, while it reads the access.
+class AmbientAccess : public testing::Test {
+ protected:
+  /// "user:password token tls", or the refusal.
+  std::string Login(const std::string& store, const std::string& url, Placeholders variables) {
+    variables.merge(Placeholders{{"HOME", home_}, {"XDG_CONFIG_HOME", ""}});
+    Placeholders before;
+    for (const auto& [name, value] : variables) {
+      before[name] = EnvironmentVariable(name.c_str());
+      setenv(name.c_str(), value.c_str(), 1);
+    }
+    std::string said;
+    try {
+      const StoreAccess access = AccessOfUrls(store, url);
+      said = access.user + ":" + access.password + " " + access.token + (access.tls ? " tls" : "");
+    } catch (const UsageError& error) {
+      said = error.what();
+    }
+    for (const auto& [name, value] : before) {
+      std::ignore = value.empty() ? unsetenv(name.c_str()) : setenv(name.c_str(), value.c_str(), 1);
+    }
+    return said;
+  }
+
+  const TemporaryDirectory directory_;
+  const std::string ca_ = directory_.Write("ca.pem", "");
+  const std::string home_ = std::filesystem::path(ca_).parent_path();
+};
+
+TEST_F(AmbientAccess, TheLoginIsThatOfTheToolNats) {
+  const Placeholders both = {{"NATS_USER", "u"}, {"NATS_PASSWORD", "p"}};
+  EXPECT_EQ(Login("nats", "nats://a", both), "u:p ");
+  EXPECT_EQ(Login("nats", "nats://a?token=t", both), ": t");
+  EXPECT_EQ(Login("nats", "nats://a", {{"NATS_USER", "t"}}), ": t");
+  EXPECT_EQ(Login("nats", "nats://a", {{"NATS_USER", "u"}, {"CLEAVE_PASSWORD", "p"}}), "u:p ");
+  EXPECT_THAT(Login("nats", "nats://word@a", both), testing::HasSubstr("another login"));
+  directory_.Write(".config/nats/context.txt", "team");
+  EXPECT_THAT(Login("nats", "nats://a", both), testing::HasSubstr("context.txt"));
+  EXPECT_THAT(Login("nats", "tls://a", {}), testing::HasSubstr("context.txt"));
+  EXPECT_EQ(Login("nats", "tls://a", both), "u:p  tls");
+}
+
+TEST_F(AmbientAccess, AnAuthorityAsksForTlsUnlessTheUrlSaysNo) {
+  EXPECT_EQ(Login("nats", "nats://a", {{"NATS_CA", ca_}}), ":  tls");
+  EXPECT_EQ(Login("nats", "nats://a?tls=false", {{"NATS_CA", ca_}}), ": ");
+  EXPECT_EQ(Login("vault", "a:1", {{"VAULT_CACERT", ca_}, {"VAULT_TOKEN", "t"}}), ": t tls");
+  EXPECT_EQ(Login("vault", "http://a", {{"VAULT_CACERT", ca_}, {"VAULT_TOKEN", "t"}}), ": t");
+}
+
+TEST_F(AmbientAccess, AFileOfATokenMustHaveOneLine) {
+  for (const char* text : {"", "\n", "one\ntwo\n"}) {
+    directory_.Write(".vault-token", text);
+    EXPECT_THAT(Login("vault", "https://a", {}), testing::HasSubstr("exactly one line"));
+  }
+}
+
+TEST_F(AmbientAccess, EachVariableThatCannotBeHonouredIsNamed) {
+  EXPECT_THAT(Login("consul", "http://a", {{"CONSUL_NAMESPACE", "team"}}),
+              testing::HasSubstr("$CONSUL_NAMESPACE"));
+  for (const auto& [store, file] : DeclaringFiles()) {
+    std::vector<std::string> sources = file.connect.options;
+    for (const auto& [field, own] : file.connect.takes) {
+      sources.insert(sources.end(), own.begin(), own.end());
+    }
+    for (const std::string& source : sources) {
+      if (!source.starts_with("!$") || source.find('/') != std::string::npos) continue;
+      EXPECT_THAT(Login(store, file.connect.tls_schemes.at(0) + "://a", {{source.substr(2), "x"}}),
+                  testing::HasSubstr(source.substr(1)));
+    }
+  }
+}
+
 TEST(StoreAccess, TheManualsTableIsThatOfTheDeclarations) {
   const auto code = [](const std::vector<std::string>& words) {
     return words.empty() ? "" : "`" + Join(words, "`, `") + "`";
@@ -87,6 +179,9 @@ TEST(StoreAccess, TheManualsTableIsThatOfTheDeclarations) {
       fields.push_back(code({name}) + (sources.empty() ? "" : " (" + sources + ")"));
     }
     if (!key.options.empty()) fields.push_back(code(key.options));
+    for (const auto& [name, sources] : key.files) {
+      if (!sources.empty()) fields.push_back("the " + name + " (" + code(sources) + ")");
+    }
     table += "| " +
              Join({code({store}), code(key.schemes), code(key.tls_schemes), key.path, Join(fields),
                    key.creates},

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
+#include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/run/logins/secrets.h"
 #include "targets/common/user/connected_file.h"
 #include "targets/common/user/requests/route.h"
 #include "targets/common/user/running.h"
@@ -70,18 +70,16 @@ std::optional<bool> TurnsTlsOn(const std::string& value) {
   return std::nullopt;
 }
 
-void UnusedParts::AddParameter(const std::string& name, const std::string& value) {
-  static const RE2 kSwitch("(?i)(use)?[-_]?(ssl|tls)[-_]?(mode)?");
-  static const RE2 kRequest(
-      "(?i)ssl|tls|https|cert|secur|crypt|cipher|verif|trust|fingerprint|plaintext|key|^ca$|^sni$|"
-      "^ca[-_.]?(file|path|bundle)|server.?name|sasl|auth|user|login|cred|jaas|gss|kerberos|jwt|"
-      "mechanism|role|account|config|prefix|root|schema|space|v(irtual.?)?host|tenant|bucket|"
-      "database|path|mount|^(db|dbname|ns|dc|partition)$");
-  static const RE2 kValue(R"((?i)ssl|tls|https|[.](pem|crt|jks|p12)$)");
-  const bool off = RE2::FullMatch(name, kSwitch) && TurnsTlsOn(value) == false;
-  const bool asks =
-      IsSecretName(name) || RE2::PartialMatch(name, kRequest) || RE2::PartialMatch(value, kValue);
-  (asks && !off ? refused : ignored).push_back("?" + name + "=");
+void RequireValuesOfParameters(const StoreUrl& url) {
+  for (const auto& [name, value] : url.parameters) {
+    if (value.empty()) throw UsageError("--connect: the URL's parameter " + name + " is empty");
+  }
+}
+
+std::string WhySchemeIsNeeded(const std::string& plain_scheme) {
+  return "without a scheme, the URL does not say whether the login needs TLS: ask for TLS, or "
+         "begin the URL with " +
+         plain_scheme + ":// to send the login in clear";
 }
 
 void UnusedParts::RequireNone(const std::string& store) const {
@@ -95,6 +93,7 @@ UnusedParts PartsThatNothingGets(const UserDescription& file, const StoreUrl& ur
   UnusedParts parts;
   const ClientReach reach = ReachOfClients(file);
   if (reach.whole || own_client) return parts;
+  RequireValuesOfParameters(url);
   Command all = file.NeedsOfClients();
   all.insert(all.end(), file.setup.needs.begin(), file.setup.needs.end());
   const auto gets = [&](const std::string& name) {
@@ -117,7 +116,7 @@ UnusedParts PartsThatNothingGets(const UserDescription& file, const StoreUrl& ur
     const bool tls_file =
         name == "cacert" || name == "cert" || (name == "key" && url.parameters.contains("cert"));
     if ((tls_file && encrypted) || (name == "password" && password)) continue;
-    parts.AddParameter(name, value);
+    parts.refused.push_back("?" + name + "=");
   }
 
   parts.accepted = "HOST:PORT";

@@ -1,5 +1,5 @@
-// Finds the parts of a URL that a target file would drop. The law: a request for a login, for TLS
-// or for a place reaches the clients, or the command ends before its first connection.
+// Finds the parts of a URL that a target file would drop. The law: each part reaches the clients,
+// or the file declares it harmless, or the command ends before its first connection.
 #pragma once
 
 #include <optional>
@@ -17,12 +17,15 @@ struct UnusedParts {
   std::vector<std::string> ignored;  // these only get a warning
   std::string accepted;              // what the store takes instead
 
-  /// No program knows the parameter, so only its spelling can tell what it asks for. In doubt it is
-  /// refused, and the plan names all others.
-  void AddParameter(const std::string& name, const std::string& value);
   /// Throws UsageError if a part is refused.
   void RequireNone(const std::string& store) const;
 };
+
+/// Throws UsageError for an empty parameter, which is what an unset variable of the shell leaves.
+void RequireValuesOfParameters(const StoreUrl& url);
+
+/// The refusal of a secret that would travel in clear only because the URL has no scheme.
+std::string WhySchemeIsNeeded(const std::string& plain_scheme);
 
 /// The meaning of a value of ?ssl= or ?sslmode=. Nothing if it has none.
 std::optional<bool> TurnsTlsOn(const std::string& value);

@@ -10,7 +10,8 @@ namespace cleave {
 namespace {
 
 TEST(UnusedParts, AUrlIsRefusedExactlyIfItAsksForWhatNoClientGets) {
-  constexpr unsigned kTls = 1, kLogin = 2, kPath = 4, kPrefix = 8, kMode = 16, kAll = 31;
+  constexpr unsigned kTls = 1, kLogin = 2, kPath = 4, kPrefix = 8, kMode = 16, kOther = 32;
+  constexpr unsigned kAll = 63;
   const std::string program = R"("offers": {"register": ["read"]}, "client": ["c", "{ip}"])";
   const std::pair<std::string, unsigned> files[] = {
       {program, 0},
@@ -30,21 +31,12 @@ TEST(UnusedParts, AUrlIsRefusedExactlyIfItAsksForWhatNoClientGets) {
         return std::string((asked & bit) != 0 ? text : "");
       };
       const std::string url = "http" + part(kTls, "s") + "://" + part(kLogin, "me:word@") + "db" +
-                              part(kPath, "/place") + "?timeout=5" + part(kPrefix, "&prefix=a") +
-                              part(kMode, "&sslmode=verify-full");
+                              part(kPath, "/place") + "?" + part(kOther, "tsl=true") +
+                              part(kPrefix, "&prefix=a") + part(kMode, "&sslmode=verify-full");
       const UnusedParts parts = PartsThatNothingGets(file, ParseStoreUrls(url)[0], false);
       EXPECT_EQ(parts.refused.empty(), (asked & ~honoured) == 0) << keys << "\n" << url;
-      EXPECT_EQ(std::ranges::count(parts.ignored, "?timeout="), honoured == kAll ? 0 : 1);
     }
   }
-}
-
-TEST(UnusedParts, ASwitchThatIsOffAsksForNothing) {
-  UnusedParts parts;
-  parts.AddParameter("ssl", "false");
-  parts.AddParameter("insecure", "false");
-  parts.AddParameter("protocol", "SASL_SSL");
-  EXPECT_THAT(parts.refused, testing::ElementsAre("?insecure=", "?protocol="));
 }
 
 }  // namespace

@@ -198,6 +198,9 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   asio::awaitable<void> Greet(size_t server) override {
+    if (server == 0 && !options_.looked && HasData() && !description_.connect.files.empty()) {
+      co_await Data().Read(ValuesForData(0));
+    }
     const StoreUrl& url = urls_[server];
     const std::vector<asio::ip::address> addresses = co_await LookUpHost(url.host);
     std::string& ip = values_[server]["ip"] = addresses.at(0).to_string();
@@ -216,9 +219,13 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   asio::awaitable<bool> ListLeftovers(std::vector<Leftover>* found) override {
-    *found = co_await Data().List(ValuesForData(0), access_.value().prefix);
-    for (Leftover& each : *found) each.words = "the " + NamesWords(access_.PrefixOf(each.scope));
-    co_return true;
+    std::vector<Leftover> some =
+        co_await Data().List(ValuesForData(0), access_.value().prefix, &rounds_);
+    for (Leftover& each : some) {
+      each.words = "the " + NamesWords(access_.PrefixOf(each.scope));
+      if (std::ranges::count(*found, each.scope, &Leftover::scope) == 0) found->push_back(each);
+    }
+    co_return rounds_.done;
   }
 
   asio::awaitable<void> Claim() override {
@@ -245,7 +252,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   }
 
   asio::awaitable<bool> Remove(size_t server) override {
-    if (HasData() || !store_) co_return co_await Data().Drop(ValuesForData(server));
+    if (HasData() || !store_) co_return co_await Data().Drop(ValuesForData(server), &rounds_);
     if (opened_ || !description_.setup.empty()) {
       co_await RunField(description_.cleanup, server);
     }
@@ -285,6 +292,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
   const RunAccess access_;
   const std::string prefix_;
   std::unique_ptr<DataProgram> data_;
+  DataRounds rounds_;
   std::vector<Placeholders> values_;
   std::unique_ptr<DescribedStore> store_;
   std::vector<std::string> left_out_;  // a warning for each probe that is not sent

@@ -68,6 +68,11 @@ class Bucket(ThreadingHTTPServer):
             return error(403, "AccessDenied")
         if not key:
             return self.about_bucket(query)
+        if method == "DELETE" and not key.endswith("owner"):
+            if "keeps-objects" in self.switches:
+                return error(500, "InternalError")
+            if "throttles-deletes" in self.switches and self.requests % 3 == 0:
+                return error(503, "SlowDown")
         of_run = not key.endswith("owner") and "uploads/" not in key and method != "DELETE"
         if "throttles" in self.switches and of_run and self.requests % 7 == 0:
             return error(503, "SlowDown")

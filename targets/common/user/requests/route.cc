@@ -50,6 +50,7 @@ Route RouteOf(const RequestForm& form, const RequestFiller& filler) {
   route.port = PortOfRequest(form, filler);
   route.encrypted = form.encrypted;
   route.login = filler.Text(form.login);
+  if (route.login == ":") route.login.clear();  // Both of its placeholders are empty.
   route.tls = {filler.Text(form.tls.authorities), filler.Text(form.tls.certificate),
                filler.Text(form.tls.key), form.tls.trusts_anyone, form.server_name};
   const Placeholders& node = filler.node();
@@ -62,6 +63,7 @@ Route RouteOf(const RequestForm& form, const RequestFiller& filler) {
   route.tls.trusts_anyone = false;
   if (!file("cacert").empty()) route.tls.authorities = file("cacert");
   if (!file("cert").empty()) route.tls = {route.tls.authorities, file("cert"), file("key")};
+  if (url.parameters.contains("server_name")) route.tls.server_name = url.Parameter("server_name");
 
   // Certificates and gateways know the server by the name in the user's URL.
   const bool own_host = route.host == url.host || route.host == node.at("ip");
