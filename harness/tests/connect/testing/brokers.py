@@ -176,5 +176,8 @@ class Rabbitmq(Staging):
             """)
         serve(self.port, f"sh '{ROOT}/targets/rabbitmq/server.sh' 127.0.0.1 5672 127.0.0.1 $PWD")
 
+    def own_cases(self):
+        yield self.url(secret="-").replace("me:-@", ""), 255, "needs a login"
+
     def contents(self):
         return sh("HOME=$PWD/home rabbitmqctl -l -n rabbit@127.0.0.1 -q list_queues -p team name")

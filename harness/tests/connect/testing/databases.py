@@ -256,3 +256,7 @@ class Cassandra(Staging):
             usercert = client.pem
             userkey = client.key""")
         yield "cassandra://127.0.0.2/scratch?cqlshrc=rc/cqlshrc", {}
+
+    def own_cases(self):
+        write("misspelt", "[connection]\nsll = true")
+        yield "cassandra://127.0.0.2/scratch?cqlshrc=misspelt", 255, r"sll in \[connection\]"
