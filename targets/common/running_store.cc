@@ -21,7 +21,10 @@ constexpr std::chrono::minutes kFurnishTime{2};  // the workload "rows" begins w
 /// A load balancer may hand out the primary and its replicas in turn.
 constexpr size_t kTriesOfOneAddress = 12;
 
-std::runtime_error CannotConnect(const StoreUrl& url, const std::string& why) {
+/// It shows only the parameters that name a server, because a misspelt one may have a secret.
+std::runtime_error CannotConnect(StoreUrl url, const std::string& why) {
+  const std::set<std::string> places = {"host", "hostaddr", "port", "service", "socket"};
+  std::erase_if(url.parameters, [&](const auto& given) { return !places.contains(given.first); });
   return std::runtime_error("cannot connect to " + url.PublicText() + ": " + why);
 }
 

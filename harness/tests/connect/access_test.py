@@ -98,6 +98,14 @@ class Stores(Case):
                 with self.subTest(target=target, query=query):
                     self.refuses(cause, target, f"{scheme}://me:{SECRET}@{{}}?{query}")
 
+    def test_a_misplaced_secret_is_not_printed(self):
+        self.refuses("if it is a token", "consul", f"http://{SECRET}@{{}}")
+        for target, scheme in [("etcd", "http"), ("redis", "redis"), ("postgres", "postgresql"),
+                               ("mariadb", "mysql"), ("consul", "http")]:
+            url = f"{scheme}://{{}}?pasword={SECRET}"
+            self.refuses("pasword", target, url)
+            self.assertIn("pasword", self.cleave("test", target, "--connect", url.format(self.at)))
+
     def test_a_login_in_clear_needs_a_scheme(self):
         self.refuses("without a scheme", "vault", "{}", VAULT_TOKEN=SECRET)
         self.refuses("without a scheme", "redis", "{}", REDISCLI_AUTH=SECRET)

@@ -113,6 +113,11 @@ void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, Unus
                    ", so it does not get the password of " + Join(SourcesOf(declared, "password")));
     }
   }
+  // A token in the place of the user would be printed.
+  if (!named.empty() && out->password.empty() && declared.takes.contains("token") &&
+      declared.takes.contains("password")) {
+    RefuseAccess("the URL's user has no password; if it is a token, write :TOKEN@HOST");
+  }
   std::vector<std::string> tokens = SourcesOf(declared, "token");
   const std::vector<std::string> users = SourcesOf(declared, "user");
   const size_t shared = std::erase_if(

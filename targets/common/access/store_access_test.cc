@@ -46,6 +46,7 @@ TEST(StoreAccess, EachPartOfARandomUrlArrivesOrTheUrlIsRefused) {
             name == "tls" ? "1" : directory.Write(name + " &%@", "");
         if (name.ends_with("cert") || name == "server_name") expected["TLS"] = "1";
       }
+      if (expected.contains("USER")) url.parameters["password"] = expected["PASSWORD"] = "a b";
       if (random() % 4 == 0) url.path = expected["PLACE"] = "/a b";
       UnusedParts unused;
       const StoreAccess access = ReadAccess(file.connect, ParseStoreUrls(url.Text())[0], &unused);
