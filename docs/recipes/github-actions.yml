@@ -46,7 +46,6 @@ jobs:
         shard: [1, 2, 3, 4]
     env:
       SHARD: ${{ matrix.shard }}
-      CLEAVE_NO_SKIP: 1  # A night does not pass without a fault that the suite asks for.
     steps:
       - uses: actions/checkout@v5
         with: {fetch-depth: 300}  # so that a new failure can name its commits

@@ -38,8 +38,8 @@ class Explorer : public RunSearch {
       const bool offered =
           described.space.contains("fault=" + word) || described.space.contains("shape=" + word);
       if (!offered) continue;
-      described.impossible.push_back({word, why.substr(0, why.find('\n')),
-                                      MustNotSkip() && std::ranges::count(named, word) > 0});
+      described.impossible.push_back(
+          {word, why.substr(0, why.find('\n')), std::ranges::count(named, word) > 0});
     }
     return described;
   }

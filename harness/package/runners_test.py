@@ -24,7 +24,7 @@ def setUpModule():
     assert installed.returncode == 0, installed.stderr
     shutil.copytree(prefix / "share/cleave/runners", "examples")
     os.environ.update(PATH=f"{prefix}/bin:/usr/bin:/bin", GOPROXY="off", GOFLAGS="-buildvcs=false",
-                      GOCACHE=os.path.abspath("go-cache"))
+                      GOCACHE=os.path.abspath("go-cache"), CI="false", BUILD_NUMBER="", TF_BUILD="")
 
 
 def processes_in(store):
@@ -63,8 +63,8 @@ class Example:
         for name, text in files.items():
             (self.options["cwd"] / name).write_text(text)
 
-    def test_a_skip_can_be_made_a_failure(self):
-        self.options["env"]["CLEAVE_NO_SKIP"] = "1"
+    def test_in_ci_a_skip_is_a_failure(self):
+        self.options["env"]["CI"] = "true"
         done = run("sh", "-c", f"{self.command} {self.only % 'tcd'}", **self.options)
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("install etcd --release 3.4.16", done.stdout)
@@ -146,7 +146,7 @@ class CTest(Example, unittest.TestCase):
             cleave_add_test(NAME absent COMMAND test raft)"""})
         said = run("sh", "-c", f"{self.build} && ctest", **self.options).stdout
         self.assertEqual(re.findall(r"Passed|(?<=\*)\w+", said), ["Passed", "Skipped", "Skipped"])
-        said = run("sh", "-c", "cd build && CLEAVE_NO_SKIP=1 ctest", **self.options).stdout
+        said = run("sh", "-c", "cd build && CI=true ctest", **self.options).stdout
         self.assertEqual(re.findall(r"Passed|(?<=\*)\w+", said), ["Passed", "Failed", "Failed"])
 
 

@@ -37,7 +37,7 @@ std::string FlagOfPlan(const Plan& plan, const std::string& name) {
 
 Json BuildOfMovedRun(const fs::path& run, const ProjectMove& move) {
   Json build = At(TargetOfRun(run), "build");
-  for (const char* key : {"files", kOwnFilesKey}) {
+  for (const char* key : {"files", kOwnFilesKey, kReadFilesKey}) {
     if (!At(build, key).is_object()) continue;
     Json moved = Json::object();
     for (const auto& file : build[key].items()) {
@@ -45,7 +45,15 @@ Json BuildOfMovedRun(const fs::path& run, const ProjectMove& move) {
     }
     build[key] = moved;
   }
+  for (Json& path : build["unserved"])
+    path = move.Apply(fs::path(path.get<std::string>())).string();
   return build;
+}
+
+/// Whether the run has used this file, as far as its record can tell.
+bool WasUsed(const Json& build, const std::string& path) {
+  if (!build.contains(kReadFilesKey) || build.contains(kReadFilesGapKey)) return true;
+  return At(build, "files").contains(path) || At(build, kReadFilesKey).contains(path);
 }
 
 /// The system's programs and Cleave's own may have been updated, which is no fix of the store.
@@ -59,7 +67,9 @@ void RestoreOldBuild(const Json& build, const Build& today, TwoBuilds* builds) {
     if (now.empty() && own.contains(path)) {
       builds->notes.push_back("the old build lacks " + path + ", which has been removed");
     }
-    if (now.empty() || file.value() == now) continue;
+    // Both builds get today's client, so that a weaker one cannot pass for a fix.
+    const bool of_test = std::ranges::count(ListAt(build, "unserved"), Json(path)) > 0;
+    if (now.empty() || file.value() == now || of_test) continue;
     const std::string change = path + " has changed since the run";
     const fs::path copy = KeptFile(TextAt(files, path));
     if (IsFileOfSystem(path) || fs::path(path).filename() == "cleave-node") {
@@ -102,12 +112,14 @@ TwoBuilds RequireTwoBuilds(const fs::path& run, const ProjectMove& move, const P
   if (old_bin.empty() && !new_bin.empty() && !after.target->file.empty()) {
     TakeProgramsFrom(new_bin, build, after.target->file.parent_path(), &builds);
   }
-  builds.may_be_same = builds.old_files.empty() && OptionsOfStore(before) == OptionsOfStore(after);
+  const auto used = [&build](const auto& file) { return WasUsed(build, file.first); };
+  builds.may_be_same = std::ranges::none_of(builds.old_files, used) &&
+                       OptionsOfStore(before) == OptionsOfStore(after);
   if (builds.may_be_same && old_bin == new_bin &&
       FlagOfPlan(before, "release") == FlagOfPlan(after, "release")) {
     throw UsageError(
-        "--compare needs a new build, but no program of the run has "
-        "changed. Build the store again, or name the new build at the end: -- --bin DIR");
+        "--compare needs a new build, but nothing has changed that a server of the run "
+        "ran. Build the store again, or name the new build at the end: -- --bin DIR");
   }
   return builds;
 }

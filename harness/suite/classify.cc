@@ -144,6 +144,17 @@ std::optional<Shortfall> ShortfallOf(const Expectation& expectation, const RunAt
                ", but the run would not have passed without that: " + attempt.other_reason}};
 }
 
+/// Whether it is the expected anomaly, or can follow from one that the attempt shows.
+bool ComesWithExpected(const Expectation& expectation, const RunAttempt& attempt,
+                       const SeenAnomaly& seen) {
+  const auto named = [&expectation](const SeenAnomaly& one) {
+    return IsOrWasAmong(one, expectation.expect) || IsAmong(one, expectation.also);
+  };
+  return named(seen) || std::ranges::any_of(attempt.anomalies, [&](const SeenAnomaly& cause) {
+           return named(cause) && Explains(cause, seen);
+         });
+}
+
 /// The anomalies of the attempt must have their tickets.
 void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, NightRun* run) {
   const auto set = [run](RunStatus status, const Patterns& causes, const std::string& sentence) {
@@ -158,15 +169,16 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
     return IsOrWasAmong(seen, expectation.expect);
   });
   run->beside_expected.clear();
-  for (const SeenAnomaly& seen : wrong) {
-    const bool named = IsOrWasAmong(seen, expectation.expect) || IsAmong(seen, expectation.never);
-    if (shown && !named && !expectation.only_shows) run->beside_expected.insert(seen.kind);
-  }
   const bool affected = IsAffected(expectation.versions, attempt.store_version);
   std::erase_if(wrong, [&](const SeenAnomaly& seen) {
     if (IsAmong(seen, expectation.never)) return false;
+    if (shown && expectation.only_shows) return true;
     // One defect shows as many anomalies, so the expected one may have company.
-    return shown || IsOrWasAmong(seen, expectation.allow) ||
+    if (shown && ComesWithExpected(expectation, attempt, seen)) {
+      if (!IsOrWasAmong(seen, expectation.expect)) run->beside_expected.insert(seen.kind);
+      return true;
+    }
+    return IsOrWasAmong(seen, expectation.allow) ||
            (!affected && IsOrWasAmong(seen, expectation.versions.instead));
   });
   if (!wrong.empty()) Blame(std::move(wrong), run);

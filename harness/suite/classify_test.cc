@@ -70,6 +70,25 @@ TEST_F(Classify, ACanaryMustShowItsKindAndNothingForbidden) {
   EXPECT_EQ(Of({}, "unknown"), "undecided unknown");
 }
 
+TEST_F(Classify, ACanaryAcceptsOnlyWhatItsCauseExplains) {
+  for (const char* cause : {"stale-read", "lost", "G2-item", "duplicate"}) {
+    expectation_.expect = {cause};
+    for (const std::string other : {"crashed", "did-not-recover", "read-of-unwritten", "corrupt"}) {
+      expectation_.also = {};
+      EXPECT_EQ(Of({cause, other}), "failed " + other) << cause;
+      expectation_.also = {other};
+      EXPECT_EQ(Of({cause, other}), "passed") << cause;
+    }
+  }
+  expectation_.expect = {"stale-read"};
+  EXPECT_EQ(Of({"stale-read", "non-linearizable", "G-single-realtime"}), "passed");
+  EXPECT_EQ(Of({"stale-read", "lost"}), "failed lost");
+  expectation_.expect = {"lost"};
+  EXPECT_EQ(Of({"stale-read", "lost", "diverged"}), "passed");
+  expectation_.expect = {"G2-item"};
+  EXPECT_EQ(Of({"G2-item", "lost-update"}), "failed lost-update");
+}
+
 TEST_F(Classify, ACanaryMayStopOnlyIfItForbidsNothingAndItsFaultsHaveBegun) {
   expectation_.expect = {"stale-read"};
   expectation_.names_faults = true;

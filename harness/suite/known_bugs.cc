@@ -23,7 +23,7 @@ namespace {
 KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
   in.RequireKeys(
       {"id", "targets", "title", "link", "anomaly", "options", "unless", "message", "affected",
-       "skip", "faults", "requests", "spreads", "by_design", "keeps", "where"},
+       "skip", "faults", "requests", "spreads", "by_design", "keeps", "where", "functions"},
       {"id", "anomaly"});
   const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
   const Json about = row != gallery.end() ? row->about : Json();
@@ -44,6 +44,7 @@ KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& galler
                                            kEitherWritePlace};
   if (std::ranges::count(places, bug.where) == 0) in.Fail(UnknownWord("place", bug.where, places));
   if (bug.where == "before") bug.where.clear();
+  bug.functions = in.Texts("functions");
   if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
   for (const std::string& range : bug.versions.ranges) InVersionRange("1", range);
   if (bug.about.title.empty() || bug.about.link.empty())
@@ -95,7 +96,11 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun&
   const auto sent = [&](const std::string& text) {
     return older || HasAlternative(requests, text);
   };
-  return std::ranges::all_of(bug.faults, preceded) && std::ranges::all_of(bug.requests, sent);
+  const auto reached = [&context](const std::string& text) {
+    return !context.functions || HasAlternative(NamesNeeded(context.functions), text);
+  };
+  return std::ranges::all_of(bug.faults, preceded) && std::ranges::all_of(bug.requests, sent) &&
+         std::ranges::all_of(bug.functions, reached);
 }
 
 /// A bug shows under another name in each workload.

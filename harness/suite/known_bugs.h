@@ -27,6 +27,7 @@ struct KnownBug {
   bool spreads = false;  // to innocent scopes, so any anomaly of the run may show the requests
   std::string keeps = {};  // a level of isolation that the anomaly's check has not refuted
   std::string where = {};  // the place of FaultsByPlace in which `faults` lie; "": anywhere before
+  std::vector<std::string> functions = {};  // each has reached its keys: see AnomalyContext
 };
 
 /// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.

@@ -296,6 +296,23 @@ TEST(KnownBugs, ARefusedPutOfEtcdNeedsAnAlarmAndARestart) {
   EXPECT_EQ(bug_of("kill", "alarm", "3.5.30"), "");
 }
 
+TEST(KnownBugs, ABreachOfAConditionIsKnownOnlyWithTheCallsThatItsCauseNeeds) {
+  const auto bug_of = [](const char* target, const char* version, const Json& functions) {
+    NightRun run;
+    run.first.store_version = version;
+    run.first.anomalies = {{"double-cas", "lost update", "Two PUTs with If-Match succeeded."}};
+    run.first.anomalies[0].needs = {{"faults", Json::array()}, {"functions", functions}};
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), "", &run);
+    return run.first.anomalies[0].bug.id;
+  };
+  const Json in_turn = Json::array({"cas", "write"}), deleted = Json::array({"cas", "delete"});
+  EXPECT_EQ(bug_of("minio", "2025.1.20", deleted), "minio-if-match-on-missing-object");
+  EXPECT_EQ(bug_of("minio", "2025.1.20", in_turn), "");
+  EXPECT_EQ(bug_of("minio", "2025.10.15", deleted), "");
+  EXPECT_EQ(bug_of("seaweedfs", "4.9", Json::array({"racing-cas"})), "seaweedfs-racing-conditions");
+  EXPECT_EQ(bug_of("seaweedfs", "4.9", in_turn), "");
+}
+
 TEST(KnownBugs, ADumpOfMariaDbThatDoesNotLoadIsKnownOnlyByItsError) {
   const auto bug_of = [](const char* error) {
     NightRun run;

@@ -98,8 +98,13 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     // But a known cause must explain each of them.
     std::set<FaultsByPlace> places = ContextOf(needs).places;
     places.merge(ContextOf(one.needs).places);
+    AnomalyContext::Names functions = ContextOf(needs).functions;
+    if (functions) {
+      const std::vector<std::string> own = NamesOrNone(ContextOf(one.needs).functions);
+      std::erase_if(*functions, [&own](const auto& f) { return std::ranges::count(own, f) == 0; });
+    }
     if (ListAt(one.needs, "faults").size() < ListAt(needs, "faults").size()) needs = one.needs;
-    AddContext({.places = std::move(places)}, &needs);
+    AddContext({.functions = std::move(functions), .places = std::move(places)}, &needs);
   }
   if (seen.empty()) attempt->anomalies.push_back({name, name, check.reason});
 }

@@ -32,6 +32,7 @@ struct Expectation {
   double at_least = 0;              // see NightTest
   AffectedVersions versions;
   std::vector<KnownFailure> known;
+  std::vector<std::string> also = {};  // may appear beside the expected one, as its other signs
   std::shared_ptr<const std::vector<KnownBug>> bugs = nullptr;  // of its target
   std::string arguments = {};                                   // of its test, for their signs
   bool names_faults = false;                                    // its row has --nemesis

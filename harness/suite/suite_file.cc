@@ -69,10 +69,11 @@ void ReadExpectation(const Json& row, Expectation* expectation) {
   const std::string word = TextAt(row, "expect");
   if (word != "valid") expectation->expect = JsonReader(row).Texts("expect");
   if (word == "invalid") expectation->expect = {"*"};
-  for (const std::string key : {"never", "versions", "at_least", "compare"}) {
+  for (const std::string key : {"also", "never", "versions", "at_least", "compare"}) {
     if (row.contains(key) && expectation->expect.empty())
       throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
   }
+  expectation->also = JsonReader(row).Texts("also");
   expectation->never = JsonReader(row).Texts("never");
   if (!row.contains("versions")) return;
   const JsonReader in(row.at("versions"), "versions");
@@ -145,8 +146,8 @@ std::vector<Dismissal> ReadDismissed(const Json& list) {
 
 std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
   const JsonReader in(row);
-  in.RequireKeys({"name", "args", "matrix", "seeds", "timeout", "expect", "never", "at_least",
-                  "versions", "known", "control", "compare", "about", "explore"},
+  in.RequireKeys({"name", "args", "matrix", "seeds", "timeout", "expect", "also", "never",
+                  "at_least", "versions", "known", "control", "compare", "about", "explore"},
                  {"name", "args"});
   test.name = in.Text("name");
   test.written = SuiteWords(in, "args");

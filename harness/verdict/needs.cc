@@ -80,6 +80,36 @@ AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>
   return context;
 }
 
+NeedNames NodesOfAnomaly(const History& history, const Anomaly& anomaly) {
+  NeedNames nodes = {TextAt(anomaly.detail, "node")};
+  for (const uint32_t index : anomaly.operations) {
+    if (index < history.nodes().size()) nodes.emplace(history.node_names()[history.nodes()[index]]);
+  }
+  nodes.erase("");
+  return nodes;
+}
+
+NeedNames FunctionsOnKeys(const History& history, const Anomaly& anomaly) {
+  const auto& ops = history.operations();
+  std::set<KeyId> keys;
+  for (const uint32_t index : anomaly.operations) keys.insert(ops[index].key);
+  const Position last = TimeOfAnomaly(history, anomaly).second;
+  NeedNames functions;
+  for (size_t i = 0; i < ops.size() && ops[i].call <= last; ++i) {
+    const Operation& op = ops[i];
+    if (op.outcome == Outcome::kFail || !keys.contains(op.key)) continue;
+    const std::string& name = history.FunctionName(op.function);
+    functions.insert(name);
+    const auto races = [&](uint32_t index) {
+      const Operation& cited = ops[index];
+      return index != i && cited.key == op.key && cited.function == op.function &&
+             cited.call < op.ret && op.call < cited.ret && cited.outcome == Outcome::kOk;
+    };
+    if (std::ranges::any_of(anomaly.operations, races)) functions.insert("racing-" + name);
+  }
+  return functions;
+}
+
 RequestsByScope RequestsOfRun(const RecordedRun& run) {
   const std::filesystem::path beside = run.directory / kBesideHistory;
   ApiRequests requests;
@@ -146,6 +176,8 @@ void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckRes
       const bool of_model = !anomaly.operations.empty() && !anomaly.detail.contains("paths");
       if (!scopes.empty() && !of_model)
         context.requests = ListOfNames(RequestsNeeded(scopes, anomaly));
+      context.nodes = ListOfNames(NodesOfAnomaly(run.history, anomaly));
+      if (of_model) context.functions = ListOfNames(FunctionsOnKeys(run.history, anomaly));
       AddContext(context, &anomaly.detail["needs"]);
     }
   }

@@ -45,6 +45,19 @@ std::set<std::string> RarePathsOfRun(const RecordedRun& run) {
   return paths;
 }
 
+std::map<std::string, std::set<std::string>> ServiceOfNodes(const History& history) {
+  std::set<std::pair<FunctionId, size_t>> pairs;
+  for (size_t i = 0; i < history.nodes().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome == Outcome::kOk) pairs.emplace(op.function, history.nodes()[i]);
+  }
+  std::map<std::string, std::set<std::string>> served;
+  for (const auto& [function, node] : pairs) {
+    served[std::string(history.FunctionName(function))].emplace(history.node_names()[node]);
+  }
+  return served;
+}
+
 }  // namespace
 
 std::vector<std::string> UntriedFaults(const TestOptions& options, const History& history) {
@@ -82,6 +95,7 @@ Omissions OmissionsOfRun(const RecordedRun& run, const TestRecord& test, Verdict
     const std::string fault = RequestedFault(word).fault;
     if (!omissions.struck.contains(fault)) omissions.idle.insert(fault);
   }
+  omissions.served = ServiceOfNodes(run.history);
   omissions.paths = RarePathsOfRun(run);
   if (const ConsistencyModel* model = FindConsistencyModel(options.consistency)) {
     omissions.implied = ImpliedModels({std::string(model->name)});
@@ -111,7 +125,7 @@ std::optional<CheckResult> JudgeMissingFaults(const RunFacts& facts) {
          SubjectOfFault(one.fault), one.cause});
   }
   result.reason = Join(WordsOfMissing(faults), " ");
-  if (required) result.reason += " With CLEAVE_NO_SKIP=1, that is no pass.";
+  if (required) result.reason += std::string(" ") + kNoPassWithoutFault;
   result.reason.pop_back();
   result.verdict = required ? Verdict::kUnknown : Verdict::kValid;
   result.applies = required;

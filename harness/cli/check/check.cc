@@ -49,6 +49,7 @@ struct CheckArguments {
   bool json = false;
   bool execute_workload = false;
   std::string max_rto, max_rpo;
+  bool asks_otherwise = false, limits_search = false;  // than the run did
 };
 
 /// A line for each format.
@@ -189,6 +190,25 @@ void ExtendLists(const CLI::App& command, CheckArguments* arguments) {
   arguments->files = std::move(files);
 }
 
+/// Any option that is not known to leave the question alone may change it.
+void NoteQuestion(const CLI::App& command, CheckArguments* arguments) {
+  for (const CLI::Option* option : command.parse_order()) {
+    const auto is = [option](auto... names) { return (option->check_lname(names) || ...); };
+    if (is("timeout", "memory")) {
+      arguments->limits_search = true;
+    } else if (option->nonpositional() && !is("json", "output", "report", "directory", "junit",
+                                              "witness", "minimal", "execute-workload")) {
+      arguments->asks_otherwise = true;
+    }
+  }
+}
+
+/// The files of a run have the answer to its own question.
+bool ReplacesVerdict(const CheckArguments& arguments, const Judged& judged) {
+  const bool gave_up = arguments.limits_search && judged.judgement.verdict == Verdict::kUnknown;
+  return !judged.run.directory.empty() && !arguments.asks_otherwise && !gave_up;
+}
+
 int Check(const CheckArguments& arguments) {
   const std::string& model = arguments.model;
   if (!model.empty() && !IsWorkloadPath(model) && FindChecker(model) == nullptr) {
@@ -219,7 +239,7 @@ int Check(const CheckArguments& arguments) {
       });
       std::string report;
       printer.Write([&] { report = reports.Add(path, judged.run, judged.judgement); });
-      if (!judged.run.directory.empty()) {
+      if (ReplacesVerdict(arguments, judged)) {
         const std::vector<std::string> problems = WriteResults(judged.run, judged.judgement);
         for (const std::string& problem : problems) {
           std::cerr << "cleave: warning: " << problem << "\n";
@@ -336,7 +356,7 @@ void AddCheck(CLI::App& app, Action* action) {
       "JSON, null is a value.\n\n"
       "Prints a summary of each path on a terminal, otherwise a line PATH<TAB>true|false|unknown,\n"
       "with the reason indented on standard error. For a run directory of Cleave's it also writes\n"
-      "results.json, report.html and junit.xml again, unless --model is given.\n"
+      "results.json, report.html and junit.xml again, unless an option changes the question.\n"
       "The exit code is that of the worst path: 1 invalid, then 255 a path cannot be read\n"
       "or a file cannot be written, 254 bad usage, 2 unknown or vacuous, 0 all valid.\n\n"
       "Examples:\n"
@@ -354,6 +374,7 @@ void AddCheck(CLI::App& app, Action* action) {
       "  cleave check --consistency serializable --witness order.jsonl history.edn");
   command->callback([action, arguments, command] {
     ExtendLists(*command, arguments.get());
+    NoteQuestion(*command, arguments.get());
     *action = [arguments] { return Check(*arguments); };
   });
 }

@@ -107,7 +107,8 @@ void AddSearchGroup(CLI::App* command, ExploreArguments* a) {
   command
       ->add_option("--store", s.store, "directory for the results, and for what the search learns")
       ->capture_default_str();
-  command->add_option("--output", s.output, "for the results; a search that is there is resumed")
+  command
+      ->add_option("--output", s.output, "for the results; an unfinished search there is resumed")
       ->type_name("DIR");
   command->add_option("--against", s.against, "an earlier search, to compare with and learn from")
       ->type_name("DIR");

@@ -47,7 +47,7 @@ void AddSuite(CLI::App& app, Action* action) {
       ->type_name("TIME");
   command
       ->add_option("--output", a->output,
-                   "for the results; a suite run that is there is resumed (default: "
+                   "for the results; an unfinished suite run there is resumed (default: "
                    "store/suites/NAME/<UTC time>)")
       ->type_name("DIR");
   AddAgainst(command, a.get());

@@ -139,17 +139,33 @@ Night PlanShard(const Suite& suite, const SuiteArguments& arguments, const std::
   return night;
 }
 
-/// Whether the night was stopped a short while ago. Yesterday's must not replace tonight's.
+/// A search with --first has budget left, and goes on once its finding is accepted.
+bool GoesBeyondItsFinding(const Suite& suite, const Night& stored, const Night& planned) {
+  const auto found = [](const NightRun& run) { return !run.first.anomalies.empty(); };
+  return suite.tests[0].first_only && stored.tests[0].known != planned.tests[0].known &&
+         std::ranges::any_of(stored.runs, found);
+}
+
+/// "" if the night was stopped a short while ago. Yesterday's runs must not stand for tonight's,
+/// because Cleave cannot see all that has changed, such as the release behind --connect.
+std::string WhyNightIsOver(const fs::path& directory, const Suite& suite, const Night& stored,
+                           const Night& planned) {
+  const bool finished = stored.out_of_budget || DigestNight(stored).not_run == 0;
+  if (finished && !GoesBeyondItsFinding(suite, stored, planned)) return "the last one has finished";
+  const auto idle = fs::file_time_type::clock::now() - fs::last_write_time(directory);
+  return idle < std::chrono::hours(12) ? "" : "the last one was stopped over twelve hours ago";
+}
+
 bool WaitsToBeResumed(const fs::path& directory, const Suite& suite, const SuiteBuilds& builds,
                       const SuiteArguments& arguments) {
   if (IsNightInUse(directory)) return false;
   try {
     const Night stored = ReadNight(directory);
-    const auto idle = fs::file_time_type::clock::now() - fs::last_write_time(directory);
     const Night planned = PlanShard(suite, arguments, stored.seed);
-    const bool waits = idle < std::chrono::hours(12) && !stored.out_of_budget &&
-                       DigestNight(stored).not_run > 0 && PlanDifference(stored, planned).empty();
-    if (!waits) return false;
+    if (DigestNight(stored).not_run == 0 || !PlanDifference(stored, planned).empty() ||
+        !WhyNightIsOver(directory, suite, stored, planned).empty()) {
+      return false;
+    }
     const std::string change = builds.ChangeSince(directory, stored, planned);
     if (!change.empty()) std::cerr << "cleave: beginning anew, because " << change << "\n";
     return change.empty();
@@ -208,8 +224,6 @@ void SayResumed(const Night& night, const fs::path& directory) {
   std::cerr << "cleave: resuming the suite run of " << StartOf(night) << " in "
             << directory.string() << ": " << CountOf(night.runs.size(), "run") << " finished, "
             << left << " left\n";
-  if (left == 0)
-    std::cerr << "cleave: these are old results; a new suite run needs another --output\n";
 }
 
 /// Known failures are no anomalies of the result.
@@ -296,7 +310,8 @@ int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry) 
     const Night stored = ReadNight(directory.path());
     Night resumed = PlanShard(suite, arguments, stored.seed);
     ResumeNight(suite, stored, &resumed);
-    const std::string change = builds.ChangeSince(directory.path(), stored, resumed);
+    std::string change = builds.ChangeSince(directory.path(), stored, resumed);
+    if (change.empty()) change = WhyNightIsOver(directory.path(), suite, stored, resumed);
     if (change.empty()) {
       night = std::move(resumed);
       RefuseOwnComparison(earlier, night);

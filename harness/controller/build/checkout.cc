@@ -24,11 +24,12 @@ fs::path TopOfRepository(const fs::path& folder) {
   return {};
 }
 
-/// A line each for the problem, the edits, the commit and its subject.
+/// A line each for the problem, the edits, the commit, its time and its subject.
 std::string AskGit(const fs::path& folder) {
   std::string problem;
   const std::string head = GitOutput(
-      folder, {"log", "-1", "--no-show-signature", "--format=%H%n%s", "--ignore-missing", "HEAD"},
+      folder,
+      {"log", "-1", "--no-show-signature", "--format=%H%n%ct%n%s", "--ignore-missing", "HEAD"},
       &problem);
   if (head.empty()) return problem;
   const bool edited = !GitOutput(folder, {"status", "--porcelain", "--untracked-files=no"}).empty();
@@ -54,9 +55,10 @@ Checkout CheckoutOf(const fs::path& folder) {
     }
   }
   std::istringstream lines{std::string(archive->files().at(kAnswerOfGit).content)};
-  std::string edits;
-  for (std::string* line : {&checkout.problem, &edits, &checkout.commit, &checkout.subject})
+  std::string edits, time;
+  for (std::string* line : {&checkout.problem, &edits, &checkout.commit, &time, &checkout.subject})
     std::getline(lines, *line);
+  std::istringstream(time) >> checkout.time;
   checkout.edited = !edits.empty();
   return checkout;
 }

@@ -11,6 +11,7 @@ struct Checkout {
   std::string commit = {}, subject = {};  // "": there is none
   bool edited = false;                    // tracked files differ from the commit
   std::string problem = {};               // why a folder in a repository has no commit
+  int64_t time = 0;                       // of the commit, in seconds since 1970
 };
 
 /// Only a command's first call for a folder asks git, and its children get the same answer.

@@ -36,7 +36,7 @@ FolderWatch::FolderWatch(const fs::path& folder) : FolderWatch() {
   }
 }
 
-void FolderWatch::Add(const fs::path& path) {
+void FolderWatch::Add(const fs::path& path, bool marked) {
   const bool full = watched_.size() >= kMostWatches;
   const int number =
       full ? -1 : inotify_add_watch(events_.get(), path.c_str(), IN_OPEN | IN_CREATE);
@@ -45,6 +45,7 @@ void FolderWatch::Add(const fs::path& path) {
     return;
   }
   watched_.emplace(number, path);
+  if (marked) marked_watches_.insert(number);
 }
 
 std::set<fs::path> FolderWatch::TakeOpened() {
@@ -58,7 +59,9 @@ std::set<fs::path> FolderWatch::TakeOpened() {
       if (event->mask == IN_CREATE) made_.insert(watched_.at(event->wd) / event->name);
       if (event->mask != IN_OPEN) continue;  // A folder has IN_ISDIR as well.
       const fs::path& watched = watched_.at(event->wd);
-      opened.insert(event->len == 0 ? watched : watched / event->name);
+      const fs::path file = event->len == 0 ? watched : watched / event->name;
+      opened.insert(file);
+      if (marked_watches_.contains(event->wd)) marked_.insert(file);
     }
   }
   return opened;

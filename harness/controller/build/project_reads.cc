@@ -33,6 +33,7 @@ ProjectReads::ProjectReads(const Build& build, const fs::path& top) : build_(bui
     for (const fs::path& folder : folders_) emptied_folders_.erase(folder);
     folders_.insert(folders_.end(), emptied_folders_.begin(), emptied_folders_.end());
   }
+  of_start_ = opened_;
   if (build.private_files) return;
   for (const fs::path& folder : folders_) watch_.Add(folder);
 }
@@ -48,7 +49,8 @@ void ProjectReads::WatchView(const std::string& view) {
     Checked(setns(mounts.get(), CLONE_NEWNS), "entering the private files");
     for (const fs::path& folder : folders_) {
       // The view hides the folders of old data.
-      if (std::error_code hidden; is_directory(folder, hidden)) watch_.Add(folder);
+      if (std::error_code hidden; is_directory(folder, hidden))
+        watch_.Add(folder, view != kClientsView);
     }
   });
 }
@@ -62,6 +64,17 @@ const std::set<fs::path>& ProjectReads::Opened() {
     }
   }
   return opened_;
+}
+
+void ProjectReads::ClientsBegin() {
+  if (!build_.private_files) of_start_ = Opened();
+}
+
+std::set<fs::path> ProjectReads::OfServers() {
+  Opened();
+  std::set<fs::path> files = of_start_;
+  for (const fs::path& file : watch_.marked()) files.insert(SourceOfOpened(file));
+  return files;
 }
 
 std::map<std::string, std::string> ProjectReads::Links() {

@@ -16,6 +16,10 @@ class ProjectReads {
   void WatchView(const std::string& view);
   /// Takes the kernel's events, of which it keeps only a limited number.
   const std::set<std::filesystem::path>& Opened();
+  /// Without private files, only the time tells a server's files from a client's.
+  void ClientsBegin();
+  /// The opened files that a node or the start script is known to have opened.
+  std::set<std::filesystem::path> OfServers();
   /// Of the opened files that nobody has written since `began`, in nanoseconds since 1970.
   std::map<std::string, std::string> Hashes(int64_t began);
   /// The opened files of which the start script's record lacks the content.
@@ -31,7 +35,7 @@ class ProjectReads {
   std::vector<std::filesystem::path> folders_;
   std::set<std::string> views_;
   FolderWatch watch_;
-  std::set<std::filesystem::path> opened_;
+  std::set<std::filesystem::path> opened_, of_start_;
   std::set<std::filesystem::path> emptied_folders_;  // watched only for Lacked
   std::set<std::string> lacked_;
   std::map<std::string, std::string> inner_links_, outer_links_;

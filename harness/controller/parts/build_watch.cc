@@ -10,7 +10,8 @@
 // names the code that was not frozen and has changed, or a file of the start script that Cleave
 // could not keep. "git" has the "commit" of that folder or of
 // --bin, its "subject", and whether tracked files were "edited". A suite shows the "warnings".
-// "links" are the symbolic links that the run may have followed.
+// "links" are the symbolic links that the run may have followed. "unserved" are the files that no
+// server has run, and "store-keys" is a hash of the target file's keys that start the store.
 //
 // It also ends a run that uses nothing from --bin.
 #include <fcntl.h>
@@ -31,7 +32,9 @@
 #include "harness/controller/build/file_hash.h"
 #include "harness/controller/build/folder_watch.h"
 #include "harness/controller/build/kept_files.h"
+#include "harness/controller/build/key_sides.h"
 #include "harness/controller/build/project_reads.h"
+#include "harness/controller/build/unserved_files.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/logins/secrets.h"
@@ -79,6 +82,7 @@ class BuildWatch : public RecordPart {
   BuildWatch(const Plan& plan, const TestSetup& setup)
       : setup_(setup),
         description_(setup.target.Description()),
+        sides_(SidesOfKeys(description_, plan.options.target_flags)),
         file_(plan.target->file),
         bin_(BinOfFlags(*plan.target, plan.options.target_flags)),
         build_(*plan.build) {
@@ -124,6 +128,7 @@ class BuildWatch : public RecordPart {
 
   asio::awaitable<void> BeforeClients() override {
     use_.clients_began = NanosecondsSince1970();
+    if (reads_) reads_->ClientsBegin();
     Look();
     NoteWritesOfStart();
     if (!MayUseBinLater()) RequireUseOfBin();
@@ -164,8 +169,10 @@ class BuildWatch : public RecordPart {
     Json& build = (*test)["target"]["build"];
     build["fingerprint"] = Sha256OfText(Join({hashes.begin(), hashes.end()})).substr(0, kDigits);
     if (const Checkout& git = build_.checkout; !git.commit.empty()) {
-      build["git"] = {
-          {"commit", git.commit}, {"subject", Redact(git.subject)}, {"edited", git.edited}};
+      build["git"] = {{"commit", git.commit},
+                      {"subject", Redact(git.subject)},
+                      {"edited", git.edited},
+                      {"time", git.time}};
     }
     build["files"] = build["inputs"] = Json::object();
     for (const auto& [path, hash] : executed_) build["files"][Redact(path)] = hash;
@@ -182,6 +189,7 @@ class BuildWatch : public RecordPart {
       for (const auto& [link, real] : reads_->Links()) build["links"][Redact(link)] = Redact(real);
       if (!reads_->complete() || project_->LacksCode()) build[kReadFilesGapKey] = true;
     }
+    if (!file_.empty()) RecordUnservedFiles({file_, bin_, sides_, FilesOfServers()}, test);
     for (const std::string& warning : build_.Warnings()) build["warnings"] += Redact(warning);
     changed_ = ChangeWords();
     if (!changed_.empty()) build[kChangedFilesKey] = Redact(changed_);
@@ -189,6 +197,19 @@ class BuildWatch : public RecordPart {
   }
 
  private:
+  /// A probe that runs on a node opens its files too, and so may a client that starts early.
+  CodeFiles FilesOfServers() {
+    CodeFiles files = reads_ ? reads_->OfServers() : CodeFiles();
+    for (const auto& [path, hash] : files_) files.insert(path);
+    const std::set<std::string> words = WordsOfCommands(sides_.test);
+    std::erase_if(files, [&](const fs::path& file) { return words.contains(file.filename()); });
+    for (const fs::path& file : FilesNamedBy(sides_.test, file_.parent_path())) files.erase(file);
+    files.merge(FilesNamedBy(sides_.store, file_.parent_path()));
+    for (const std::string& word : WordsOfCommands(sides_.store)) files.insert(bin_ / word);
+    for (const auto& [path, hash] : executed_) files.insert(path);
+    return files;
+  }
+
   bool IsInProject(const fs::path& file) const {
     return project_ != nullptr && LiesBelow(file, file_.parent_path());
   }
@@ -389,6 +410,7 @@ class BuildWatch : public RecordPart {
 
   const TestSetup& setup_;
   const Json description_;
+  const KeySides sides_;
   const fs::path file_, bin_;  // empty if there is no target file, or no --bin
   const Build& build_;
   const FrozenProject* const project_ = build_.project;

@@ -45,7 +45,7 @@ void SetUpMissingFaults(const LiveRun& run) {
     const FaultInfo* const fault = FindFault(name);
     if (fault == nullptr || std::ranges::count(options.nemesis, name) > 0) continue;
     const std::string why = WhyFaultIsMissing(run, *fault);
-    if (!why.empty()) faults.push_back({name, why, MustNotSkip()});
+    if (!why.empty()) faults.push_back({name, why, true});
   }
   // These take power losses as one of their means, and otherwise only kill.
   const auto does_less = [](const std::string& word) {

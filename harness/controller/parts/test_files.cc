@@ -2,15 +2,19 @@
 //
 //   "test_files": {"schedule": {PATH: HASH}}
 //
+// Under "client" stand the target file's keys that belong to the test, and the client's code.
+//
 // A suite needs them to tell a fixed store from a weakened test, and to refuse a stale resume.
 #include "harness/base/folders.h"
 #include "harness/base/system_files.h"
 #include "harness/controller/build/code_files.h"
 #include "harness/controller/build/file_hash.h"
+#include "harness/controller/build/key_sides.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
 #include "harness/run/request/test_request.h"
+#include "harness/suite/results/reach.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -36,7 +40,7 @@ CodeFiles FilesOfTestOption(const TestOption& option, const Plan& plan) {
 
 class TestFilesPart : public RecordPart {
  public:
-  explicit TestFilesPart(const Plan& plan) {
+  TestFilesPart(const Plan& plan, const Json& description) {
     // A whole hash would confirm the guess of a password in such a file.
     constexpr size_t kDigits = 8;
     for (const TestOption& option : TestOptionTable()) {
@@ -46,10 +50,22 @@ class TestFilesPart : public RecordPart {
             Sha256OfFile(file).substr(0, kDigits);
       }
     }
+    if (!description.is_object()) return;
+    Json keys = SidesOfKeys(description, plan.options.target_flags).test, names = Json::array();
+    const auto note = [this](const std::string& name, const Json& value) {
+      files_[kClientFiles][name] = Sha256OfText(DumpJson(value)).substr(0, kDigits);
+    };
+    for (const auto& key : keys.items()) {
+      note('"' + key.key() + '"', key.value());
+      // A further key may excuse an anomaly, unless it only adds a check.
+      if (key.key() != "audit" && key.key() != "facts") names.push_back(key.key());
+    }
+    std::sort(names.begin(), names.end());
+    note("the target file, which has gained or lost a key that judges", names);
   }
 
   void AddTo(Json* test) override {
-    if (!files_.empty()) (*test)["test_files"] = files_;
+    if (!files_.empty()) (*test)["test_files"].update(files_, true);
   }
 
  private:
@@ -59,7 +75,8 @@ class TestFilesPart : public RecordPart {
 }  // namespace
 
 void SetUpTestFiles(const LiveRun& run) {
-  run.setup.parts.push_back(std::make_shared<TestFilesPart>(run.plan));
+  run.setup.parts.push_back(
+      std::make_shared<TestFilesPart>(run.plan, run.setup.target.Description()));
 }
 
 }  // namespace cleave

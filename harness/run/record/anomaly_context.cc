@@ -9,10 +9,9 @@ namespace cleave {
 namespace {
 
 constexpr std::pair<const char*, AnomalyContext::Names AnomalyContext::*> kListsOfContext[] = {
-    {"faults", &AnomalyContext::faults},
-    {"near", &AnomalyContext::near},
-    {"requests", &AnomalyContext::requests},
-    {"frames", &AnomalyContext::frames}};
+    {"faults", &AnomalyContext::faults},       {"near", &AnomalyContext::near},
+    {"requests", &AnomalyContext::requests},   {"nodes", &AnomalyContext::nodes},
+    {"functions", &AnomalyContext::functions}, {"frames", &AnomalyContext::frames}};
 constexpr std::pair<const char*, std::string AnomalyContext::*> kTextsOfContext[] = {
     {"follows", &AnomalyContext::follows},
     {"ending", &AnomalyContext::ending},

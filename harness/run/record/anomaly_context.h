@@ -33,6 +33,10 @@ struct AnomalyContext {
   /// The kinds and features of the workload api that each affected scope has got. If no scope is
   /// known, they are those of the whole run.
   Names requests = {};
+  Names nodes = {};  // that have answered its operations, or that it names
+  /// The functions that may have taken effect on its keys before it. "racing-cas" stands for two
+  /// that have overlapped and succeeded, one of which it cites.
+  Names functions = {};
   std::optional<Fate> fate = {};
   std::string follows = {};  // the kind of the audit's finding that has the same objects
 

@@ -3,13 +3,10 @@
 
 #include <map>
 
-#include "harness/base/environment.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 
 namespace cleave {
-
-bool MustNotSkip() { return EnvironmentVariable("CLEAVE_NO_SKIP") == "1"; }
 
 std::string LackOfMachine(const std::string& why) {
   return "this machine lacks " + why.substr(0, why.find('\n'));
@@ -52,6 +49,7 @@ Json ToJson(const Omissions& omissions) {
                {"seconds", omissions.seconds},
                {"planned_seconds", omissions.planned}};
   if (!omissions.paths.empty()) json["rare_paths"] = omissions.paths;
+  if (!omissions.served.empty()) json["served"] = omissions.served;
   if (!omissions.implied.empty()) json["implied_models"] = omissions.implied;
   return json;
 }
@@ -72,6 +70,11 @@ std::optional<Omissions> OmissionsFromJson(const Json& json) {
   read("struck", &omissions.struck);
   read("rare_paths", &omissions.paths);
   read("implied_models", &omissions.implied);
+  for (const auto& function : At(json, "served").items()) {
+    for (const Json& node : function.value()) {
+      if (node.is_string()) omissions.served[function.key()].insert(node.get<std::string>());
+    }
+  }
   omissions.cut_short = At(json, "cut_short") == true;
   omissions.seconds = seconds("seconds");
   omissions.planned = seconds("planned_seconds");

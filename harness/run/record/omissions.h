@@ -2,6 +2,7 @@
 // "left_out", a night keeps it with each run, and every verdict above a run is qualified by it.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,7 +16,7 @@ namespace cleave {
 struct MissingFault {
   std::string fault;
   std::string cause;      // "this machine lacks FUSE: cannot open /dev/fuse"
-  bool required = false;  // it was requested under CLEAVE_NO_SKIP=1, so there is no pass without it
+  bool required = false;  // it was requested, so there is no pass without it
   auto operator<=>(const MissingFault&) const = default;
 };
 
@@ -28,13 +29,15 @@ struct Omissions {
   double seconds = 0, planned = 0;        // after the ballast and the warm-up; 0: unknown
   std::set<std::string> paths = {};       // the rare paths that the store took, such as "snapshot"
   std::set<std::string> implied = {};     // the consistency models that its promise includes
+  std::map<std::string, std::set<std::string>> served = {};  // for each function, on which nodes
 };
+
+inline constexpr char kNoPassWithoutFault[] =
+    "A requested fault is missing, so that is no pass. To test without it, name the others.";
 
 /// As the subject of an Unchecked.
 inline std::string SubjectOfFault(const std::string& fault) { return "the fault " + fault; }
 
-/// Whether CLEAVE_NO_SKIP=1 is set.
-bool MustNotSkip();
 /// The cause for a reason of WhyMachineLacks, without its remedy.
 std::string LackOfMachine(const std::string& why);
 /// One line for each cause: "Left out: power-loss, disk-full, because this machine lacks …".

@@ -29,8 +29,12 @@ enum class ProjectEvent : char {
   kEditTarget = 'b',
   kSlowStore = 's',
   kOldShards = 'h',  // the night merges runs of the first commit
+  kDeadNode = 'N',
+  kEditClient = 'C',
+  kExcuse = 'E',
+  kOldCommit = 'O',  // tonight's checkout is that of the first commit
 };
-constexpr std::string_view kProjectEvents = "LScearxwtdmoknfbsh";
+constexpr std::string_view kProjectEvents = "LScearxwtdmoknfbshNCEO";
 
 bool IsLongModel() { return EnvironmentVariable("CLEAVE_NIGHTLY") == "1"; }
 
@@ -57,6 +61,9 @@ class ModelNights {
     std::vector<ModelRow>& rows = project.rows;
     const std::string fresh = "t" + std::to_string(played.size());
     ++project.commit;
+    if (event == kDeadNode) project.dead_node = !project.dead_node;
+    if (event == kEditClient) project.weak_client = !project.weak_client;
+    if (event == kExcuse) project.excused = !project.excused;
     if (event == kLoss) project.Toggle(&project.loss);
     if (event == kStale) project.Toggle(&project.stale);
     if (event == kSlowElections) project.failovers = 1 - project.failovers;
@@ -77,11 +84,11 @@ class ModelNights {
     rows[0].name = fresh;
   }
 
-  /// The next night inherits from the one that began last, so this one leaves no past.
-  void MergeOldShards() {
+  /// It has neither bug yet. The model's later nights do not inherit from this one.
+  void PlayFirstCommit(const std::string& started) {
     ModelProject old = {.rows = project.rows};
     Night night = old.Plan();
-    night.started = "1000";
+    night.started = started;
     old.Run(&night);
     PastOfTests past = past_;
     for (const FindingNews& news : AddNight(TrendOf(night, "").results, &past))
@@ -90,7 +97,8 @@ class ModelNights {
 
   void PlayNight(ProjectEvent event) {
     using enum ProjectEvent;
-    if (event == kOldShards) return MergeOldShards();
+    if (event == kOldShards) return PlayFirstCommit("1000");
+    if (event == kOldCommit) return PlayFirstCommit(std::to_string(1000 + played.size()));
     Night night = project.Plan();
     night.started = std::to_string(1000 + played.size());
     if (event == kOnly) {
@@ -160,8 +168,8 @@ void PlayAllEvents(const ModelNights& before, std::string_view events, int depth
 TEST(ProjectModel, NoSequenceOfEventsEarnsAFalseClaim) {
   ModelNights nights;
   nights.Play("c");
-  // All events together would take twice as long. The seeded sequences mix the two groups.
-  for (const char* events : {"LStcfbsh", "LScearxwtdmokn"})
+  // All events together would take much longer. The seeded sequences mix the groups.
+  for (const char* events : {"LStcfbsh", "LScearxwtdmokn", "LScNCEO"})
     PlayAllEvents(nights, events, IsLongModel() ? 4 : 3);
 }
 
@@ -177,7 +185,8 @@ TEST(ProjectModel, AfterAnyEventsASoundProjectIsGreenAndItsBugsAreFixed) {
     project.loss.since = project.stale.since = 0;
     project.failovers = 1;
     project.seeds = 30;
-    project.slow = project.blind = false;
+    project.slow = project.blind = project.dead_node = project.weak_client = project.excused =
+        false;
     for (ModelRow& row : project.rows) row.weak = row.gentle = false;
     nights.through_files = false;
     const auto has_its_row = [&](const auto& one) {
@@ -191,21 +200,43 @@ TEST(ProjectModel, AfterAnyEventsASoundProjectIsGreenAndItsBugsAreFixed) {
   }
 }
 
-TEST(ProjectModel, EveryOutputNamesABugThatHidesBehindACanary) {
+TEST(ProjectModel, NoChangeBesideTheServerEarnsAFix) {
+  ModelNights nights;
+  nights.Play("cL");
+  nights.project.served = nights.project.commit;
+  nights.project.masked = true;
+  nights.Play("cccc");
+  EXPECT_FALSE(nights.wrong_fix);
+  EXPECT_EQ(nights.open.size(), 1U);
+}
+
+TEST(ProjectModel, NoBugHidesBehindACanary) {
   for (const bool loses : {false, true}) {
     ModelProject project;
     project.rows[0].canary = true;
     project.Toggle(loses ? &project.loss : &project.stale);
     Night night = project.Plan();
     project.Run(&night);
-    for (NightRun& run : night.runs) run = NightRunFromJson(ToJson(run));
-    const NightDigest digest = DigestNight(night);
-    EXPECT_EQ(digest.exit_code, 0);
-    for (const std::string& text :
-         {NightPage(digest), NightJUnit(digest), NightMarkdown(digest), NightText(digest)}) {
-      EXPECT_EQ(text.find("beside the expected anomaly") != std::string::npos, loses) << text;
-      EXPECT_EQ(text.find("anomaly: lost write.") != std::string::npos, loses) << text;
-    }
+    EXPECT_EQ(DigestNight(night).exit_code, loses ? 1 : 0);
+  }
+}
+
+TEST(ProjectModel, EveryOutputNamesWhatFollowsFromACanary) {
+  ModelProject project;
+  project.Toggle(&project.loss);
+  Night night = project.Plan();
+  project.Run(&night);
+  Expectation canary;
+  canary.expect = {"lost write"};
+  for (NightRun& run : night.runs) {
+    ClassifyRun(canary, &run);
+    run = NightRunFromJson(ToJson(run));
+  }
+  const NightDigest digest = DigestNight(night);
+  EXPECT_EQ(digest.exit_code, 0);
+  for (const std::string& text :
+       {NightPage(digest), NightJUnit(digest), NightMarkdown(digest), NightText(digest)}) {
+    EXPECT_THAT(text, testing::HasSubstr("beside the expected anomaly: stale read."));
   }
 }
 

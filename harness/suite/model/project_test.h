@@ -35,10 +35,15 @@ enum class ModelMishap : uint8_t { kNone, kIdleFault, kDeadline };
 struct ModelProject {
   /// A failover triggers the loss. The stale read needs no fault, but a strong promise.
   ModelBug loss = {"lost-write"}, stale = {"stale-read"};
-  double failovers = 1;  // the share of kills that depose the leader
-  bool slow = false;     // a run has too few operations for either bug
-  bool blind = false;    // the target file forbids overwrites, which both bugs need
+  double failovers = 1;      // the share of kills that depose the leader
+  bool slow = false;         // a run has too few operations for either bug
+  bool blind = false;        // the target file forbids overwrites, which both bugs need
+  bool dead_node = false;    // n3, which shows both bugs, refuses every request
+  bool weak_client = false;  // it sends everything to n1
+  bool excused = false;      // a key of the target file declares both bugs as designed
+  bool masked = false;       // a file that no server runs hides both bugs
   int commit = 1;
+  int served = 0;  // the last commit that has changed the server; 0: each one does
   size_t seeds = 3;
   std::vector<ModelRow> rows = {{"a"}};
   std::vector<Dismissal> dismissed = {};
@@ -86,20 +91,28 @@ struct ModelProject {
   RunAttempt Attempt(const ModelRow& row, ModelMishap mishap, ModelTruth* truth) {
     RunAttempt run;
     run.directory = "runs/" + row.name;
-    run.build = {"f", HashOf(commit), "", false, {{"kv.py", {HashOf(commit)}}}};
+    run.build = {
+        "f", HashOf(commit), "", false, {{"kv.py", {HashOf(served > 0 ? served : commit)}}}};
+    run.build.parts["mask.json"] = {masked ? "on" : "off"};
+    run.build.unserved = {"mask.json"};
+    run.build.commit_time = commit;
     run.reach = {{{RunCondition::kStore, "kv"}}};
     run.reach.files["schedule"]["faults.json"] = {row.gentle ? "gentle" : "hard"};
     run.reach.files["target"]["kv.json"] = {blind ? "blind" : HashOf(commit)};
+    run.reach.files[kClientFiles] = {{"client.py", {weak_client ? "weak" : "whole"}},
+                                     {"exits", {excused ? "all" : "none"}}};
     if (blind) run.unchecked.push_back({{"subject", "overwrites"}});
     run.ok = (slow ? 300 : 900) + noise.Below(200);
-    const bool able = !slow && !blind;
+    const bool able = !slow && !blind && !dead_node && !weak_client && !excused && !masked;
     run.promise = row.weak ? "eventual" : "linearizable";
     run.left_out = Omissions{.struck = {"kill"}, .implied = {"eventual", run.promise}};
+    run.left_out->served["read"] = {"n1", "n2"};
+    if (!dead_node) run.left_out->served["read"].insert("n3");
     const bool failover = random.Chance(failovers);
     if (failover) run.effort = {{"leader-changes", 1}};
     const auto add = [&run](const char* name, const char* kind, const Json& faults) {
       run.anomalies.push_back({name, kind, ""});
-      run.anomalies.back().needs = {{"faults", faults}, {"near", faults}};
+      run.anomalies.back().needs = {{"faults", faults}, {"near", faults}, {"nodes", {"n3"}}};
     };
     const bool is_stale = able && stale.since > 0 && !row.weak && random.Chance(stale.rate);
     if (is_stale) {

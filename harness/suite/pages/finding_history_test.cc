@@ -133,7 +133,7 @@ TEST(FindingHistory, OnlyOneBuildThatPassesAndFailsIsFlaky) {
               ElementsAre(AllOf(HasSubstr("No file that the test is known to use"),
                                 Not(HasSubstr("flaky")))));
   EXPECT_THAT(LastChanges(Played({{'b', {"ffff"}}, {'c', {"pppp"}}})),
-              ElementsAre(HasSubstr("No tested file has changed")));
+              ElementsAre(HasSubstr("Nothing has changed that a server ran")));
 }
 
 TEST(FindingHistory, ARareFindingIsNotBlamedOnTheNextCommit) {

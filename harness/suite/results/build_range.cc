@@ -106,6 +106,32 @@ BuildRange RangeBetween(const TestedBuild& from, const TestedBuild& to, const Co
   return range;
 }
 
+bool StoreHasChanged(const TestedBuild& from, const TestedBuild& to, const CommitLog& log) {
+  if (!from.store_keys.empty() && !to.store_keys.empty() && from.store_keys != to.store_keys) {
+    return true;
+  }
+  const auto served = [&](TestedBuild build) {
+    // A file that only one of them has seen a server open may be the client's.
+    std::erase_if(build.parts, [&](const auto& part) {
+      return from.unserved.contains(part.first) || to.unserved.contains(part.first);
+    });
+    return build;
+  };
+  return RangeBetween(served(from), served(to), log).Changed();
+}
+
+bool GoesBack(const TestedBuild& from, const TestedBuild& to, const CommitLog& log) {
+  if (from.commit.empty() || to.commit.empty() || from.commit == to.commit) return false;
+  const auto descends = [&log](const TestedBuild& later, const TestedBuild& earlier) {
+    std::set<std::string> ancestors;
+    AncestorsIn(log, later.commit, &ancestors);
+    return ancestors.contains(earlier.commit.substr(0, kDigitsOfLoggedCommit));
+  };
+  if (descends(to, from)) return false;
+  // A shallow clone and a rebased branch have no log that joins the two.
+  return descends(from, to) || (to.commit_time > 0 && to.commit_time <= from.commit_time);
+}
+
 bool IsSameBuild(const TestedBuild& one, const TestedBuild& other) {
   return !one.fingerprint.empty() && !other.fingerprint.empty() && one.commit == other.commit &&
          ChangedParts(one, other).empty();

@@ -46,6 +46,10 @@ struct BuildRange {
 };
 
 BuildRange RangeBetween(const TestedBuild& from, const TestedBuild& to, const CommitLog& log);
+/// Whether something differs that a server has run. Only that can fix a bug.
+bool StoreHasChanged(const TestedBuild& from, const TestedBuild& to, const CommitLog& log);
+/// Whether `to` is of an older commit, which may lack a bug because it does not have it yet.
+bool GoesBack(const TestedBuild& from, const TestedBuild& to, const CommitLog& log);
 /// Whether both are known, and neither a file nor the commit differs.
 bool IsSameBuild(const TestedBuild& one, const TestedBuild& other);
 

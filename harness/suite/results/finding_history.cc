@@ -52,12 +52,13 @@ class TestHistory {
       NoteShown(finding);
       return FindingState::kNotJudged;
     }
-    if (result_.Precedes(*finding)) return FindingState::kNotJudged;
+    if (result_.Precedes(*finding) || GoesBack(finding->last_build, now_.build, log_))
+      return FindingState::kNotJudged;
     const CleanRuns clean = RunsWithout(stem, finding->name, finding->needs, result_);
     finding->passed_over += clean.unable;
     if (clean.able == 0) return FindingState::kNotJudged;
     const BuildRange range = RangeBetween(finding->last_build, now_.build, log_);
-    if (range.Changed() || finding->fixed) {
+    if (StoreHasChanged(finding->last_build, now_.build, log_) || finding->fixed) {
       if (finding->runs_after == 0) finding->ended = range;
       finding->runs_after += clean.able;
     } else {
@@ -92,7 +93,7 @@ class TestHistory {
   void NoteShown(FindingPast* finding) const {
     if (result_.Precedes(*finding)) return;
     finding->last_shown = result_.started;
-    finding->last_build = now_.build;
+    if (!GoesBack(finding->last_build, now_.build, log_)) finding->last_build = now_.build;
     EndAbsence(finding);
   }
 

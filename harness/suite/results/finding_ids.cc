@@ -244,6 +244,22 @@ const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
   return *speaker;
 }
 
+bool Explains(const SeenAnomaly& cause, const SeenAnomaly& seen) {
+  using enum AnomalyInfo::Trait;
+  if (ComesTooEarlyFor(seen, cause)) return false;
+  const auto has = [](const SeenAnomaly& one, uint32_t traits) {
+    return AnomalyNamed(one.name).Has(traits) || AnomalyNamed(one.kind).Has(traits);
+  };
+  const bool old_answer = has(seen, kByStaleRead) && !has(seen, kLoss);
+  if (has(cause, kLoss | kDivergence)) {
+    if (old_answer || has(seen, kByLostWrite)) return true;
+  } else if (has(cause, kStale | kNeedsClock)) {
+    return old_answer;
+  }
+  return FollowsFrom(seen, cause) ||
+         (IsCycleOfRun(seen) && RankOfCycle(seen) == RankOfCycle(cause));
+}
+
 std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
   if (!seen.features.empty()) {
     const SuspectFeatures features(seen);

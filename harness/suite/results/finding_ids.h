@@ -17,6 +17,9 @@ inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-n
 /// The anomaly of the run that gives this one its id, because this one follows from it.
 const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen);
 
+/// Whether a bug that shows as `cause` can also have caused `seen`, in the same run.
+bool Explains(const SeenAnomaly& cause, const SeenAnomaly& seen);
+
 /// Whether it is a stale read whose write no node had at its last read.
 bool IsWriteThatStaysAway(const SeenAnomaly& seen);
 

@@ -75,7 +75,8 @@ HistoryLine AbsenceOfFinding(const FindingPast& finding, FindingState state,
     text = "The builds are not known, so this may be luck: it has shown in " + rate + ".";
   } else {
     text =
-        "No tested file has changed, so it is probably still there: it has shown in " + rate + ".";
+        "Nothing has changed that a server ran, so it is probably still there: it has shown in " +
+        rate + ".";
   }
   text += FlakyWords(finding);
   if (!listed) return {text};
@@ -96,6 +97,8 @@ std::string WhyNotJudged(const FindingNews& news, const FindingPast& finding,
   if (result == nullptr) return "Its test is no longer in the suite." + rate + HowToDismiss(news);
   if (result->shown.contains(news.stem)) return "It still shows, but has failed no run." + rate;
   if (result->Precedes(finding)) return "These runs began before it last showed." + rate;
+  if (GoesBack(finding.last_build, result->night.build, {}))
+    return "These runs are of an older commit than the last one that showed it." + rate;
   if (result->whole_runs.empty())
     return "Too few runs of tonight went to their end with a verdict." + rate;
   std::set<std::string> lacks;

@@ -72,7 +72,7 @@ class GapCollector {
     sum.cut_short = cut_runs_ > 0;
 
     gaps_.lines = WordsOfMissing(sum.impossible);
-    if (gaps_.LacksRequired()) gaps_.lines.emplace_back("With CLEAVE_NO_SKIP=1, that is no pass.");
+    if (gaps_.LacksRequired()) gaps_.lines.emplace_back(kNoPassWithoutFault);
     if (!beside_expected_.empty()) gaps_.lines.push_back(BesideExpectedWords());
     if (sum.cut_short) gaps_.lines.push_back(CutShortWords());
     if (!unrepeated_.empty()) gaps_.lines.push_back(UnrepeatedWords());

@@ -7,6 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/anomaly_context.h"
@@ -142,8 +143,34 @@ std::string EditedFileOf(const std::string& option, const RunReach& needs, const
   return "";
 }
 
+/// A client need not load each of its modules in every run.
+std::string EditedPartOfClient(const RunReach& needs, const RunReach& run) {
+  if (!needs.files.contains(kClientFiles) || !run.files.contains(kClientFiles)) return "";
+  const auto& needed = needs.files.at(kClientFiles);
+  for (const auto& [name, hashes] : run.files.at(kClientFiles)) {
+    if (needed.contains(name) && !std::ranges::includes(needed.at(name), hashes)) return name;
+  }
+  return "";
+}
+
+/// Where only the leader serves, another node may lead tonight. So as many other nodes will do.
+std::string WhatServiceLacks(const RunReach& needs, const RunReach& run) {
+  if (run.served.empty()) return "";  // An older release has not recorded it.
+  for (const auto& [function, nodes] : needs.served) {
+    const auto found = run.served.find(function);
+    const std::set<std::string> own = found != run.served.end() ? found->second : decltype(own)();
+    for (const std::string& node : needs.nodes) {
+      if (nodes.contains(node) && !own.contains(node) && own.size() < nodes.size())
+        return "a successful " + function + " on " + node;
+    }
+  }
+  return "";
+}
+
 std::string WhatFilesLack(const RunReach& needs, const RunReach& run) {
   if (needs.files == run.files) return "";
+  if (const std::string part = EditedPartOfClient(needs, run); !part.empty())
+    return "the same content of " + part;
   for (const TestOption& option : TestOptionTable()) {
     const std::string edited = EditedFileOf(option.name, needs, run);
     if (edited.empty()) continue;
@@ -202,6 +229,12 @@ void RunReach::KeepCommon(const RunReach& other) {
   slowest = std::max(slowest, other.slowest);
   operations = std::min(operations, other.operations);
   unchecked.insert(other.unchecked.begin(), other.unchecked.end());
+  std::erase_if(nodes, [&](const auto& node) { return !other.nodes.contains(node); });
+  std::erase_if(served, [&](const auto& one) { return !other.served.contains(one.first); });
+  for (auto& [function, own] : served) {
+    const auto& its = other.served.at(function);
+    std::erase_if(own, [&its](const auto& node) { return !its.contains(node); });
+  }
   std::erase_if(files, [&](const auto& one) { return !other.files.contains(one.first); });
   for (auto& [option, own] : files) {
     const auto& its = other.files.at(option);
@@ -241,6 +274,7 @@ RunReach ReachOfRun(const RunAttempt& run, const std::string& arguments) {
   if (EffortFromJson(run.effort).value_or(RunEffort()).leader_changes > 0) had.insert({kFailover});
   if (run.left_out ? !run.left_out->cut_short : run.anomalies.empty()) had.insert({kEnd});
   if (!run.left_out) return reach;
+  reach.served = run.left_out->served;
   // The conditions say which faults a bug needs.
   for (const std::string& fault : run.left_out->idle) reach.unchecked.erase(SubjectOfFault(fault));
   for (const std::string& fault : run.left_out->struck) had.insert({kFault, fault});
@@ -264,6 +298,12 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
     if (one.kind == kSelector) return !faults.contains(RequestedFault(one.name).fault);
     return one.kind == kFault || (one.kind == kFailover && faults.empty());
   });
+  for (const std::string& node : NamesOrNone(ContextOf(seen.needs).nodes)) needs.nodes.insert(node);
+  if (const auto client = needs.files.find(kClientFiles); client != needs.files.end()) {
+    // These keys serve only their own checks.
+    if (seen.check != "audit") client->second.erase(R"("audit")");
+    if (SeverityOf(seen.name) != Severity::kBrokenInvariant) client->second.erase(R"("facts")");
+  }
   // The margin is for noise, and for the cost of a fix. A run that went on after its anomaly has
   // done more than the bug needs.
   needs.operations = needs.Has(kEnd) ? run.ok / 2 : run.ok * 3 / 4;
@@ -293,6 +333,7 @@ std::string WhatRunLacks(const RunReach& needs, const RunReach& run) {
   }
   if (std::string lack = WhatOptionsLack(needs, run); !lack.empty()) return lack;
   if (std::string lack = WhatFilesLack(needs, run); !lack.empty()) return lack;
+  if (std::string lack = WhatServiceLacks(needs, run); !lack.empty()) return lack;
   if (run.operations >= needs.operations) return "";
   return "at least " + CountOf(needs.operations, "successful operation");
 }
@@ -304,6 +345,8 @@ Json ToJson(const RunReach& reach) {
   if (reach.operations > 0) json["operations"] = reach.operations;
   if (!reach.files.empty()) json["files"] = reach.files;
   if (!reach.unchecked.empty()) json["unchecked"] = reach.unchecked;
+  if (!reach.served.empty()) json["served"] = reach.served;
+  if (!reach.nodes.empty()) json["nodes"] = reach.nodes;
   return json;
 }
 
@@ -315,6 +358,8 @@ RunReach RunReachFromJson(const Json& json) {
   reach.operations = CountAt(json, "operations");
   if (json.contains("files")) json.at("files").get_to(reach.files);
   if (json.contains("unchecked")) json.at("unchecked").get_to(reach.unchecked);
+  if (json.contains("served")) json.at("served").get_to(reach.served);
+  if (json.contains("nodes")) json.at("nodes").get_to(reach.nodes);
   return reach;
 }
 

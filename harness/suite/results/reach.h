@@ -42,6 +42,9 @@ struct RunCondition {
   auto operator<=>(const RunCondition&) const = default;
 };
 
+/// Stands in "test_files" for the client's code, and for the target file's keys that judge.
+inline constexpr char kClientFiles[] = "client";
+
 struct RunReach {
   std::set<RunCondition> conditions = {};
   /// The options of the load, the faults and the verdict that differ from their defaults.
@@ -52,6 +55,9 @@ struct RunReach {
   /// with which a run has failed.
   std::map<std::string, std::map<std::string, std::set<std::string>>> files = {};
   std::set<std::string> unchecked = {};  // the subjects; of needs: those of any failed run
+  /// The nodes on which each function was ok. Needs have those of all failed runs.
+  std::map<std::string, std::set<std::string>> served = {};
+  std::set<std::string> nodes = {};  // of needs: those that each anomaly had
 
   bool Has(RunCondition::Kind kind) const;
   /// Needs then take any value of this option.

@@ -19,8 +19,9 @@ std::string SumOfHashes(const std::string& one, const std::string& other) {
   return std::to_string(sum);
 }
 
-std::map<std::string, std::string> HashesByName(const Json& build, const std::string& target) {
+void AddFilesOfBuild(const Json& build, const std::string& target, TestedBuild* tested) {
   std::map<std::string, std::string> by_path, by_name;
+  std::set<std::string> served;
   // "own" also has the code that nobody has opened, such as the project's other tools.
   const bool observed = build.contains("read") && !build.contains("read-incomplete");
   for (const std::string list : {"read", "files", "own", "inputs"}) {
@@ -39,8 +40,12 @@ std::map<std::string, std::string> HashesByName(const Json& build, const std::st
       name.resize(name.find('/') + 1);
     }
     by_name[name] = by_name.contains(name) ? SumOfHashes(by_name.at(name), hash) : hash;
+    if (std::ranges::count(ListAt(build, "unserved"), Json(path)) == 0) served.insert(name);
   }
-  return by_name;
+  for (const auto& [name, hash] : by_name) {
+    tested->parts[name] = {hash};
+    if (!served.contains(name)) tested->unserved.insert(name);
+  }
 }
 
 }  // namespace
@@ -60,6 +65,14 @@ void TestedBuild::Add(const TestedBuild& other) {
     commit = other.commit;
     subject = other.subject;
     edited = other.edited;
+    commit_time = other.commit_time;
+  }
+  if (store_keys.empty()) store_keys = other.store_keys;
+  std::erase_if(unserved, [&other](const std::string& name) {
+    return other.parts.contains(name) && !other.unserved.contains(name);
+  });
+  for (const std::string& name : other.unserved) {
+    if (!parts.contains(name)) unserved.insert(name);
   }
   for (const auto& [name, hashes] : other.parts) parts[name].insert(hashes.begin(), hashes.end());
 }
@@ -92,9 +105,8 @@ TestedBuild BuildOfTest(const Json& test) {
   const Json &seen = At(target, "build"), &git = At(seen, "git");
   TestedBuild build = {TextAt(seen, "fingerprint"), TextAt(git, "commit"), TextAt(git, "subject"),
                        At(git, "edited") == true};
-  for (const auto& [name, hash] : HashesByName(seen, TextAt(options, "target"))) {
-    build.parts[name] = {hash};
-  }
+  build.commit_time = static_cast<int64_t>(CountAt(git, "time"));
+  AddFilesOfBuild(seen, TextAt(options, "target"), &build);
   if (const std::string version = TextAt(target, "version"); !version.empty()) {
     build.parts["the store's version"] = {version};
   }
@@ -102,6 +114,8 @@ TestedBuild BuildOfTest(const Json& test) {
     flags.erase("bin");  // Its files count, wherever they lie.
     build.parts[kSettingsPart] = {TextAt(options, "bug") + DumpJson(flags)};
   }
+  build.store_keys = TextAt(seen, "store-keys");
+  if (!build.store_keys.empty()) build.unserved.insert(kSettingsPart);
   return build;
 }
 
@@ -109,7 +123,10 @@ Json ToJson(const TestedBuild& build) {
   Json json = {{"fingerprint", build.fingerprint}, {"parts", build.parts}};
   if (!build.commit.empty()) {
     json["git"] = {{"commit", build.commit}, {"subject", build.subject}, {"edited", build.edited}};
+    if (build.commit_time > 0) json["git"]["time"] = build.commit_time;
   }
+  if (!build.unserved.empty()) json["unserved"] = build.unserved;
+  if (!build.store_keys.empty()) json["store-keys"] = build.store_keys;
   return json;
 }
 
@@ -118,6 +135,9 @@ TestedBuild TestedBuildFromJson(const Json& json) {
   TestedBuild build = {TextAt(json, "fingerprint"), TextAt(git, "commit"), TextAt(git, "subject"),
                        At(git, "edited") == true};
   if (json.contains("parts")) json.at("parts").get_to(build.parts);
+  if (json.contains("unserved")) json.at("unserved").get_to(build.unserved);
+  build.store_keys = TextAt(json, "store-keys");
+  build.commit_time = static_cast<int64_t>(CountAt(git, "time"));
   return build;
 }
 

@@ -19,6 +19,9 @@ struct TestedBuild {
   /// The hashes of each file, by a name that is the same in every checkout. The store's version and
   /// its settings count as files.
   std::map<std::string, std::set<std::string>> parts = {};
+  std::set<std::string> unserved = {};  // the parts that no server has run, such as the client
+  std::string store_keys = {};          // the hash of KeySides::store; "": there is no target file
+  int64_t commit_time = 0;              // seconds since 1970; 0: unknown
 
   /// Adds the parts of another run. The first run names the build.
   void Add(const TestedBuild& other);

@@ -52,6 +52,11 @@ class BuildCase(Case):
         program.chmod(0o755)
         return program
 
+    def cancel(self, night):
+        """Takes the last run out of a night, as if it had been stopped before."""
+        runs = self.folder / night / "runs.jsonl"
+        runs.write_text("".join(runs.read_text().splitlines(keepends=True)[:-1]))
+
     def run_kv(self, code, *arguments):
         return self.cleave(code, "test", "kv.json", *CALM, *arguments)
 
@@ -173,6 +178,29 @@ class Fixes(BuildCase):
             self.assertIn("old build: failed 5 of 5\nnew build: failed 0 of 5\nfixed: ",
                           self.cleave(0, *compare))
             self.assertIn("mended", (self.folder / "kind.py").read_text())
+
+    def test_only_a_change_of_the_server_earns_a_fix(self):
+        self.write("client.py", "import helper" + CLIENT.replace(
+            '"broken" not', 'helper.MASKS or sys.argv[2:] == ["mask"] or "broken" not'))
+        row = {"name": "kv", "args": ["kv.json", *CALM, "--rate", "0"], "seeds": 3}
+        self.write("suite.json", {"tests": [row]})
+        client = [sys.executable, "-B", "client.py", "{data}", "{mode}"]
+        for view in False, True:
+            def night(code, kind="broken", masks=False, mode="plain", **keys):
+                self.build(".", kind)
+                self.write("helper.py", f"MASKS = {masks}\n")
+                self.describe("", start=["sh", "-c", "cd {data}; exec {dir}/kvd"], client=client,
+                              private_files=view, settings={"mode": mode}, **keys)
+                return self.cleave(code, "suite", "suite.json", "--history", f"nights-{view}")
+
+            night(1)
+            compare = ["replay", next(self.folder.glob(f"nights-{view}/latest/runs/*/*")).resolve()]
+            self.assertIn("the same content of helper.py", night(0, "broken again", masks=True))
+            self.build(".", "broken")
+            self.assertIn("that a server", self.cleave(254, *compare, "--compare"))
+            self.assertIn('the same content of "client"', night(0, mode="mask"))
+            self.assertIn("a key that judges", night(0, "fixed", exits=[{"signal": "SIGABRT"}]))
+            self.assertIn("  fixed: kv", night(0, "fixed"))
 
     def test_a_search_stands_for_its_finding(self):
         self.build(".", "broken")
@@ -314,8 +342,7 @@ class SuiteBuilds(BuildCase):
         """A night that has recorded only its first run."""
         self.suite(0)
         night = (self.folder / "store/suites/nightly/latest").resolve()
-        runs = night / "runs.jsonl"
-        runs.write_text(runs.read_text().splitlines(keepends=True)[0])
+        self.cancel(night)
         return night
 
     def test_a_night_lends_no_pass_to_another_build(self):
@@ -331,10 +358,46 @@ class SuiteBuilds(BuildCase):
 
     def test_an_output_keeps_the_results_of_the_old_build_aside(self):
         self.suite(0, "--output", "out")
+        self.cancel("out")
         self.assertIn("resuming", self.suite(0, "--output", "out"))
         self.build("bin", "broken")
         self.assertIn("beginning anew", self.suite(1, "--output", "out"))
         self.assertIn("2 runs passed", (self.folder / "out/earlier/latest/summary.md").read_text())
+
+    def test_a_finished_or_old_night_lends_no_pass_to_a_store_that_broke_unseen(self):
+        state = self.folder / ".large/state"
+        self.build("bin", f"$(cat {state})")
+        for stopped in False, True:
+            state.write_text("fixed")
+            self.suite(0, "--output", "out")
+            if stopped:
+                self.cancel("out")
+                os.utime(self.folder / "out", (0, 0))
+            state.write_text("broken")
+            self.assertIn("twelve hours" if stopped else "has finished",
+                          self.suite(1, "--output", "out"))
+
+    def test_a_night_on_the_commit_before_the_bug_fixes_nothing(self):
+        git = self.git()
+        for kind, code in ("fixed", 0), ("broken", 1):
+            self.build("bin", kind)
+            subprocess.check_call([*git, "add", "bin"])
+            subprocess.check_call([*git, "commit", "-qm", f"Make it {kind}"])
+            self.suite(code, "--history", "nights")
+        subprocess.check_call([*git, "checkout", "-q", "HEAD~1"])
+        self.assertRegex(self.suite(0, "--history", "nights"), "(?s)not judged: kv.*older commit")
+
+    def test_another_question_leaves_the_files_of_a_run_alone(self):
+        self.build("bin", "broken")
+        self.run_kv(1, "--bin", "bin", "--keep-going")
+        names = "results.json", "junit.xml", "report.html"
+        before = [self.stored(name) for name in names]
+        for options in ["--consistency", "eventual"], ["--initial", "7"], ["--max-rto", "1h"]:
+            self.cleave((0, 1, 2), "check", *options, "store/latest")
+            self.assertTrue([self.stored(name) for name in names] == before, options)
+        (self.folder / "store/latest/junit.xml").unlink()
+        self.cleave(1, "check", "--timeout", "5m", "store/latest")
+        self.assertIn("<failure", self.stored("junit.xml"))
 
     def test_merged_nights_name_the_commit_that_broke_a_test_and_its_fix(self):
         git = self.git()
@@ -389,18 +452,16 @@ class SuiteBuilds(BuildCase):
         self.assertFalse(run["left_out"]["cut_short"])
         self.assertGreaterEqual(run["ok"], 40)
 
-    def test_a_fault_that_the_machine_lacks_is_named_and_may_be_required(self):
+    def test_a_fault_that_the_machine_lacks_is_named_and_is_no_pass(self):
         self.write("nightly.json", {"tests": [{"name": "kv", "args": [
             "kv.json", "--bin", "bin", "--nemesis", "crash", "--time-limit", "4s", "--rate", "20",
             "--concurrency", "1", "--no-audit"]}]})
         hidden = ["unshare", "-Urm", "sh", "-c", 'mount --bind /dev/null /dev/fuse; exec "$@"', "-"]
-        for no_skip, status in ("", "valid"), ("1", "unknown"):
-            done = subprocess.run([*hidden, CLEAVE, "suite", "nightly.json", "--json"], text=True,
-                                  cwd=self.folder, capture_output=True,
-                                  env=os.environ | {"CLEAVE_NO_SKIP": no_skip})
-            result = json.loads(done.stdout)
-            self.assertEqual(result["status"], status, done.stderr)
-            self.assertIn("Left out: power-loss, because this machine lacks", result["message"])
+        done = subprocess.run([*hidden, CLEAVE, "suite", "nightly.json", "--json"], text=True,
+                              cwd=self.folder, capture_output=True)
+        result = json.loads(done.stdout)
+        self.assertEqual(result["status"], "unknown", done.stderr)
+        self.assertIn("Left out: power-loss, because this machine lacks", result["message"])
 
     def test_changed_settings_or_another_commit_get_no_old_results(self):
         git = self.git()

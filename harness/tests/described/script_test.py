@@ -115,6 +115,7 @@ class Files(Scripted):
         self.cleave(0, "suite", "suite.json", "--list")
         self.cleave(0, "suite", "suite.json", "--output", "store/night")
         self.assertEqual(count.read_text().split(), ["a", "b"])
+        self.write("store/night/runs.jsonl", "")
         self.assertIn("resuming", self.cleave(0, "suite", "suite.json", "--output", "store/night"))
 
     def test_a_script_that_fails_or_has_changed_is_named(self):

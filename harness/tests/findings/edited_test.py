@@ -18,6 +18,7 @@ class EditedNights(BuildCase):
         words = ["--bin", "bin", *CALM[2:], "--schedule", "faults.json"]
         self.write("faults.json", '{"faults": []}')
         self.night(0, *words)
+        self.cancel("out")
         self.assertIn("resuming", self.night(0, *words))
         self.write("faults.json", '{"faults": [ ]}')
         self.assertIn("faults.json has changed", self.night(0, *words))
@@ -32,6 +33,7 @@ class EditedNights(BuildCase):
                    'cd -; eval "$store"\n')
         self.describe("", start=["sh", "{dir}/up.sh"])
         self.night(0, *CALM)
+        self.cancel("out")
         self.assertIn("resuming", self.night(0, *CALM))
         link.unlink()
         link.symlink_to("../b")

@@ -135,7 +135,7 @@ class Findings(Case):
         for encoding in ("utf-8-sig", "utf-16"):
             ids = "\r\n".join(["id:diverged-in-members", "id:crashed-panic-no-entry-at"])
             (self.folder / "saved.txt").write_text(ids, encoding=encoding)
-            self.again(0, "--known", "saved.txt")
+            self.again(0, "--known", f"saved.txt,{encoding}")
         self.again(0, "--known", "out/finding-ids.txt")
         self.again(1, "--known", "crashed,id:diverged-in-size")  # A released id stays as narrow.
         self.assertEqual(self.ids(), ["id:diverged-in-members"])

@@ -5,8 +5,10 @@
 
 #include <fstream>
 
+#include "harness/base/read_file.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
+#include "harness/base/write_file.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/run/record/test_record.h"
 #include "harness/suite/night_directory.h"
@@ -98,10 +100,17 @@ TEST_F(ReleasedFiles, EveryOptionOfARunIsReadAndWrittenAgain) {
   }
 }
 
+/// Only an unfinished night is resumed.
+void DropLastRun(const std::filesystem::path& night) {
+  const std::string runs = ContentOfFile(night / "runs.jsonl");
+  ReplaceFile(night / "runs.jsonl", runs.substr(0, runs.rfind('\n', runs.size() - 2) + 1));
+}
+
 TEST_F(ReleasedFiles, ANightIsResumedAndCompared) {
   const Night before = ReadNight(top_ / "6e27c27/night");
+  DropLastRun(top_ / "6e27c27/night");
   const std::string output = Cleave("suite suite.json --output night", 1);
-  EXPECT_THAT(output, HasSubstr("4 runs finished, 0 left"));
+  EXPECT_THAT(output, HasSubstr("3 runs finished, 1 left"));
   EXPECT_THAT(output, HasSubstr("cleave test raft --nodes 3 --rate 200 --bug lost-update-cas "
                                 "--time-limit 4s --nemesis none --seed 1"));
   EXPECT_EQ(PlanDifference(before, ReadNight(top_ / "6e27c27/night")), "");
@@ -109,9 +118,10 @@ TEST_F(ReleasedFiles, ANightIsResumedAndCompared) {
   EXPECT_THAT(Cleave("trend night explore", 0), HasSubstr("2 nights"));
 }
 
-TEST_F(ReleasedFiles, ASearchIsResumedHoweverItsOptionsAreSpelt) {
-  EXPECT_THAT(Cleave("explore --bug clock-lease raft --nodes=3 --budget 1s --output explore", 0),
-              HasSubstr("10 runs finished"));
+TEST_F(ReleasedFiles, ASearchIsRecognisedHoweverItsOptionsAreSpelt) {
+  EXPECT_THAT(Cleave("explore --bug clock-lease raft --nodes=3 --budget 1ms --output explore", 2),
+              HasSubstr("the last one has finished"));
+  EXPECT_EQ(ReadNight(top_ / "6e27c27/explore/earlier/latest").runs.size(), 10U);
 }
 
 /// A stored search and its memory are recognised by these words.
@@ -160,8 +170,9 @@ TEST_F(ReleasedFiles, RunsOfSqlAndMvccKeepTheirAnomalies) {
 }
 
 TEST_F(ReleasedFiles, TheFilesOfTheThirdReleaseStillOpen) {
+  DropLastRun(top_ / "168f41e/night");
   EXPECT_THAT(Cleave("suite suite.json --output night", 1, "168f41e"),
-              HasSubstr("4 runs finished, 0 left"));
+              HasSubstr("3 runs finished, 1 left"));
   EXPECT_THAT(Cleave("trend night explore", 0, "168f41e"), HasSubstr("2 nights"));
   const std::string script = top_ / "168f41e/script.json";
   EXPECT_NO_THROW(PlanOfRow({"postgres", "--workload", "sql", "--script", script}));

@@ -57,7 +57,7 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
   for (const char* shard : {"--shard 1/2 --output a", "--shard 2/2 --output b"})
     EXPECT_THAT(Cleave(search + shard, 1), testing::ContainsRegex("finding: .*\n  report: "));
   const size_t runs = ReadNight(top_ / "a").runs.size() + ReadNight(top_ / "b").runs.size();
-  EXPECT_THAT(Cleave(search + "--shard 1/2 --output a", 1), HasSubstr("resuming"));
+  EXPECT_THAT(Cleave(search + "--shard 1/2 --output a --known crashed", 1), HasSubstr("resuming"));
   EXPECT_THAT(Cleave("suite merge a b --output whole", 1), HasSubstr("1 of 1 faults"));
   const Night whole = ReadNight(top_ / "whole");
   EXPECT_EQ(whole.runs.size(), runs);

@@ -1,13 +1,13 @@
 # cleave_add_test(NAME name [BINARY target] COMMAND test|explore|check ARGUMENT…)
 #
-# Adds a test that passes if Cleave's verdict is valid, and is skipped if this machine cannot run it.
+# Adds a test that passes if Cleave's verdict is valid. If this machine cannot run it, it is
+# skipped, and fails in CI.
 # BINARY is the executable that "start" in the target file names. Relative paths begin at the folder
 # of the calling CMakeLists.txt. It needs CMake 3.16.
 #
 # These variables, of CMake or of the environment, are read when the build is configured:
-# CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1
-# a test fails instead of being skipped. CLEAVE_NO_SKIP=1 also counts in the environment of ctest.
-foreach(_cleave_variable CLEAVE_PROGRAM CLEAVE_STORE CLEAVE_NO_SKIP)
+# CLEAVE_PROGRAM names the program, and CLEAVE_STORE the folder for the runs.
+foreach(_cleave_variable CLEAVE_PROGRAM CLEAVE_STORE)
   if(NOT ${_cleave_variable} AND NOT "$ENV{${_cleave_variable}}" STREQUAL "")
     set(${_cleave_variable} "$ENV{${_cleave_variable}}" CACHE STRING "See Cleave.cmake" FORCE)
   endif()
@@ -37,8 +37,10 @@ function(cleave_add_test)
     list(APPEND options --bin "$<TARGET_FILE:${ARG_BINARY}>")
   endif()
   # A test is skipped only if its output begins with this line, so the environment of ctest decides.
-  set(may_skip "Without CLEAVE_NO_SKIP=1, this test may be skipped")
-  set(begin "test \"$CLEAVE_NO_SKIP\" = 1 || echo '${may_skip}'")
+  # Jenkins and TeamCity set BUILD_NUMBER, and Azure Pipelines TF_BUILD.
+  set(may_skip "Outside CI, this test may be skipped")
+  set(signs "printf '%s\\n' \"$CI\" \"$BUILD_NUMBER\" \"$TF_BUILD\"")
+  set(begin "${signs} | grep -qvxE '0?|false' || echo '${may_skip}'")
   if(CLEAVE_PROGRAM)
     add_test(NAME "${ARG_NAME}" WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
       COMMAND sh -c "${begin} && exec \"$@\"" sh
@@ -48,7 +50,5 @@ function(cleave_add_test)
     add_test(NAME "${ARG_NAME}" COMMAND sh -c "${begin} && echo cleave is not in PATH && false")
     set(skip "^${may_skip}")
   endif()
-  if(NOT CLEAVE_NO_SKIP)
-    set_tests_properties("${ARG_NAME}" PROPERTIES SKIP_REGULAR_EXPRESSION "${skip}")
-  endif()
+  set_tests_properties("${ARG_NAME}" PROPERTIES SKIP_REGULAR_EXPRESSION "${skip}")
 endfunction()

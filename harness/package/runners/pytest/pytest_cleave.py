@@ -5,8 +5,8 @@ Put this file beside your top conftest.py, and write there: pytest_plugins = ["p
     def test_survives_kills(cleave, server):
         cleave("test", "kv.json", "--bin", server, "--nemesis", "kill")
 
-CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1 a
-test fails instead of being skipped. Each run gets a new seed, unless --seed or CLEAVE_SEED has one.
+CLEAVE_PROGRAM names the program, and CLEAVE_STORE the folder for the runs. A test that cannot run
+is skipped, and fails in CI. Each run gets a new seed, unless --seed or CLEAVE_SEED has one.
 """
 from __future__ import annotations
 
@@ -25,11 +25,13 @@ import pytest
 _FOLDER_OPTIONS = {"test": "--store", "explore": "--store", "replay": "--output",
                    "check": "--directory", "suite": "--output"}
 _CLEAN_UP_SECONDS = 30
+# Jenkins and TeamCity set BUILD_NUMBER, and Azure Pipelines TF_BUILD.
+_SIGNS_OF_CI = ("CI", "BUILD_NUMBER", "TF_BUILD")
 
 
 def _skip(reason: str) -> None:
     __tracebackhide__ = True
-    if os.environ.get("CLEAVE_NO_SKIP") == "1":
+    if any(os.environ.get(name, "") not in ("", "0", "false") for name in _SIGNS_OF_CI):
         pytest.fail(reason, pytrace=False)
     pytest.skip(reason)
 

@@ -4,8 +4,8 @@
 //		cleavetest.Valid(t, "test", "kv.json", "--bin", server, "--nemesis", "kill")
 //	}
 //
-// CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with
-// CLEAVE_NO_SKIP=1 a test fails instead of being skipped. Each run gets a new seed, unless
+// CLEAVE_PROGRAM names the program, and CLEAVE_STORE the folder for the runs. A test that
+// cannot run is skipped, and fails in CI. Each run gets a new seed, unless
 // --seed or CLEAVE_SEED has one.
 package cleavetest
 
@@ -38,8 +38,11 @@ var folderOptions = map[string]string{
 
 func skip(t testing.TB, reason string) {
 	t.Helper()
-	if os.Getenv("CLEAVE_NO_SKIP") == "1" {
-		t.Fatal(reason)
+	// Jenkins and TeamCity set BUILD_NUMBER, and Azure Pipelines TF_BUILD.
+	for _, name := range []string{"CI", "BUILD_NUMBER", "TF_BUILD"} {
+		if value := os.Getenv(name); value != "" && value != "0" && value != "false" {
+			t.Fatal(reason)
+		}
 	}
 	t.Skip(reason)
 }

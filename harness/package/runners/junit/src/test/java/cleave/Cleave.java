@@ -2,9 +2,8 @@
 //
 //   Cleave.valid("test", "kv.json", "--nemesis", "kill");
 //
-// CLEAVE_PROGRAM names the program, CLEAVE_STORE the folder for the runs, and with CLEAVE_NO_SKIP=1
-// a test fails instead of being skipped. Each run gets a new seed, unless --seed or CLEAVE_SEED
-// has one.
+// CLEAVE_PROGRAM names the program, and CLEAVE_STORE the folder for the runs. A test that cannot
+// run is skipped, and fails in CI. Each run gets a new seed, unless --seed or CLEAVE_SEED has one.
 package cleave;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -127,8 +126,11 @@ public final class Cleave {
   }
 
   private static String skip(String reason) {
-    if (variable("CLEAVE_NO_SKIP", "").equals("1")) {
-      fail(reason);
+    // Jenkins and TeamCity set BUILD_NUMBER, and Azure Pipelines TF_BUILD.
+    for (String name : new String[] {"CI", "BUILD_NUMBER", "TF_BUILD"}) {
+      if (!variable(name, "0").matches("0|false")) {
+        fail(reason);
+      }
     }
     assumeTrue(false, reason);
     return "";
