@@ -118,7 +118,9 @@ Json WithDisposablePaths(Json running) {
 Json RunningOf(Json running, const Machine& machine) {
   running = running == true ? Json::object() : WithDisposablePaths(std::move(running));
   const JsonReader in(running);
-  in.RequireKeys({"pid_file", "unit", "start", "log", "port", "disposable", "needs_bootstrap"});
+  in.RequireKeys(
+      {"pid_file", "unit", "start", "log", "port", "disposable", "needs_bootstrap", "rewinds"});
+  in.Flag("rewinds");
   in.Flag("needs_bootstrap");
   for (const char* key : {"start", "disposable"}) {
     if (in.Find(key)) WordsAt(running, key);

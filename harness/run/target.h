@@ -228,6 +228,7 @@ struct Offer {
   std::string promises = {};  // replaces TargetInfo::promises for this data type
   /// Replaces both, if the promise depends on the target's flags.
   std::function<std::string(const TargetOptions& options)> promises_with = nullptr;
+  std::string refusal = {};  // why no workload may use this data type; "": any may
 };
 
 /// A switch, unless it has values, a number or a folder.

@@ -16,17 +16,18 @@ struct FailoverWay {
 
 std::vector<FailoverWay> WaysOf(const FailoverStage& stage) {
   const bool cuts = std::ranges::count(stage.faults, "partition") > 0;
+  const bool lags = cuts && stage.may_diverge;
   const bool coordinated = !stage.coordinators.empty();
   std::vector<FailoverWay> ways;
   for (const std::string& fault : stage.faults) {
     if (fault == "partition") {
-      ways.push_back({"isolation", "", true, true, coordinated});
+      if (stage.may_diverge) ways.push_back({"isolation", "", true, true, coordinated});
       if (coordinated) ways.push_back({"coordinator cut", "", false, true});
     } else if (fault == "kill") {
       const bool fenced = cuts && stage.restarts_itself;
-      ways.push_back({"crash", fault, fenced, fenced, cuts});
+      ways.push_back({"crash", fault, fenced, fenced, lags});
     } else if (fault == "pause") {
-      ways.push_back({"freeze", fault, false, false, cuts});
+      ways.push_back({"freeze", fault, false, false, lags});
     } else {
       ways.push_back({fault == "command" ? fault : "switchover", fault});
     }
@@ -100,6 +101,8 @@ bool IsSwitchover(const StoreAction& action) {
   return std::ranges::count(kNames, action.name) > 0 && !action.undo &&
          (action.on.empty() || action.on == "leader");
 }
+
+bool HasWayToFailOver(const FailoverStage& stage) { return !WaysOf(stage).empty(); }
 
 Schedule FailoverSchedule(const FailoverStage& stage) {
   const std::vector<FailoverWay> ways = WaysOf(stage);

@@ -24,10 +24,13 @@ struct FailoverStage {
   int64_t overlap = 0;  // for so long the fault goes on after the new leader has taken a write
   bool restarts_itself = false;  // a killed server may be back before its lease has ended
   int64_t lag = 0;               // for so long the replicas get nothing before some faults
+  bool may_diverge = true;       // the old leader may take writes that reach no replica
 };
 
+bool HasWayToFailOver(const FailoverStage& stage);
+
 /// A way that causes no failover does not count, so the schedule has a spare round for each way.
-/// Every other round has lagging replicas, if its way allows that. `faults` must not be empty.
+/// Every other round has lagging replicas, if its way allows that. The stage must have a way.
 Schedule FailoverSchedule(const FailoverStage& stage);
 
 struct FailoverBound {

@@ -19,12 +19,20 @@ void FileSystem::Opened(Inode& inode, fuse_file_info* file) {
 }
 
 /// Cleave's own threads write the files of a target's templates, which prove nothing.
-void FileSystem::NoteUse(fuse_req_t request, const Inode& file) {
-  if (tree_.data.certain()) return;
-  const pid_t thread = fuse_req_ctx(request)->pid;
-  if (access(("/proc/self/task/" + std::to_string(thread)).c_str(), F_OK) == 0) return;
+static bool ComesFromCleave(fuse_req_t request) {
+  const std::string thread = std::to_string(fuse_req_ctx(request)->pid);
+  return access(("/proc/self/task/" + thread).c_str(), F_OK) == 0;
+}
+
+void FileSystem::NoteUse(fuse_req_t request, const Inode& file, StoredData::Change change) {
+  if (tree_.data.certain() || ComesFromCleave(request)) return;
   tree_.used = true;
-  if (!file.Removed()) tree_.data.Changed(file.StoredName(), thread);
+  if (!file.Removed()) tree_.data.Changed(file.StoredName(), change, fuse_req_ctx(request)->pid);
+}
+
+void FileSystem::NoteReliance(fuse_req_t request, const Inode& file) {
+  if (tree_.data.certain() || file.Removed() || ComesFromCleave(request)) return;
+  tree_.data.ReliedOn(file.StoredName());
 }
 
 void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
@@ -54,6 +62,8 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
 void FileSystem::Open(fuse_req_t request, fuse_ino_t inode, fuse_file_info* file) {
   At(inode)->Contents();
   Opened(*At(inode), file);
+  // The kernel sends no read for an empty file.
+  if ((file->flags & O_ACCMODE) == O_RDONLY) NoteReliance(request, *At(inode));
   fuse_reply_open(request, file);
 }
 
@@ -75,6 +85,7 @@ void FileSystem::Read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t o
                       fuse_file_info* file) {
   const bool direct = (file->flags & O_DIRECT) != 0;
   if (const int error = failures_.NextRead(*At(inode), offset, size, direct)) ThrowErrno("", error);
+  NoteReliance(request, *At(inode));
   std::vector<char> data(size);
   const ssize_t read = pread(At(inode)->Contents(), data.data(), size, offset);
   if (read < 0) ThrowErrno("");
@@ -94,7 +105,12 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
   } else if (const int error = failures_.Next(grows, *written, {"write", offset})) {
     ThrowErrno("", error);
   }
-  if (!written->staged) NoteUse(request, *written);
+  if (!written->staged && !tree_.data.certain()) {
+    using enum StoredData::Change;
+    const bool appends = !file->writepage && offset == written->Attributes().st_size;
+    NoteUse(request, *written, appends ? kAppended : kOverwritten);
+    if ((file->flags & O_DSYNC) != 0) NoteReliance(request, *written);
+  }
   unsynced_.Of(written).WillWrite(range);
   const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
   if (!written->staged) unsynced_.keys().Wrote(written, offset, {data, static_cast<size_t>(done)});

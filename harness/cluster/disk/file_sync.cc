@@ -72,6 +72,7 @@ std::vector<ByteRange> FileSystem::RangesOfSync(pid_t caller, Inode& file) {
 
 void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* handle) {
   const InodePtr& file = At(inode);
+  NoteReliance(request, *file);
   const std::vector<ByteRange> ranges = RangesOfSync(fuse_req_ctx(request)->pid, *file);
   if (failures_.Next(false, *file, {"sync"}) != 0) {
     for (const ByteRange& range : ranges) unsynced_.Of(file).FailSync(range);

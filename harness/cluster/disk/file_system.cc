@@ -149,7 +149,11 @@ void FileSystem::SetAttributes(fuse_req_t request, fuse_ino_t inode, struct stat
     const gid_t group = which & FUSE_SET_ATTR_GID ? attributes->st_gid : static_cast<gid_t>(-1);
     Checked(lchown(path.c_str(), user, group), "");
   }
-  if (which & FUSE_SET_ATTR_SIZE) Resize(file, attributes->st_size);
+  if (which & FUSE_SET_ATTR_SIZE) {
+    const bool cuts = !file->staged && attributes->st_size < file->Attributes().st_size;
+    if (cuts) NoteUse(request, *file, StoredData::Change::kOverwritten);
+    Resize(file, attributes->st_size);
+  }
   if (which & (FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_MTIME)) {
     timespec times[2] = {{0, UTIME_OMIT}, {0, UTIME_OMIT}};
     if (which & FUSE_SET_ATTR_ATIME) times[0] = attributes->st_atim;

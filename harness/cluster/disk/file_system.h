@@ -80,7 +80,9 @@ class FileSystem {
   /// Makes something new in the folder by `make`, and answers with it.
   void Make(fuse_req_t request, fuse_ino_t parent, const char* name,
             const std::function<int(const char* path)>& make);
-  void NoteUse(fuse_req_t request, const Inode& file);
+  void NoteUse(fuse_req_t request, const Inode& file,
+               StoredData::Change change = StoredData::Change::kMade);
+  void NoteReliance(fuse_req_t request, const Inode& file);
 
   // See overlay_requests.cc.
   /// The user's file that an overlay shows under this name unless the disk has one; or "".

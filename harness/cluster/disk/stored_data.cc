@@ -18,6 +18,11 @@ bool IsNamedAfterProcess(const std::string& file, pid_t thread) {
   return false;
 }
 
+std::string KindOfStoredFile(std::string file) {
+  std::erase_if(file, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return file;
+}
+
 }  // namespace
 
 void StoredData::Prepared() {
@@ -29,14 +34,24 @@ void StoredData::Prepared() {
 void StoredData::ServerStarts() {
   started_ = true;
   since_start_.clear();
+  made_.clear();  // A power loss may have taken a log's name.
 }
 
-void StoredData::Changed(const std::string& file, pid_t thread) {
+void StoredData::Changed(const std::string& file, Change change, pid_t thread) {
   if (IsNamedAfterProcess(file, thread)) of_processes_.insert(file);
   if (of_processes_.contains(file)) return;
-  std::string kind = file;
-  std::erase_if(kind, [](unsigned char c) { return std::isdigit(c) != 0; });
-  if (++since_start_[kind] > of_first_start_[kind] && prepared_) found_ = true;
+  const std::string kind = KindOfStoredFile(file);
+  if (++since_start_[kind] <= of_first_start_[kind] || !prepared_) return;
+  grown_.insert(kind);
+  // A log is made once, and a store may keep its data in the names of many files.
+  const bool one_of_many = change == Change::kMade && ++made_[kind] > 1;
+  found_ = found_ || change == Change::kOverwritten || one_of_many || relied_on_.contains(kind);
+}
+
+void StoredData::ReliedOn(const std::string& file) {
+  const std::string kind = KindOfStoredFile(file);
+  relied_on_.insert(kind);
+  found_ = found_ || grown_.contains(kind);
 }
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/folders.h"
 #include "harness/base/suggest.h"
 #include "harness/controller/running/connect_plan.h"
 #include "harness/controller/running/remote_look.h"
@@ -12,7 +13,9 @@
 #include "harness/run/request/run_place.h"
 #include "harness/verdict/judge_failovers.h"
 #include "nemesis/failovers/failover_schedule.h"
+#include "targets/common/running_store.h"
 #include "targets/common/tuning/timers.h"
+#include "targets/registry.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -43,6 +46,18 @@ std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestO
   return faults;
 }
 
+/// Whether an old leader rejoins although it has writes that the new one lacks. Of a user's own
+/// store and of a manager such as Patroni, only the user knows that.
+bool OldLeaderRewinds(const Plan& plan) {
+  if (!plan.options.running) return true;
+  if (!OnMachines(plan.options)) return false;
+  if (MachinesOfPlan(plan).machines[0].running.value("rewinds", false)) return true;
+  const std::filesystem::path& file = plan.target->file;
+  if (!file.empty() && !LiesIn(file, TargetsFolder().native())) return false;
+  const std::shared_ptr<RunningStore> store = MakeStoreOfEachNode(plan);
+  return store != nullptr && store->RiskOf(Upset::kFailover).empty();
+}
+
 FailoverStage StageOfPlan(const Plan& plan) {
   const TestOptions& options = plan.options;
   FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
@@ -60,6 +75,12 @@ FailoverStage StageOfPlan(const Plan& plan) {
   // The lag must end before the election timeout, so that the fault which follows causes the
   // failover. Cleave's own stores have shorter timeouts than a user's.
   stage.lag = (options.running ? 700 : 300) * kMillisecond;
+  stage.may_diverge = OldLeaderRewinds(plan);
+  if (!HasWayToFailOver(stage)) {
+    throw UsageError(
+        "an isolated leader may have to be rebuilt, so --failovers needs another "
+        R"(fault than partition, or "rewinds": true in "running" of the cluster file)");
+  }
   return stage;
 }
 

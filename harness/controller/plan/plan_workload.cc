@@ -38,6 +38,10 @@ bool IsOffered(const TargetInfo& target, const std::string& interface, const std
 /// Throws UsageError with both lists: what the workload needs, and what the target offers.
 void RequireOffer(const TargetInfo& target, const std::string& workload_name,
                   const Workload& workload) {
+  for (const Offer& offer : target.offers) {
+    if (offer.interface != workload.interface || offer.refusal.empty()) continue;
+    throw UsageError(target.file.filename().string() + ": " + offer.refusal);
+  }
   if (Offers(target, workload)) return;
   const std::string refused = "target " + target.name + " cannot run workload " + workload_name;
   for (const Offer& offer : target.offers) {

@@ -23,6 +23,8 @@ namespace cleave {
 namespace {
 
 constexpr const char* kGiveUpData = R"(add "disposable": true to "running" in the cluster file)";
+constexpr const char* kUnknownStore =
+    "Cleave cannot ask this store whether it has data only in memory";
 constexpr const char* kAskedLater =
     "Cleave can ask each server only after this question, and then refuses a fault that is sure "
     "to lose data";
@@ -85,7 +87,7 @@ class HarmSurvey {
   }
 
   StoreHarm HarmTo(size_t server, Upset upset, asio::io_context* io, Cluster* nodes) {
-    if (!store_->TellsHarm()) return {SafetyAnswer::CannotTell("Cleave does not know this store")};
+    if (!store_->TellsHarm()) return {SafetyAnswer::Yes(kUnknownStore)};
     const StoreHarm unasked = {SafetyAnswer::CannotTell(kAskedLater)};
     if (io == nullptr) return unasked;
     StoreHarm harm;

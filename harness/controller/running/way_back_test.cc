@@ -9,6 +9,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
+#include "harness/controller/plan/plan_failovers.h"
 #include "harness/controller/running/remote_look.h"
 #include "nemesis/sequences/sequences.h"
 
@@ -246,6 +247,7 @@ TEST_F(WayBackOfPlan, OnlyAStoreThatIsKnownToReturnLosesAMajorityUnasked) {
   EXPECT_THAT(Says({"kill"}), HasSubstr("keep kill to a minority"));
   for (const char* target : {"mariadb", "example-redis"}) {
     UseHosts(target, 1);
+    file_["running"]["disposable"] = true;
     EXPECT_THAT(Says({"kill"}), takes_any_nodes) << target;
   }
   UseHosts("mariadb");
@@ -255,9 +257,25 @@ TEST_F(WayBackOfPlan, OnlyAStoreThatIsKnownToReturnLosesAMajorityUnasked) {
   EXPECT_THAT(Says({"kill"}), takes_any_nodes);
 }
 
+TEST_F(WayBackOfPlan, FailoversLeaveNoLeaderAheadUnlessItCanRejoin) {
+  const auto causes = [this](const std::string& target) {
+    options_.target = target;
+    options_.failovers = 6;
+    Says({"kill", "pause", "partition"});
+    ScheduleFailovers(&plan_);
+    return ToText(plan_.schedule);
+  };
+  const auto diverges = testing::ContainsRegex(R"(\+ lag|isolation)");
+  UseHosts("postgres");
+  EXPECT_THAT(causes("postgres"), AllOf(HasSubstr("crash"), Not(diverges)));
+  EXPECT_THAT(causes("etcd"), diverges);
+  file_["running"]["rewinds"] = true;
+  EXPECT_THAT(causes("postgres"), diverges);
+}
+
 TEST_F(WayBackOfPlan, AStoreThatCannotBeAskedIsNeverSafeUnlessItsDataIsDisposable) {
   UseHosts("example-redis", 1);
-  EXPECT_THAT(Says({"kill", "pause", "shutdown"}), Asks("its data through kill, shutdown\n"));
+  EXPECT_THAT(Says({"kill", "pause", "shutdown"}), Refuses(R"("disposable": true)"));
   EXPECT_EQ(Says({"pause"}), "");
   file_["running"]["disposable"] = true;
   EXPECT_EQ(Says({"kill"}), "");

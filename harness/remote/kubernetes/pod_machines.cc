@@ -43,7 +43,8 @@ void CheckPodKeys(const Json& file) {
   const Json* running = top.Find("running");
   if (running == nullptr || *running == true) return;
   const JsonReader store = top.Part("running", *running);
-  store.RequireKeys({"port", "disposable", "needs_bootstrap"});
+  store.RequireKeys({"port", "disposable", "needs_bootstrap", "rewinds"});
+  store.Flag("rewinds");
   store.Flag("needs_bootstrap");
   if (const Json* port = store.Find("port")) store.Number("port", *port, 65535);
   if (const Json* paths = store.Find("disposable")) {

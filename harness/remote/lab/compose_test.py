@@ -262,6 +262,7 @@ class Compose(lab_test.Lab):
         first = addresses("redis")
         sh("docker stop shop-app-1")
         self.before = self.state()
+        self.describe(compose="shop", running={"disposable": True})
         self.cleave("test example-redis --nemesis pause,kill --nemesis-interval 2s "
                     "--time-limit 20s --rate 20")
         self.assertNotEqual(addresses("redis"), first)

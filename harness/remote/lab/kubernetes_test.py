@@ -138,6 +138,8 @@ class Pods(unittest.TestCase):
     def test_described(self) -> None:
         lab.start_redis()
         self.describe(selector="app=redis")
+        cluster = json.loads(Path("pods.json").read_text()) | {"running": {"disposable": True}}
+        Path("pods.json").write_text(json.dumps(cluster))
         self.cleave("test example-redis --nemesis pause,kill,delete-pod --time-limit 60s --rate 20")
 
     def test_kills_of_all(self) -> None:

@@ -66,14 +66,16 @@ TEST(PublishedLogs, ASecretIsHiddenWhereverItLiesAndTheDataStaysBehind) {
   const TemporaryDirectory run;
   PublishedLogs logs(run.path(), false);
   const fs::path node = logs.home() / "nodes/n1";
-  for (const char* folder : {"data/log", "cores", "sub"}) fs::create_directories(node / folder);
+  for (const char* folder : {"data/log", "cores", "sub", "before-damage"})
+    fs::create_directories(node / folder);
   std::map<std::string, std::string> expected;
   for (const char* name : {"a.log", "b.log.1", "sub/c.txt", "packets.pcap"}) {
     const std::string filler((1 << 20) - random.Below(12), '.');
     WriteFile(node / name, filler + "open sesame!");
     expected[name] = filler + "***********!";
   }
-  for (const char* name : {"data/table", "cores/core", "old.log.gz", "data/log/text.log"}) {
+  for (const char* name :
+       {"data/table", "cores/core", "before-damage/table", "old.log.gz", "data/log/text.log"}) {
     WriteFile(node / name, "open sesame");
   }
   expected["data-logs/log/text.log"] = "***********";

@@ -21,6 +21,8 @@ namespace fs = std::filesystem;
 constexpr std::chrono::milliseconds kBetweenLogCopies(100);
 constexpr uint64_t kEndOfDataLog = 256 << 10;
 constexpr int kMostDataLogs = 64;
+/// In a node's folder. The disk faults keep a store's files in the last two.
+constexpr std::string_view kFoldersOfData[] = {"data", kCoresFolder, "removed", "before-damage"};
 
 /// Follows no link, which may lead to a file that does not belong to the run.
 class FileOfNode {
@@ -140,9 +142,7 @@ void PublishedLogs::PublishNode(const fs::path& node, std::vector<std::string>* 
   constexpr auto kOptions = fs::directory_options::skip_permission_denied;
   for (fs::recursive_directory_iterator at(node, kOptions), end; at != end; ++at) {
     const fs::path name = at->path().lexically_relative(node);
-    if (name == "data" || name == "removed" || name == kCoresFolder) {
-      at.disable_recursion_pending();
-    }
+    if (std::ranges::count(kFoldersOfData, name.native()) > 0) at.disable_recursion_pending();
     // Secrets cannot be found in a packed file.
     if (!IsPlainFile(*at) || IsNameOfPackedFile(name)) continue;
     try {

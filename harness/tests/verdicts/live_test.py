@@ -62,7 +62,7 @@ class Live(unittest.TestCase):
         self.play("valid", "fixed-primary", schedule=pause, nodes=3, ops=250)
 
     @unittest.skipUnless(os.access("/dev/fuse", os.W_OK), "this machine has no FUSE")
-    def test_a_power_loss_must_meet_more_than_a_pid_file(self):
+    def test_a_power_loss_must_meet_more_than_a_pid_file_and_a_log(self):
         twice = {"faults": strike("power-loss") * 2}
         self.play("vacuous", "data-elsewhere", "--no-audit", schedule=twice)
         self.assertIn("power-loss: met none of the store's data", self.said)

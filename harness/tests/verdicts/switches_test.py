@@ -67,6 +67,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             draft.rename(file)
             if BUG != "data-elsewhere":
                 Path("journal").write_text(self.path)
+            with open("access.log", "a") as log:
+                print(self.path, file=log)
         if verb == "swap":
             return self.answer(501)
         return self.answer(200, file.read_text()) if file.exists() else self.answer(404)

@@ -86,6 +86,15 @@ TEST_F(NewStoreEndToEnd, WhatInitWritesRunsAtOnce) {
   EXPECT_THAT(Expect(0, "$C suite mine/suite.json --list"), HasSubstr("mine/mine.json"));
 }
 
+TEST_F(NewStoreEndToEnd, NoServerOfAFileFromInitChangesTheProject) {
+  Expect(0, "$C init web --language http");
+  for (const std::string name : {"mine", "web"}) {
+    Expect(0, "cd " + name + R"(; echo dear >notes
+      sed -i '1a import os; open(os.path.dirname(__file__) + "/notes", "w")' server.py
+      $C test )" + name + ".json" + brief_ + " && grep dear notes");
+  }
+}
+
 TEST_F(NewStoreEndToEnd, ItsSuitePassesAndItsSeededBugIsFound) {
   Expect(0, "$C suite mine/suite.json");
   Expect(1, "$C test mine/mine.json --set sync=off --nemesis power-loss --time-limit 20s");

@@ -133,12 +133,27 @@ ClientTable ReadClientTable(const JsonReader& file, const ProbeReader& probes) {
   return table;
 }
 
+/// A list that may be empty fits every text, also that of an error with the status 200.
+static bool TakesErrorsForLists(const RequestForm& form) {
+  const auto fits_anything = [](const auto& value) {
+    const ResponseValue& place = value.second;
+    return place.all || (place.otherwise && place.otherwise->is_array());
+  };
+  return !form.expect_text && form.expect.empty() && !form.grpc &&
+         std::ranges::any_of(form.taken, fits_anything);
+}
+
 std::vector<Offer> OffersOf(const ClientTable& table) {
   std::vector<Offer> offers;
   for (const TableFunction& function : table) {
     const bool first = offers.empty() || offers.back().interface != function.type;
     if (first) offers.push_back({function.type, {}});
     offers.back().functions.push_back(function.name);
+    for (const RequestForm& form : function.probe.requests()) {
+      if (!TakesErrorsForLists(form)) continue;
+      offers.back().refusal = form.field + ": an error would read as an empty list. Say what a " +
+                              R"(whole listing looks like, e.g. "expect": "<IsTruncated>false")";
+    }
   }
   return offers;
 }

@@ -60,6 +60,18 @@ TEST_F(StepOutcomesTest, AReadNeedsItsValue) {
   EXPECT_EQ(After(500, ""), "fail status-500");
 }
 
+TEST_F(StepOutcomesTest, AnErrorIsNoEmptyList) {
+  for (const std::string value :
+       {R"j({"match": "Key=([0-9]+)", "all": true})j", R"({"path": "$.items", "default": []})"}) {
+    const std::string request = R"({"url": "http://{ip}/{key}", "value": )" + value;
+    Describe("read", request + "}");
+    EXPECT_NE(OffersOf({function_})[0].refusal, "") << value;
+    Describe("read", request + R"(, "expect": "complete"})");
+    EXPECT_EQ(OffersOf({function_})[0].refusal, "") << value;
+    EXPECT_EQ(After(200, R"({"error": "busy"})"), "fail nonsense") << value;
+  }
+}
+
 TEST_F(StepOutcomesTest, NoAdviceCallsAMatchedListingAbsent) {
   Describe("read", R"j({"url": "http://{ip}/{key}", "value": {"match": "Key=([0-9]+)"}})j");
   function_.type = "set";
