@@ -43,6 +43,7 @@ void ReadDefaults(const Json& json, SuiteTest* test) {
         1e9;
     if (test->timeout == 0) throw UsageError("\"timeout\" must be more than 0");
   }
+  if (json.contains("also")) test->expectation.also = JsonReader(json).Texts("also");
   if (!json.contains("at_least")) return;
   const Json& share = json.at("at_least");
   if (!share.is_number() || share < 0 || share > 1)
@@ -73,7 +74,6 @@ void ReadExpectation(const Json& row, Expectation* expectation) {
     if (row.contains(key) && expectation->expect.empty())
       throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
   }
-  expectation->also = JsonReader(row).Texts("also");
   expectation->never = JsonReader(row).Texts("never");
   if (!row.contains("versions")) return;
   const JsonReader in(row.at("versions"), "versions");
@@ -203,7 +203,7 @@ Suite ReadSuite(const fs::path& file) {
     if (json.contains("client") && !json.contains("tests"))
       in.Fail("this is a target file: run it with `cleave test`, or name it in a suite file");
     in.RequireKeys(
-        {"tests", "version", "name", "seeds", "timeout", "at_least", "known", "dismissed"},
+        {"tests", "version", "name", "seeds", "timeout", "at_least", "also", "known", "dismissed"},
         {"tests"});
     Suite suite;
     suite.name = in.Text("name", file.stem());
