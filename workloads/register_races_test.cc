@@ -31,7 +31,59 @@ TEST(Races, BeginTogetherOnceTheirConditionIsTrue) {
         rivals[e.op.key] = 0;
       }
     }
-    EXPECT_GT(races, 3000 / 9) << name;
+    EXPECT_GT(races, 3000 / 50) << name;
+  }
+}
+
+TEST(Races, ALoopExpectsWhatItsOwnReadHasReturned) {
+  const Workload workload = Make("register-cas");
+  SimulateOptions options = Simulated(10, 3000);
+  std::map<Json, Json> first;  // Each read returns the key's first value, which is long gone.
+  options.answer = [&](const SimulatedEvent& e) {
+    if (e.op.f == "write") first.try_emplace(e.op.key, e.op.value);
+    if (e.op.f == "read") workload.on_result(e.thread, "read", e.op.key, first[e.op.key]);
+    return SimulatedAnswer{};
+  };
+  std::map<int32_t, std::string> last;
+  std::map<Json, int> swaps;
+  int loops = 0;
+  for (const SimulatedEvent& e : SimulateInvocations(gen::Clients(workload.generator), options)) {
+    const bool after_read = std::exchange(last[e.thread], e.op.f) == "read";
+    if (e.op.f != "cas" || ++swaps[e.op.key] <= 10) continue;
+    loops += after_read && e.op.value[0] == first[e.op.key];
+  }
+  EXPECT_GT(loops, 100);
+}
+
+TEST(Races, ConditionsMeetPlainWritesAndDeletes) {
+  for (const auto& [name, intruder] : {std::pair("register-create", "write"),
+                                       {"register-cas", "write"},
+                                       {"register-cas", "delete"}}) {
+    std::map<Json, std::map<std::string, int>> open;
+    int meetings = 0;
+    for (const SimulatedEvent& e :
+         Simulate(gen::Clients(Make(name).generator), Simulated(10, 3000))) {
+      auto& of_key = open[e.op.key];
+      of_key[e.op.f] += e.type == EventType::kInvoke ? 1 : -1;
+      meetings += e.type == EventType::kInvoke && of_key["cas"] > 0 && of_key[intruder] > 0;
+    }
+    EXPECT_GT(meetings, 20) << name << " " << intruder;
+  }
+}
+
+TEST(Races, TakeMoreKeysIfEachChangeOfAKeyMustWaitASecond) {
+  for (const char* name : {"register-create", "register-cas"}) {
+    SimulateOptions options = Simulated(10, 2000);
+    std::map<Json, int64_t> changed;
+    options.answer = [&changed](const SimulatedEvent& e) {
+      if (e.op.f == "read") return SimulatedAnswer{};
+      int64_t& last = changed.try_emplace(e.op.key, e.time).first->second;
+      if (last < e.time) last = std::max(e.time, last + kSecond);  // Rivals pass together.
+      return SimulatedAnswer{.latency = last - e.time + 10};
+    };
+    const auto events = SimulateInvocations(gen::Clients(Make(name).generator), options);
+    ASSERT_EQ(events.size(), 2000U);
+    EXPECT_LT(events.back().time, 30 * kSecond) << name;  // One key at a time would take minutes.
   }
 }
 

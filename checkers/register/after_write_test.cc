@@ -7,6 +7,7 @@
 #include <numeric>
 
 #include "checkers/promise.h"
+#include "checkers/register/linearizable.h"
 #include "checkers/testing/oracle.h"
 #include "checkers/testing/random_history.h"
 #include "harness/history/notation.h"
@@ -89,6 +90,7 @@ TEST(Listing, ShowsEachEarlierChangeButNeedBeNoSnapshot) {
   const auto outcome = [](const char* text) { return OutcomeOfObjects("listing", text); };
   EXPECT_EQ(outcome("p0: a1 ok | p1: r=[]"), "unlisted");
   EXPECT_EQ(outcome("p0: a1 ok | p0: remove(1) ok | p1: r=[1]"), "still-listed");
+  EXPECT_EQ(outcome(R"(p0: a1 ok | p1: r=[1,{"endless":"why"}])"), "endless-listing");
   EXPECT_EQ(outcome("p0: a1 ok | p1: r=[1,1]"), "duplicated");
   EXPECT_EQ(outcome("p0: a1 fail | p1: r=[1]"), "unexpected");
   EXPECT_EQ(outcome("p0: a.a1 ok | p1: b.r=[1]"), "unexpected");
@@ -170,7 +172,32 @@ TEST(Conditions, OnlyAWrongCasOrAnImpossibleReadBreaksThem) {
   EXPECT_EQ(outcome("p0: cnil>1 ok | p1: cnil>2 mismatch | p1: r=2"), "read-of-failed-write");
   EXPECT_EQ(outcome("p0: w1 ok | p0: delete() ok | p1: c1>2 ok"), "non-linearizable");
   EXPECT_EQ(outcome("p0: w1 ok | p1: c1>2 mismatch"), "non-linearizable");
-  EXPECT_EQ(outcome("p0: w1 ok | p1: r=1"), "unknown");
+}
+
+TEST(Conditions, AreKeptOnlyIfOneCasSucceededAndOneMetAMismatch) {
+  for (const char* text : {"p0: w1 ok | p1: r=1", "p0: w1 ok | p1: c1>2 ok | p1: c1>3 info",
+                           "p0: w1 ok | p1: c1>2 info | p1: c5>3 mismatch"}) {
+    EXPECT_EQ(OutcomeOfObjects("conditions", text), "unknown") << text;
+  }
+}
+
+TEST(Conditions, AloneHoldOnEveryLinearizableHistoryAndFindWhatWritesProve) {
+  TestRandom random(4);
+  int invalid = 0;
+  for (int i = 0; i < 2000; ++i) {
+    const History history = RandomRegisterHistory(&random, {.unique = i % 2 == 0, .spoilt = 2});
+    std::vector<uint32_t> writes = AllOperationsOf(history);
+    const bool keeps_all = OracleLinearizable(history, writes, kNull);
+    std::erase_if(writes, [&](uint32_t op) {
+      return history.operations()[op].function == kRead || history.operations()[op].has_observed;
+    });
+    const bool keeps_writes = OracleLinearizable(history, writes, kNull);
+    invalid += !keeps_writes;
+    if (keeps_writes && !keeps_all) continue;
+    for (const bool fresh : {false, true})
+      ASSERT_EQ(JudgeConditionsAlone(history, {}, fresh).verdict != Verdict::kInvalid, keeps_all);
+  }
+  EXPECT_GT(invalid, 50);
 }
 
 TEST(Conditions, AgreeWithBruteForce) {

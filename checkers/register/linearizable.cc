@@ -14,6 +14,7 @@
 #include "checkers/no_index.h"
 #include "checkers/object/object.h"
 #include "checkers/register/delete_answer.h"
+#include "checkers/register/kept_reads.h"
 #include "checkers/register/register_frontier.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/register/register_order.h"
@@ -71,20 +72,6 @@ Position ProvenBy(const RegisterKey& key, const ZoneViolation& violation) {
   return last;
 }
 
-enum class RegisterReads : uint8_t { kLinearizable, kMayLag };
-
-/// Keeps only the reads that no lag explains.
-void DropLaggingReads(RegisterKey* key) {
-  std::vector<Position> first_written(key->values.size(), kNever);
-  for (const RegisterOp& op : key->ops) {
-    if (op.changes()) first_written[op.b] = std::min(first_written[op.b], op.call);
-  }
-  std::erase_if(key->ops, [&](const RegisterOp& op) {
-    return op.kind == RegisterOp::Kind::kRead &&
-           (op.a == RegisterKey::kInitial || first_written[op.a] < op.ret);
-  });
-}
-
 class KeyJudge {
  public:
   KeyJudge(const History& history, const CheckOptions& options, uint64_t memory,
@@ -94,7 +81,7 @@ class KeyJudge {
   RegisterKey Extract(const ByKey& keys, size_t i, ValueId initial,
                       std::vector<uint32_t>* scratch) const {
     RegisterKey key = ExtractRegister(history_, keys, i, initial, scratch);
-    if (reads_ == RegisterReads::kMayLag) DropLaggingReads(&key);
+    if (reads_ != RegisterReads::kLinearizable) KeepReads(history_, keys, i, reads_, &key);
     return key;
   }
 
@@ -336,6 +323,17 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options,
   return result;
 }
 
+CheckResult JudgeConditions(const History& history, CheckOptions options, RegisterReads reads) {
+  options.witnesses = nullptr;
+  CheckResult result = JudgeByEngines(history, options, reads);
+  result.checker = "conditions";
+  result.data.erase("holds");
+  if (result.verdict == Verdict::kInvalid) result.data["broken"] = "conditional writes";
+  if (result.verdict == Verdict::kValid)
+    result.reason = "the writes of each key can be put in one order that explains every cas";
+  return result;
+}
+
 }  // namespace
 
 CheckResult CheckLinearizable(const History& history, const CheckOptions& options) {
@@ -350,22 +348,24 @@ CheckResult CheckLinearizable(const History& history, const CheckOptions& option
 }
 
 CheckResult CheckConditions(const History& history, const CheckOptions& options) {
-  CheckOptions without_proof = options;
-  without_proof.witnesses = nullptr;
-  CheckResult result = JudgeByEngines(history, without_proof, RegisterReads::kMayLag);
-  result.checker = "conditions";
-  result.data.erase("holds");
-  if (result.verdict == Verdict::kInvalid) result.data["broken"] = "conditional writes";
+  CheckResult result = JudgeConditions(history, options, RegisterReads::kMayLag);
   if (result.verdict != Verdict::kValid) return result;
-  const auto ops = history.operations();
-  result.reason = "the writes of each key can be put in one order that explains every cas";
-  if (std::ranges::none_of(ops, [](const Operation& op) {
-        return op.function == kCas && (op.outcome == Outcome::kOk || op.mismatch);
-      })) {
-    result.verdict = Verdict::kUnknown;
-    result.reason = "no cas was answered, so no condition was checked";
+  bool accepted = false, refused = false;
+  for (const Operation& op : history.operations()) {
+    accepted |= op.function == kCas && op.outcome == Outcome::kOk;
+    refused |= op.function == kCas && (op.mismatch || op.has_observed);
   }
+  if (accepted && refused) return result;
+  result.verdict = Verdict::kUnknown;
+  result.reason = std::string(accepted ? "no cas met a mismatch" : "no cas succeeded") +
+                  ", so nothing shows that the store compares";
   return result;
+}
+
+CheckResult JudgeConditionsAlone(const History& history, const CheckOptions& options,
+                                 bool fresh_reads) {
+  return JudgeConditions(history, options,
+                         fresh_reads ? RegisterReads::kAtRest : RegisterReads::kOfFailedCas);
 }
 
 }  // namespace cleave

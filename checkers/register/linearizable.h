@@ -14,7 +14,14 @@ namespace cleave {
 CheckResult CheckLinearizable(const History& history, const CheckOptions& options);
 
 /// The same for the writes alone, so that it judges only whether each cas succeeded rightly. A read
-/// may return any value whose write was called before the read returned, and did not fail.
+/// may return any value whose write was called before the read returned, and did not fail. The
+/// verdict is unknown unless one cas has succeeded and another has met a mismatch.
 CheckResult CheckConditions(const History& history, const CheckOptions& options);
+
+/// Finds the violations of CheckConditions for which no read is to blame, if another check judges
+/// the reads. A read counts only if it shows a cas that has failed. With `fresh_reads`, so does the
+/// last read of each time in which no change of its key was under way.
+CheckResult JudgeConditionsAlone(const History& history, const CheckOptions& options,
+                                 bool fresh_reads);
 
 }  // namespace cleave

@@ -8,6 +8,7 @@
 #include "checkers/findings.h"
 #include "checkers/register/after_write.h"
 #include "checkers/words.h"
+#include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -29,6 +30,10 @@ class ListedFolder {
     std::vector<ValueId> listed;
     if (op.output != kNull)
       std::ranges::copy(f_.values().Elements(op.output), std::back_inserter(listed));
+    if (!listed.empty() && f_.values().kind(listed.back()) == ValueKind::kMap) {
+      const std::string why = TextAt(f_.values().ToJson(listed.back()), "endless");
+      if (!why.empty()) return ReportEndless(listing, why);
+    }
     std::ranges::sort(listed);
     f_.Step(listed.size() + objects_.size(), listing);
     for (size_t i = 0; i < listed.size(); ++i) {
@@ -55,6 +60,14 @@ class ListedFolder {
  private:
   using Breach = WritesOfRegister::Breach;
   static constexpr ValueId kAbsent = 0, kPresent = 1;
+
+  void ReportEndless(uint32_t listing, const std::string& why) {
+    const KeyId key = f_.op(listing).key;
+    f_.Report("endless-listing", key, {listing}, [&] {
+      return Explained{"The pages" + f_.Of(key) + " had no end: " + why + ".",
+                       {{"accused", Json::array({f_.op(listing).call})}}};
+    });
+  }
 
   void Report(const char* name, uint32_t listing, ValueId object, const Breach& why,
               const char* remark) {

@@ -58,7 +58,7 @@ std::map<std::string, std::string> ModelSamples() {
       {"eventual-set", set},
       {"eventual-register", "p0: w1 ok | p1: read()=<1>"},
       {"read-after-write", "p0: w1 ok | p1: read()=<1>"},
-      {"conditions", one},
+      {"conditions", one + "| p1: cas([1,3]) mismatch"},
       {"listing", set},
       {"linearizable-set", set},
       {"list", set},

@@ -60,6 +60,7 @@ constexpr AnomalyInfo kRows[] = {
     // Two cas succeeded from the same value, so the second overwrote the result of the first.
     {"double-cas", 0, 0, kWrongData, "lost update"},
     {"cas-cycle", 0, kWrong},
+    {"shared-etag"},
     {"future-read", 0, kWrong},
     {"cycle", 0, kWrong},
     {"causal-reverse", kByStaleRead, kWrong},
@@ -123,6 +124,7 @@ constexpr AnomalyInfo kRows[] = {
     {"stale", 0, 0, kWrongData, "stale read"},
     {"unlisted", kStale | kByStaleRead | kByLostWrite, kWrong},
     {"still-listed", kStale | kByStaleRead | kByLostWrite, kWrong},
+    {"endless-listing"},
     {"duplicated", 0, 0, kWrongData, "duplicate"},
     {"duplicates", kByLostWrite, kWrong},
     {"unexpected", 0, kWrong},

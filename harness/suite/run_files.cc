@@ -44,6 +44,7 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
   }
   attempt->interrupted |= name == kInterruptedRun;
   attempt->refused_requests += TextAt(check.data, kRefusedRequests);
+  attempt->shown_requests += TextAt(check.data, kShownRequests);
   const bool decided = check.verdict == "valid" || check.verdict == "invalid";
   if (decided && !check.skipped && CheckNamed(name).Has(CheckInfo::kOptional))
     attempt->reach.conditions.insert({RunCondition::kCheck, name});

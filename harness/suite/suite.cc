@@ -46,10 +46,7 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
   night.dismissed = suite.dismissed;
   night.skipped = suite.skipped;
   night.promises = suite.promises;
-  for (TestedPromise& promise : night.promises) {
-    promise.test = suite.redact(promise.test);
-    promise.other_test = suite.redact(promise.other_test);
-  }
+  for (TestedPromise& promise : night.promises) promise.test = suite.redact(promise.test);
   std::set<std::string> names;
   for (const SuiteTest& test : suite.tests) {
     std::string name = suite.redact(test.name);

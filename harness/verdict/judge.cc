@@ -27,6 +27,7 @@
 #include "harness/verdict/keys_on_disks.h"
 #include "harness/verdict/needs.h"
 #include "harness/verdict/run_checks.h"
+#include "harness/verdict/s3_checks.h"
 #include "harness/verdict/s3_requests.h"
 #include "harness/verdict/untried.h"
 #include "harness/verdict/write_story.h"
@@ -100,6 +101,10 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
   return result;
 }
 
+bool IsRunOnBucket(const RecordedRun& run) {
+  return run.test && !run.workload && SpeaksS3(run.test->target_description);
+}
+
 Judgement JudgeHistoryOfRun(const RecordedRun& run, const Judges& judges) {
   Judgement judgement = Judge(run.history, judges);
   if (!MistakeOfWorkload(judgement).empty()) return judgement;
@@ -114,6 +119,8 @@ Judgement JudgeHistoryOfRun(const RecordedRun& run, const Judges& judges) {
   if (!judges.violation.empty() && !judgement.results.empty() && run.test) {
     PutTheStoppingAnomalyFirst(run.history, EventOfViolation(*run.test), &judgement.results[0]);
   }
+  if (IsRunOnBucket(run) && !judgement.results.empty())
+    AddS3Checks(run.history, run.test->options, judges.options, &judgement.results);
   return judgement;
 }
 
@@ -321,8 +328,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, judges, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
-    if (began && !run.workload && SpeaksS3(run.test->target_description))
-      TellInS3Requests(run.history, run.test->options, &judgement.results.front());
+    if (IsRunOnBucket(run)) TellInS3Requests(run.history, run.test->options, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);

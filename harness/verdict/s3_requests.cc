@@ -12,7 +12,7 @@
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/refused_requests.h"
-#include "targets/s3/s3_run.h"
+#include "harness/verdict/s3_answers.h"
 
 namespace cleave {
 namespace {
@@ -20,16 +20,19 @@ namespace {
 class S3Requests {
  public:
   S3Requests(const History& history, const TestOptions& options, bool of_folders)
-      : history_(history),
-        put_(PartsOfS3Upload(options) > 0 ? "CompleteMultipartUpload" : "PUT"),
-        of_folders_(of_folders) {}
+      : history_(history), answers_(history, options), of_folders_(of_folders) {}
+
+  bool IsCalledUnsupported(const Operation& op) const {
+    return op.outcome == Outcome::kFail &&
+           (answers_.Error(op) == "not-supported" || answers_.Error(op) == "malformed-request");
+  }
 
   /// "PUT with If-Match".
   std::string KindOf(const Operation& op) const {
     if (op.function == kRead) return of_folders_ ? "ListObjectsV2" : "GET";
-    if (op.function == kWrite || op.function == kAdd) return put_;
+    if (op.function == kWrite || op.function == kAdd) return Put(op);
     if (op.function != kCas) return "DELETE";
-    return put_ + (IsCasFromNull(history_, op) ? " with If-None-Match: *" : " with If-Match");
+    return Put(op) + (IsCasFromNull(history_, op) ? " with If-None-Match: *" : " with If-Match");
   }
 
   /// In their order. A refusal alone does not show what is wrong, so it gets the change before it.
@@ -64,6 +67,10 @@ class S3Requests {
   }
 
  private:
+  std::string Put(const Operation& op) const {
+    return answers_.InParts(op) ? "CompleteMultipartUpload" : "PUT";
+  }
+
   std::string Text(ValueId value) const { return history_.values().ToShortText(value); }
 
   std::string ObjectOf(const Operation& op) const {
@@ -77,10 +84,11 @@ class S3Requests {
   }
 
   std::string Request(const Operation& op) const {
-    if (op.function == kWrite) return "a " + put_ + " of " + Text(op.input) + " to " + ObjectOf(op);
+    if (op.function == kWrite)
+      return "a " + Put(op) + " of " + Text(op.input) + " to " + ObjectOf(op);
     if (op.function != kCas) return "a " + KindOf(op) + " of " + ObjectOf(op);
     const auto change = history_.values().Elements(op.input);
-    return "a " + put_ + " of " + Text(change[1]) + " to " + ObjectOf(op) + " with " +
+    return "a " + Put(op) + " of " + Text(change[1]) + " to " + ObjectOf(op) + " with " +
            (change[0] == kNull ? "If-None-Match: *"
                                : "If-Match and the ETag of " + Text(change[0]));
   }
@@ -89,6 +97,7 @@ class S3Requests {
     const Operation& op = history_.operations()[i];
     const std::string node = history_.node_names()[history_.nodes()[i]];
     if (op.function == kRead && of_folders_) {
+      if (!detail.contains("element")) return node + " never finished " + Request(op);
       const bool has = HasElement(history_, i, detail).value_or(false);
       return node + " answered " + Request(op) + (has ? " with " : " without ") + ObjectOf(op) +
              DumpJson(At(detail, "element"));
@@ -104,45 +113,27 @@ class S3Requests {
   }
 
   const History& history_;
-  const std::string put_;
+  const S3Answers answers_;
   const bool of_folders_;
 };
-
-bool IsCalledUnsupported(const History& history, const Operation& op) {
-  const ValueTable& values = history.values();
-  ValueId error = history.errors()[&op - history.operations().data()];
-  if (op.outcome != Outcome::kFail || error == kNoValue) return false;
-  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
-  return error == values.FindString("not-supported") ||
-         error == values.FindString("malformed-request");
-}
 
 std::string RefusedKindOfRequest(const History& history, const S3Requests& requests) {
   std::set<std::string> refused, taken;
   for (const Operation& op : history.operations()) {
     if (op.outcome == Outcome::kOk) taken.insert(requests.KindOf(op));
-    if (IsCalledUnsupported(history, op)) refused.insert(requests.KindOf(op));
+    if (requests.IsCalledUnsupported(op)) refused.insert(requests.KindOf(op));
   }
   for (const std::string& kind : refused) {
     if (taken.contains(kind)) continue;
     const auto same = [&](const Operation& op) {
-      return IsCalledUnsupported(history, op) && requests.KindOf(op) == kind;
+      return requests.IsCalledUnsupported(op) && requests.KindOf(op) == kind;
     };
     return "The store took no " + kind + QuoteCommonestError(history, same) + ".";
   }
   return "";
 }
 
-}  // namespace
-
-void TellInS3Requests(const History& history, const TestOptions& options, CheckResult* result) {
-  // Other checkers judge workloads whose operation is several requests, or the end of a run.
-  if (!std::set<std::string>{"linearizable", "read-after-write", "conditions", "listing"}.contains(
-          result->checker))
-    return;
-  const S3Requests requests(history, options, result->checker == "listing");
-  if (const std::string refused = RefusedKindOfRequest(history, requests); !refused.empty())
-    result->data[kRefusedRequests] = refused;
+void TellAnomalies(const History& history, const S3Requests& requests, CheckResult* result) {
   const auto is_of_one_key = [&](uint32_t i) { return history.operations()[i].key != kNoKey; };
   for (Anomaly& anomaly : result->anomalies) {
     if (anomaly.operations.empty() || !std::ranges::all_of(anomaly.operations, is_of_one_key))
@@ -152,6 +143,23 @@ void TellInS3Requests(const History& history, const TestOptions& options, CheckR
     // One answer alone does not show what is wrong with it.
     anomaly.explanation = told + (cited.size() == 1 ? " " : "\n") + anomaly.explanation;
     if (anomaly.detail.contains("story")) anomaly.detail["story"].erase("brief");
+  }
+}
+
+}  // namespace
+
+void TellInS3Requests(const History& history, const TestOptions& options,
+                      std::vector<CheckResult>* results) {
+  // Other checkers judge workloads whose operation is several requests, or the end of a run.
+  const std::set<std::string> told = {"linearizable", "read-after-write", "conditions", "listing"};
+  bool first = true;
+  for (CheckResult& result : *results) {
+    if (!told.contains(result.checker)) continue;
+    const S3Requests requests(history, options, result.checker == "listing");
+    const std::string refused = first ? RefusedKindOfRequest(history, requests) : "";
+    if (!refused.empty()) result.data[kRefusedRequests] = refused;
+    first = false;
+    TellAnomalies(history, requests, &result);
   }
 }
 

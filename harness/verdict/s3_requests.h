@@ -7,8 +7,9 @@
 
 namespace cleave {
 
-/// `result` has judged the data. Its anomalies get a new first line, and its data may get
-/// kRefusedRequests. The verdict stays as it is.
-void TellInS3Requests(const History& history, const TestOptions& options, CheckResult* result);
+/// The anomalies of the data get a new first line, and the first check of the data may get
+/// kRefusedRequests. The verdicts stay as they are.
+void TellInS3Requests(const History& history, const TestOptions& options,
+                      std::vector<CheckResult>* results);
 
 }  // namespace cleave

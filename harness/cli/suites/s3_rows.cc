@@ -1,6 +1,8 @@
 // See s3_rows.h.
 #include "harness/cli/suites/s3_rows.h"
 
+#include <algorithm>
+
 #include "harness/base/piped.h"
 #include "harness/cli/suites/suite_rows.h"
 #include "harness/cli/suites/suite_run.h"
@@ -14,7 +16,7 @@ namespace {
 /// A cloud charges for each request. So a run without faults is short, and has no pauses, in which
 /// no two requests would race.
 void ChooseLoadOfPromise(bool has_faults, bool running, TestRequest* request) {
-  constexpr int64_t kOperations = 1500, kShortTime = 8 * kSecond;
+  constexpr int64_t kOperations = 2000, kShortTime = 8 * kSecond;
   constexpr double kRateUnderFaults = 100;
   const bool has_end = request->Has(&TestOptions::time_limit) || request->Has(&TestOptions::ops);
   const bool is_brief = !has_end && !has_faults;
@@ -24,12 +26,21 @@ void ChooseLoadOfPromise(bool has_faults, bool running, TestRequest* request) {
     request->Set(&TestOptions::rate, is_brief ? 0 : kRateUnderFaults);
 }
 
+/// The user's choice stands, and a target file of the user's may lack this one.
+bool MayMixUploads(const TestRequest& request) {
+  const auto mixes = [](const TargetFlag& flag) {
+    return flag.name == "upload" && std::ranges::count(flag.values, "mixed") > 0;
+  };
+  return !request.options().target_flags.contains("upload") &&
+         std::ranges::any_of(RequireTarget(request.options())->flags, mixes);
+}
+
 /// Faults that the user has named strike all runs. A target's usual faults only test durability.
 void AddTestsOfPromises(const SuiteTest& row, Suite* suite) {
   const TestOptions options = PlanOfRequest(row.request).options;
   const bool named = row.request.Has(&TestOptions::nemesis) || !options.schedule.empty() ||
                      row.request.Has(&TestOptions::sequences) || options.failovers > 0;
-  const size_t first = suite->promises.size();
+  const bool mixes = MayMixUploads(row.request);
   for (const S3Promise& promise : kS3Promises) {
     const std::string name = (row.name.empty() ? "" : row.name + "/") + promise.name;
     suite->promises.push_back({name, promise.words, promise.check});
@@ -38,13 +49,15 @@ void AddTestsOfPromises(const SuiteTest& row, Suite* suite) {
       suite->promises.back().why_untried = "The test names no fault: see --nemesis.";
       continue;
     }
-    if (promise.needs_faults) suite->promises[first].other_test = name;
     SuiteTest& test = suite->tests.emplace_back(row);
     test.name = name;
     TestRequest& request = test.request;
     request.Set(&TestOptions::workload, promise.workload);
     request.Set(&TestOptions::consistency, promise.consistency);
     if (!has_faults && !options.nemesis.empty()) request.Set(&TestOptions::nemesis, {"none"});
+    if (promise.ops_per_key > 0 && !request.Has(&TestOptions::ops_per_key))
+      request.Set(&TestOptions::ops_per_key, promise.ops_per_key);
+    if (mixes) request.Add(TestOptionNamed("set"), "upload=mixed");
     ChooseLoadOfPromise(has_faults, options.running, &request);
     if (!test.written.empty())
       test.written.insert(test.written.end(), {"--workload", promise.workload});

@@ -247,7 +247,7 @@ double RequestsToBucket(const Plan& plan) {
   // The second request of an operation stands for its pages, its ETag and its clean-up. Each client
   // reads some keys at the end, and writes some again.
   constexpr double kOfOperation = 2, kOfClient = 50;
-  const auto parts = static_cast<double>(PartsOfS3Upload(options));
+  const double parts = PartsOfS3Upload(options);
   return (operations * kOfOperation + options.concurrency * kOfClient) * (1 + parts);
 }
 

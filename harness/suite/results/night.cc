@@ -60,13 +60,13 @@ void LaterAttemptMembers(auto& attempt, const auto& visit) {
   visit("never_started", attempt.never_started);
   visit("build_failed", attempt.build_failed);
   visit("refused_requests", attempt.refused_requests);
+  visit("shown_requests", attempt.shown_requests);
 }
 
 void PromiseMembers(auto& promise, const auto& visit) {
   visit("test", promise.test);
   visit("words", promise.words);
   visit("check", promise.check);
-  visit("other_test", promise.other_test);
   visit("why_untried", promise.why_untried);
 }
 

@@ -72,6 +72,7 @@ struct RunAttempt {
   bool interrupted = false;
   bool never_started = false, build_failed = false;  // the store; a step of its start script
   std::string refused_requests = {};                 // see kRefusedRequests
+  std::string shown_requests = {};                   // see kShownRequests
 };
 
 /// What a run means for the night, from best to worst.
@@ -145,8 +146,7 @@ struct NightTest {
 struct TestedPromise {
   std::string test;
   std::string words;             // "A GET returns …"
-  std::string check;             // only its anomalies break the promise
-  std::string other_test = {};   // whose runs have that check too, for the same promise
+  std::string check;             // that judges it in that test
   std::string why_untried = {};  // if the night lacks that test on purpose
 };
 

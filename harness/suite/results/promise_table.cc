@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/run_effort.h"
+#include "harness/run/record/s3_promises.h"
 #include "harness/run/record/summary_record.h"
 
 namespace cleave {
@@ -30,13 +31,50 @@ std::string EffortForPromise(const std::vector<const NightRun*>& runs) {
          ".";
 }
 
+/// The test of a promise is called ROW/PROMISE, or only PROMISE.
+struct NameOfPromise {
+  explicit NameOfPromise(std::string_view test)
+      : row(test.substr(0, test.rfind('/') + 1)), promise(test.substr(row.size())) {}
+  std::string_view row, promise;
+};
+
+/// Whether the run would have passed, but for its breaches of other promises.
+bool ShowsOwnPromise(const NightRun& run) {
+  const RunAttempt& attempt = run.first;
+  if (run.status == RunStatus::kPassed) return true;
+  const auto of_promise = [&run](const SeenAnomaly& seen) {
+    return !S3PromiseBrokenBy(seen.check, NameOfPromise(run.test).promise).empty();
+  };
+  const bool cut = attempt.interrupted || (attempt.left_out && attempt.left_out->cut_short);
+  return !attempt.anomalies.empty() && std::ranges::all_of(attempt.anomalies, of_promise) && !cut &&
+         attempt.error.empty() && attempt.other_verdict.empty();
+}
+
+/// Any run of the promise's row may show it. The promise's own run comes first.
+std::optional<PromiseResult> BreachOfPromise(const Night& night, const TestedPromise& promise) {
+  const NameOfPromise wanted(promise.test);
+  std::optional<PromiseResult> breach;
+  for (const NightRun& run : night.runs) {
+    const NameOfPromise name(run.test);
+    if (name.row != wanted.row ||
+        std::ranges::count(night.promises, run.test, &TestedPromise::test) == 0) {
+      continue;
+    }
+    for (const SeenAnomaly& seen : run.first.anomalies) {
+      if (S3PromiseBrokenBy(seen.check, name.promise) != wanted.promise) continue;
+      const PromiseResult found = {&promise, PromiseState::kBroken, seen.sentence, &run, &seen};
+      if (run.test == promise.test) return found;
+      if (!breach) breach = found;
+    }
+  }
+  return breach;
+}
+
 PromiseResult ResultOfPromise(const Night& night, const TestedPromise& promise) {
   using enum PromiseState;
+  if (const auto breach = BreachOfPromise(night, promise)) return *breach;
   std::vector<const NightRun*> runs;
   for (const NightRun& run : night.runs) {
-    if (run.test != promise.test && run.test != promise.other_test) continue;
-    const auto seen = std::ranges::find(run.first.anomalies, promise.check, &SeenAnomaly::check);
-    if (seen != run.first.anomalies.end()) return {&promise, kBroken, seen->sentence, &run, &*seen};
     if (run.test == promise.test) runs.push_back(&run);
   }
   for (const NightRun* run : runs) {
@@ -44,13 +82,21 @@ PromiseResult ResultOfPromise(const Night& night, const TestedPromise& promise) 
     if (!refused.empty()) return {&promise, kRefused, refused, run};
   }
   for (const NightRun* run : runs) {
-    if (run->status == RunStatus::kPassed) continue;
+    if (ShowsOwnPromise(*run)) continue;
+    const RunAttempt& attempt = run->first;
+    const bool doubted = !attempt.other_verdict.empty();
     return {&promise, kNotTried,
-            "Its run did not pass (" + run->causes.at(0) + "): " + run->sentence, run};
+            "Its run did not pass (" + (doubted ? attempt.other_verdict : run->causes.at(0)) +
+                "): " + (doubted ? attempt.other_reason : run->sentence),
+            run};
   }
-  if (!runs.empty()) return {&promise, kKept, EffortForPromise(runs), runs.front()};
-  return {&promise, kNotTried,
-          promise.why_untried.empty() ? "No run has finished." : promise.why_untried};
+  if (runs.empty()) {
+    return {&promise, kNotTried,
+            promise.why_untried.empty() ? "No run has finished." : promise.why_untried};
+  }
+  std::string shown = runs.front()->first.shown_requests;
+  if (!shown.empty()) shown = (runs.size() > 1 ? " In the first run: " : " ") + shown;
+  return {&promise, kKept, EffortForPromise(runs) + shown, runs.front()};
 }
 
 }  // namespace

@@ -21,8 +21,9 @@ struct PromiseResult {
   const SeenAnomaly* anomaly = nullptr;
 };
 
-/// A promise is kept only if its test has runs, and all of them have passed. A ticket does not mend
-/// a broken one. A run that has ended in any other way has not tried it.
+/// Any run of its row can break a promise, and a ticket does not mend it. It is kept only if its
+/// test has runs, and all have passed or have only broken other promises. A run that has ended in
+/// any other way has not tried it.
 std::vector<PromiseResult> PromisesOfNight(const Night& night);
 
 /// "1 promise was broken, 3 were kept and 1 was not tried."

@@ -14,6 +14,7 @@ CLEAVE = os.path.abspath(sys.argv.pop(1))
 KEYS = {"AWS_ACCESS_KEY_ID": "AKID", "AWS_SECRET_ACCESS_KEY": "s3cr3t-of-variable"}
 # Without faults, the order of one client's requests follows from the seed alone.
 ALONE = ["--concurrency", 1, "--ops", 160, "--rate", 0, "--op-timeout", "60s", "--seed", 1]
+RACING = ["--concurrency", 5, "--ops", 300, "--rate", 0, "--op-timeout", "60s", "--seed", 1]
 ONE_RUN = ["--workload", "register", "--ops", 60, "--rate", 0, "--concurrency", 2,
            "--op-timeout", "60s", "--seed", 1]
 NAMES = ["read-after-write", "listing-after-write", "if-none-match", "if-match", "durability"]
@@ -34,7 +35,7 @@ class Case(unittest.TestCase):
             self.assertEqual(bucket.contents(), before)
         return done.stdout
 
-    def table(self, code, *switches, words=ALONE):
+    def table(self, code, *switches, words=RACING):
         """Returns the promises that were not kept."""
         with Bucket(*switches) as self.bucket:
             self.result = json.loads(self.cleave(code, self.bucket, *words, "--json"))
@@ -45,19 +46,29 @@ class Case(unittest.TestCase):
 
 class Table(Case):
     def test_a_bucket_that_throttles_keeps_its_promises_and_is_left_as_it_was(self):
-        words = ["--ops", 300, "--rate", 0, "--op-timeout", "60s"]
-        self.assertEqual(self.table(0, "throttles", "versions", words=words),
-                         {"durability": "not tried"})
-        self.assertIn("on 1 gateway", self.rows["if-match"]["evidence"])
+        self.assertEqual(self.table(0, "throttles", "versions"), {"durability": "not tried"})
+        self.assertRegex(self.rows["if-match"]["evidence"],
+                         r"on 1 gateway .* accepted \d+ and refused \d+ .* uploads in parts with")
         foreseen = re.search(r"about ([\d,]+) requests in all", self.said)[1]
         self.assertLessEqual(self.bucket.requests, int(foreseen.replace(",", "")))
+
+    def test_a_condition_without_a_race_is_not_kept(self):
+        self.assertEqual(self.table(2, words=ALONE), dict.fromkeys(NAMES[2:], "not tried"))
+        self.assertIn("decided no race", self.rows["if-match"]["evidence"])
+
+    def test_the_table_says_why_it_has_not_tried_uploads_in_parts(self):
+        for switches, words, why in [(["denies-abort"], [], "because the store answered .*403"),
+                                     ([], ["--set", "upload=put"], "see --set upload=multipart")]:
+            self.assertEqual(self.table(0, *switches, words=[*RACING, *words]),
+                             {"durability": "not tried"})
+            self.assertRegex(self.rows["if-match"]["evidence"], f"parts were not tried.*{why}")
 
     def test_each_output_has_the_table(self):
         self.assertEqual(self.table(1, "ignores-if-none-match", "no-if-match"), {
             "if-none-match": "broken", "if-match": "refused by the store",
             "durability": "not tried"})
         self.assertRegex(self.rows["if-none-match"]["evidence"],
-                         r"(n1 accepted a PUT of \d+ to k\d+ with If-None-Match: \*\..*){2}")
+                         r"(n1 accepted a \w+ of \d+ to k\d+ with If-None-Match: \*\..*){2}")
         self.assertRegex(self.rows["if-match"]["evidence"], "no PUT with If-Match .*501")
         night = Path(self.result["directory"])
         self.assertEqual(json.loads((night / "summary.json").read_text())["promises"],
@@ -78,9 +89,9 @@ class Breaches(Case):
     def test_each_bug_breaks_only_its_own_promise(self):
         for switch, name, words in [
                 ("stale-reads", "read-after-write", "answered a GET of k"),
-                ("late-listing", "listing-after-write", "answered a ListObjectsV2 of k0/ without"),
-                ("ignores-if-match", "if-match", "accepted a PUT .* with If-Match and the ETag"),
-                ("refuses-if-match", "if-match", "accepted a PUT .* refused a PUT .* as if that")]:
+                ("late-listing", "listing-after-write", "answered a ListObjectsV2 of k.*/ without"),
+                ("ignores-if-match", "if-match", "accepted a .* with If-Match and the ETag"),
+                ("refuses-if-match", "if-match", "accepted a .* refused a .* as if that")]:
             with self.subTest(switch):
                 self.assertEqual(self.table(1, switch),
                                  {name: "broken", "durability": "not tried"})
@@ -96,7 +107,7 @@ class Breaches(Case):
         Path("delay.json").write_text(json.dumps({"faults": [
             {"after": {"ok": 10}, "f": "start-request-delayed", "value": delay},
             {"after": {"ok": 20}, "f": "stop-request-delayed"}]}))
-        words = [*ALONE, "--schedule", "delay.json", "--recovery-time"]
+        words = [*RACING, "--schedule", "delay.json", "--recovery-time"]
         self.assertEqual(self.table(0, words=[*words, "60s"]), {})
         self.assertIn("under request-delayed", self.rows["durability"]["evidence"])
         states = self.table(1, "loses-k0", words=[*words, "60s", "--ops-per-key", 5])
@@ -104,12 +115,24 @@ class Breaches(Case):
 
     def test_a_row_of_a_suite_has_the_same_table(self):
         with Bucket("ignores-if-match") as bucket:
-            args = ["s3", "--connect", bucket.url(), *map(str, ALONE[:-2])]
+            args = ["s3", "--connect", bucket.url(), *map(str, RACING[:-2])]
             Path("night.json").write_text(json.dumps({"tests": [
                 {"name": "mine", "args": args, "seeds": [1],
                  "known": [{"anomaly": "*", "ticket": "S-1"}]}]}))
             self.cleave(0, bucket, "suite", "night.json")
         self.assertRegex(self.said, "mine/if-none-match: kept .* mine/if-match: broken")
+
+    def test_a_value_may_be_written_again_and_get_another_etag(self):
+        Path("few.py").write_text("""from cleave_workload import Workload, op
+class Few(Workload):
+    check = "linearizable"
+    def ops(self, t):
+        while True:
+            yield t.choice([op("read"), op("write", t.randint(1, 2)),
+                            op("cas", [t.randint(1, 2), t.randint(1, 2)])])
+""")
+        with Bucket("changing-etags") as bucket:
+            self.cleave(0, bucket, "--workload", "few.py", *RACING)
 
 
 class Access(Case):
@@ -148,6 +171,7 @@ class Access(Case):
                 ([], "/other", "NoSuchBucket"),
                 ([], "/shop/folder", "more than a bucket"),
                 ([], "/shop?prefix=../", "must match"),
+                (["hides-absence"], "/shop", "does not say NoSuchKey"),
                 (["locks"], "/shop", "Object Lock"),
                 (["versions", "denies-versions"], "/shop", "keeps versions"),
                 (["denies-versioning", "denies-versions"], "/shop", "may keep versions")]:
@@ -155,6 +179,11 @@ class Access(Case):
                 self.cleave(255, bucket, *ALONE, url=bucket.url().replace("/shop", change))
                 self.assertIn(words, self.said)
                 self.assertEqual(bucket.before, {})
+
+    def test_a_bucket_that_hides_only_deleted_objects_is_refused(self):
+        with Bucket("hides-deleted") as bucket:
+            self.cleave(255, bucket, *ONE_RUN)
+        self.assertIn("does not say NoSuchKey", self.said)
 
     def test_a_run_that_may_not_delete_leaves_only_one_object(self):
         with Bucket("denies-DELETE") as bucket:

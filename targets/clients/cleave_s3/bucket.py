@@ -1,9 +1,10 @@
-"""One connection to one bucket. botocore only signs the requests. So nothing is sent twice, and no
+"""One connection to one bucket. botocore only signs the requests. So no write is sent twice, and no
 redirection or proxy leads to a server that the user has not named."""
 from __future__ import annotations
 
 import http.client
 import select
+import time
 from typing import Callable, Iterator, Mapping, NamedTuple
 from urllib.parse import quote, urlsplit
 from xml.etree import ElementTree
@@ -18,6 +19,8 @@ Query = Mapping[str, object]
 # An empty object of this name and a key says that the key may have open uploads. MinIO lists
 # uploads only by their whole key, so the clean-up must know the keys.
 UPLOADS = f"{access.RUN_PREFIX}uploads/"
+MOST_EMPTY_PAGES = 1000
+PAUSES_OF_PAGE = (0.01, 0.02, 0.04)  # seconds
 
 
 class Reply(NamedTuple):
@@ -36,6 +39,10 @@ class OtherAnswer(Exception):
     """The status says success, but the body does not belong to the request."""
 
 
+class Endless(OtherAnswer):
+    """The pages of a listing lead to no last one."""
+
+
 class NotSent(ConnectionError):
     """There was no connection."""
 
@@ -49,6 +56,11 @@ class StoreError(Exception):
         self.region = reply.getheader("x-amz-bucket-region") or text_at(page, "Region")
         words = f"{request}: {self.status} {self.code or reply.reason}: {text_at(page, 'Message')}"
         super().__init__(words.removesuffix(": "))
+        self.absent = self.code == "NoSuchKey"  # Another 404 says nothing about the object.
+
+
+def is_throttled(error: BaseException) -> bool:
+    return isinstance(error, StoreError) and error.status in (429, 503)
 
 
 def _parsed(body: bytes) -> ElementTree.Element | None:
@@ -118,27 +130,49 @@ class Bucket:
         raise StoreError(" ".join([method, *(f"?{name}" for name in names),
                                    *(f"with {name}" for name in headers or {})]), reply, answer)
 
-    def pages(self, root: str, query: Query, markers: Mapping[str, str]
-              ) -> Iterator[ElementTree.Element]:
+    def page(self, root: str, query: Query) -> ElementTree.Element:
+        """Asks again if the store throttles, or a listing of many pages would hardly ever end."""
+        for pause in PAUSES_OF_PAGE:
+            try:
+                return self.ask("GET", query=query).xml(root)
+            except StoreError as error:
+                if not is_throttled(error) or self.seconds() < 1:
+                    raise
+            time.sleep(pause)
+        return self.ask("GET", query=query).xml(root)
+
+    def pages(self, root: str, query: Query, markers: Mapping[str, str],
+              most_empty: int = MOST_EMPTY_PAGES) -> Iterator[ElementTree.Element]:
         """`markers` has the parameters of the next page, each with the element that gives it."""
         onward: dict[str, str] = {}
+        listed: set[tuple[str, ...]] = set()
+        empty: list[dict[str, str]] = []  # the markers of the empty pages since the last entry
         while True:
-            page = self.ask("GET", query={**query, **onward}).xml(root)
+            page = self.page(root, {**query, **onward})
             yield page
             if text_at(page, "IsTruncated") != "true":
                 return
             following = {name: text for name, element in markers.items()
                          if (text := text_at(page, element))}
-            if not following or following == onward:
-                raise OtherAnswer("a listing is truncated, and names no further page")
+            entries = {tuple(text_at(entry, name) for name in ("Key", "VersionId", "UploadId"))
+                       for entry in page if text_at(entry, "Key")}
+            if not following:
+                raise Endless("a truncated page named no further one")
+            if entries and entries <= listed or not entries and following in (onward, *empty):
+                raise Endless("a page only repeated an earlier one")
+            empty = [] if entries else [*empty, following]
+            if len(empty) > most_empty:
+                raise Endless(f"{len(empty)} pages in a row were empty")
+            listed |= entries
             onward = following
 
-    def keys(self, prefix: str, page_size: int = 1000, after: str = "") -> Iterator[str]:
+    def keys(self, prefix: str, page_size: int = 1000, after: str = "",
+             most_empty: int = MOST_EMPTY_PAGES) -> Iterator[str]:
         query = {"list-type": 2, "prefix": prefix, "max-keys": page_size}
         if after:
             query["start-after"] = after
         for page in self.pages("ListBucketResult", query,
-                               {"continuation-token": "NextContinuationToken"}):
+                               {"continuation-token": "NextContinuationToken"}, most_empty):
             yield from (text_at(entry, "Key") for entry in page.iterfind("{*}Contents"))
 
     def uploads(self, prefix: str) -> Iterator[tuple[str, str]]:

@@ -1,45 +1,28 @@
-"""client DATA_TYPE UPLOAD PAGE: a register is an object, and a folder is a prefix of objects.
-
-The outcome of each error follows AWS's "Error responses" and its guide to conditional writes.
-"""
+"""client DATA_TYPE UPLOAD PAGE: a register is an object, and a folder is a prefix of objects."""
 from __future__ import annotations
 
-import contextlib
-import hashlib
+import collections
 import json
 import sys
-import threading
-from typing import Any, Iterator
-from xml.sax.saxutils import escape
+from typing import Any
 
 from cleave_access import RUN_PREFIX
 from cleave_client import Fail, Unknown, seconds_left, serve_all
 
-from .bucket import UPLOADS, Bucket, NotSent, OtherAnswer, StoreError, text_at
+from .bucket import Bucket, Endless, Reply, StoreError
+from .etags import Etags
+from .outcomes import outcomes
+from .pace import Pace
+from .uploads import Uploads
 
 DATA_TYPE, UPLOAD, PAGE = sys.argv[1:]
-PART = 5 << 20  # S3 refuses a smaller part, unless it is the last.
-MOST_ETAGS = 50_000
-# Throttling (429, 503) is missing, because stores also answer 503 to a write that reached some of
-# their nodes.
-DEFINITE = {400: "malformed-request", 401: "abort", 403: "abort", 405: "not-supported",
-            501: "not-supported"}
-CONFLICTS = {"ConditionalRequestConflict", "OperationAborted"}
-
-# All clients share them, so that the store itself must refuse an ETag that has been replaced.
-etags: dict[tuple[str, bytes], str] = {}
-etags_lock = threading.Lock()
+etags, pace, uploads = Etags(), Pace(), Uploads(UPLOAD)
+# The store may give an empty page for each object that has been removed from a folder.
+removals: collections.Counter[str] = collections.Counter()
 
 
-def version_of(key: str, body: bytes) -> tuple[str, bytes]:
-    return key, hashlib.sha256(body).digest()
-
-
-def remember(key: str, body: bytes, etag: str) -> None:
-    with etags_lock:
-        etags[version_of(key, body)] = etag
-        if len(etags) > MOST_ETAGS:
-            del etags[next(iter(etags))]
+def body_of(value: object) -> bytes:
+    return json.dumps(value).encode()
 
 
 def value_of(text: str) -> object:
@@ -51,119 +34,120 @@ def value_of(text: str) -> object:
     return value if isinstance(value, (int, str)) else text
 
 
-@contextlib.contextmanager
-def outcomes(changes: bool) -> Iterator[None]:
-    """`changes` says whether the requests within may change the object."""
-    try:
-        yield
-    except NotSent as error:
-        raise Fail("unreachable", error) from None
-    except (StoreError, OtherAnswer) as error:
-        if isinstance(error, StoreError) and error.status == 409 and error.code in CONFLICTS:
-            raise Fail("conflict", error) from None
-        if isinstance(error, StoreError) and error.status in DEFINITE:
-            raise Fail(DEFINITE[error.status], error) from None
-        if changes:
-            raise Unknown("crash", error) from None
-        raise Fail("temporarily-unavailable", error) from None
-
-
 class Objects:
     def __init__(self, words: list[str]) -> None:
         self.bucket = Bucket(seconds_left, *words)
         self.bucket.connect()
-        self.marked: set[str] = set()
 
     def close(self) -> None:
         self.bucket.close()
 
-    def put(self, key: str, value: object, condition: dict[str, str] | None = None) -> None:
-        body = json.dumps(value).encode()
-        with outcomes(changes=True):
-            try:
-                if UPLOAD == "multipart" or len(body) > PART:
-                    etag = self.upload(key, body, condition)
-                else:
-                    etag = self.bucket.ask("PUT", RUN_PREFIX + key, None, body, condition).etag
-            except StoreError as error:
-                missing = error.code == "NoSuchKey" and "If-Match" in (condition or {})
-                if condition and (error.status == 412 or missing):
-                    raise Fail("mismatch", error) from None
-                raise
-        if etag:
-            remember(key, body, etag)
-
-    def upload(self, key: str, body: bytes, condition: dict[str, str] | None) -> str:
-        """Returns the ETag. Only the last request changes the object."""
-        name, parts = RUN_PREFIX + key, ""
-        with outcomes(changes=False):
-            if RUN_PREFIX and key not in self.marked:
-                if not self.marked:
-                    list(self.bucket.uploads(name))  # Without this right, none could be removed.
-                self.bucket.ask("PUT", UPLOADS + key)
-                self.marked.add(key)
-            begun = self.bucket.ask("POST", name, {"uploads": ""})
-            upload = {"uploadId": text_at(begun.xml("InitiateMultipartUploadResult"), "UploadId")}
-            for number, start in enumerate(range(0, len(body), PART), 1):
-                etag = self.bucket.ask("PUT", name, {**upload, "partNumber": number},
-                                       body[start:start + PART]).etag
-                parts += (f"<Part><PartNumber>{number}</PartNumber>"
-                          f"<ETag>{escape(etag)}</ETag></Part>")
-        whole = f"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>".encode()
-        ended = self.bucket.ask("POST", name, upload, whole, condition)
-        return text_at(ended.xml("CompleteMultipartUploadResult"), "ETag")
+    def put(self, key: str, body: bytes, condition: dict[str, str]) -> str:
+        """Returns the ETag."""
+        with pace.change(key):
+            if uploads.takes(key, body):
+                return uploads.send(self.bucket, key, body, condition)
+            return self.bucket.ask("PUT", RUN_PREFIX + key, None, body, condition).etag
 
     def delete(self, key: str, _: None = None) -> None:
         with outcomes(changes=True):
-            self.bucket.ask("DELETE", RUN_PREFIX + key)
+            try:
+                with pace.change(key):
+                    self.bucket.ask("DELETE", RUN_PREFIX + key)
+            except StoreError as error:
+                if not error.absent:  # Google's store says so where S3 says 204.
+                    raise
 
 
 class Register(Objects):
-    def get(self, key: str) -> tuple[object, str]:
-        with outcomes(changes=False):
+    def get(self, key: str) -> Reply | None:
+        with outcomes(changes=False), pace.read():
             try:
                 found = self.bucket.ask("GET", RUN_PREFIX + key)
             except StoreError as error:
-                if error.code == "NoSuchKey":  # Another 404 says nothing about the object.
-                    return None, ""
+                if error.absent:
+                    return None
                 raise
-        if found.etag:
-            remember(key, found.body, found.etag)
-        return value_of(found.body.decode("latin-1")), found.etag
+        if clash := etags.note(key, found.body, found.etag, "GET"):
+            raise Fail("shared-etag", clash)
+        return found
 
     def read(self, key: str, _: None) -> object:
-        return self.get(key)[0]
+        found = self.get(key)
+        return None if found is None else value_of(found.body.decode("latin-1"))
+
+    def store(self, key: str, value: object, condition: dict[str, str]) -> StoreError | None:
+        """Returns the answer if the store has found the condition false."""
+        body = body_of(value)
+        etags.expect(key, body)
+        with outcomes(changes=True):
+            try:
+                etag = self.put(key, body, condition)
+            except StoreError as error:
+                if condition and error.status == 412 or "If-Match" in condition and error.absent:
+                    return error
+                raise
+        if clash := etags.note(key, body, etag, "PUT"):
+            raise Unknown("shared-etag", clash)
+        return None
 
     def write(self, key: str, value: object) -> None:
-        self.put(key, value)
+        self.store(key, value, {})
 
     def cas(self, key: str, change: list[Any]) -> None:
         old, new = change
-        if old is None:
-            return self.put(key, new, {"If-None-Match": "*"})
-        etag = etags.get(version_of(key, json.dumps(old).encode()))
-        if not etag:
-            found, etag = self.get(key)
-            if found != old:
-                raise Fail("mismatch", observed=found)
-            if not etag:
-                raise Fail("not-supported", "GET: the answer has no ETag")
-        self.put(key, new, {"If-Match": etag})
+        etag = "" if old is None else self.etag_of(key, old)
+        refusal = self.store(key, new, {"If-Match": etag} if etag else {"If-None-Match": "*"})
+        if refusal is None:
+            return
+        if etag and not refusal.absent and not self.proves_mismatch(key, old, etag):
+            raise Fail("conflict", f"{refusal}, but the value may only have another ETag")
+        raise Fail("mismatch", refusal)
+
+    def etag_of(self, key: str, value: object) -> str:
+        if etag := etags.of(key, body_of(value)):
+            return etag
+        found = self.get(key)
+        if found is None or found.body != body_of(value):
+            # "observed" makes it a read for the checkers, because the store has compared nothing.
+            raise Fail("mismatch", observed=found and value_of(found.body.decode("latin-1")))
+        if not found.etag:
+            raise Fail("not-supported", "GET: the answer has no ETag")
+        return found.etag
+
+    def proves_mismatch(self, key: str, value: object, refused: str) -> bool:
+        """A refused ETag need not mean another value: the same body may have got a new ETag."""
+        try:
+            found = self.get(key)
+        except Fail as failure:
+            if failure.answer["error"] == "shared-etag":
+                raise
+            return False
+        except OSError:
+            return False
+        return found is None or found.body != body_of(value) or found.etag == refused
 
 
 class Folder(Objects):
     def add(self, folder: str, name: int) -> None:
-        self.put(f"{folder}/{name}", name)
+        with outcomes(changes=True):
+            self.put(f"{folder}/{name}", body_of(name), {})
 
     def remove(self, folder: str, name: int) -> None:
+        removals[folder] += 1
         self.delete(f"{folder}/{name}")
 
     def read(self, folder: str, _: None) -> list[object]:
         prefix = f"{RUN_PREFIX}{folder}/"
-        with outcomes(changes=False):
-            keys = list(self.bucket.keys(prefix, int(PAGE)))
-        # Some stores list the folder itself.
-        return [value_of(key.removeprefix(prefix)) for key in keys if key != prefix]
+        names: list[object] = []
+        with outcomes(changes=False), pace.read():
+            try:
+                for key in self.bucket.keys(prefix, int(PAGE), most_empty=removals[folder] + 25):
+                    if key != prefix:  # Some stores list the folder itself.
+                        names.append(value_of(key.removeprefix(prefix)))
+            except Endless as error:
+                names.append({"endless": str(error)})
+        return names
 
 
 if not PAGE.isdigit() or not 1 <= int(PAGE) <= 1000:

@@ -7,10 +7,11 @@ from typing import Iterable, Iterator
 from xml.etree.ElementTree import Element
 
 import cleave_access as access
-from cleave_data import SECONDS, Data, Page, Refusal, main
+from cleave_data import Data, Page, Refusal, main
 
-from .bucket import UPLOADS, Bucket, NotSent, OtherAnswer, StoreError, text_at
+from .bucket import MOST_EMPTY_PAGES, Endless, NotSent, OtherAnswer, StoreError, text_at
 from .login import authority, login, region
+from .removal import PatientBucket, Removal, Remover
 
 ADDRESS = ("name the bucket as the path, as in https://HOST/BUCKET, or in the host, as in "
            "https://BUCKET.HOST, and a folder in it with ?prefix=")
@@ -30,9 +31,11 @@ class Objects(Data):
     prefix_pattern = r"([\w=-][\w.=-]*/)*([\w=-][\w.=-]*)?"
 
     def __init__(self) -> None:
-        self.bucket = Bucket(lambda: SECONDS)
+        self.bucket = PatientBucket()
         self.account = f"{login().access_key} (from {login().source})"
-        self.removals: dict[str, list[dict[str, str]]] = {}  # the queries of each key's DELETEs
+        self.removals: dict[str, list[Removal]] = {}  # of each key that was listed
+        self.remover = Remover()
+        self.endless: Endless | None = None  # if it has cut the last listing short
         if "/" in self.bucket.name:
             raise Refusal(f"the URL's path has more than a bucket: {ADDRESS}")
         # Without a bucket in the URL, a PUT of an object would create a bucket.
@@ -71,9 +74,13 @@ class Objects(Data):
         except Denied:
             doubt = "the account lacks s3:GetBucketVersioning, so the bucket may keep versions"
         markers = {"key-marker": "NextKeyMarker", "version-id-marker": "NextVersionIdMarker"}
+        pages: list[Element] = []
         try:
-            pages = list(self.bucket.pages("ListVersionsResult", {"versions": "", "prefix": prefix},
-                                           markers))
+            for page in self.bucket.pages("ListVersionsResult", {"versions": "", "prefix": prefix},
+                                          markers):
+                pages.append(page)
+        except Endless as error:
+            self.endless = error
         except (StoreError, OtherAnswer) as error:
             raise Refusal(f"{doubt}, and a run could not remove its own: {error}. The account "
                           "needs s3:ListBucketVersions and s3:DeleteObjectVersion") from None
@@ -81,6 +88,7 @@ class Objects(Data):
                 for kind in ("Version", "DeleteMarker") for entry in page.iterfind(f"{{*}}{kind}")]
 
     def check(self) -> list[str]:
+        self.demand_absence(f"{access.RUN_PREFIX}owner")
         plan = [f"sign each request for the region {region()}"]
         if self.versions(access.RUN_PREFIX) is not None:
             plan.append("remove each version of those objects too")
@@ -94,28 +102,62 @@ class Objects(Data):
                           "remove its objects. Use another bucket")
         return plan
 
+    def demand_absence(self, key: str) -> None:
+        """A GET that still finds the object is left to the test."""
+        try:
+            self.bucket.ask("GET", key)
+        except StoreError as error:
+            if error.status in (403, 404) and not error.absent:
+                raise Refusal(f"the bucket does not say NoSuchKey for an absent object ({error}), "
+                              "so a GET that misses a write would look like an error. The account "
+                              "needs s3:GetObject, and s3:ListBucket on the whole bucket") from None
+
     def create(self, owner: str) -> None:
         """It also tries a removal, so that a run without that right leaves only one object."""
         key = f"{access.RUN_PREFIX}owner"
         self.bucket.ask("PUT", key, body=owner.encode())
         list(self.names(key))
         self.remove(key)
+        self.demand_absence(key)
         self.bucket.ask("PUT", key, body=owner.encode())
 
     def names(self, start: str) -> Iterable[str]:
-        return (key for keys, _ in self.pages(start, "") for key in keys)
+        return (key for keys, _ in self.listing(start, "") for key in keys)
 
     def pages(self, start: str, cursor: str) -> Iterator[Page]:
+        """A faulty listing may end early, and a write may land late. So a drop lists again until
+        that shows nothing which it has not removed."""
+        done = self.remover.done
+        while True:
+            before = len(done)
+            for keys, after in self.listing(start, cursor):
+                yield [key for key in keys if not done.issuperset(self.removals[key])], after
+            failure = self.remover.finish() or self.endless
+            if len(done) == before and failure:
+                raise failure
+            if len(done) == before and not (cursor and start == access.RUN_PREFIX):
+                return
+            cursor = ""
+
+    def listing(self, start: str, cursor: str) -> Iterator[tuple[list[str], str]]:
         """A store may not know the marker of a removed version, so versions are one page."""
-        self.removals = collections.defaultdict(list)
+        most_empty = 3 if self.endless else MOST_EMPTY_PAGES
+        self.removals, self.endless = collections.defaultdict(list), None
         versions = self.versions(start)
         for key, version in versions or ():
-            self.removals[key].append({"versionId": version} if version else {})
+            self.removals[key].append((key, "versionId" if version else "", version))
         if versions is not None:
             yield list(self.removals), cursor
             return
         while True:
-            keys = list(itertools.islice(self.bucket.keys(start, after=cursor), KEYS_OF_PAGE))
+            self.removals = {}
+            try:
+                listed = self.bucket.keys(start, after=cursor, most_empty=most_empty)
+                for key in itertools.islice(listed, KEYS_OF_PAGE):
+                    self.removals[key] = [(key, "", "")]
+            except Endless as error:
+                self.endless = error
+            keys = list(self.removals)
             if len(keys) < KEYS_OF_PAGE:
                 yield keys, cursor
                 return
@@ -126,24 +168,13 @@ class Objects(Data):
         try:
             return self.bucket.ask("GET", f"{prefix}owner").body.decode(errors="replace")
         except StoreError as error:
-            if error.code == "NoSuchKey":
+            if error.absent:
                 return ""
             raise
 
     def remove(self, name: str) -> None:
-        if name.startswith(UPLOADS):
-            uploaded = access.RUN_PREFIX + name.removeprefix(UPLOADS)
-            for key, upload in list(self.bucket.uploads(uploaded)):
-                self.delete(key, {"uploadId": upload})
-        for query in self.removals.get(name) or [{}]:
-            self.delete(name, query)
-
-    def delete(self, key: str, query: dict[str, str]) -> None:
-        try:
-            self.bucket.ask("DELETE", key, query)
-        except StoreError as error:
-            if error.code not in ("NoSuchKey", "NoSuchVersion", "NoSuchUpload"):
-                raise
+        remove = self.remover.now if name.endswith("owner") else self.remover.soon
+        remove(name, self.removals.get(name) or [(name, "", "")])
 
     @staticmethod
     def explain(error: Exception) -> str:

@@ -1,14 +1,18 @@
 """A bucket in memory, on loopback. Without switches it keeps S3's promises.
 
-Each switch acts on every request that it concerns, so no test waits for luck.
+A bug acts on every request that it concerns, or on a large share of them, and one that needs a race
+waits for a rival. So no test waits for luck.
 """
 import hashlib
 import itertools
+import random
 import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 NAME = "shop"
+GAP = 0.05  # seconds for which a request waits for a rival
 
 
 def etag(body):
@@ -29,7 +33,10 @@ class Bucket(ThreadingHTTPServer):
 
     def __init__(self, *switches):
         super().__init__(("127.0.0.1", 0), Handler)
-        self.switches, self.lock, self.numbers = set(switches), threading.Lock(), itertools.count()
+        self.switches, self.lock = set(switches), threading.Condition()
+        self.numbers, self.random = itertools.count(), random.Random(1)
+        self.etags, self.changed = {}, {}  # of each key's last change
+        self.deciding, self.lagging = [], set()  # keys between condition and write; stale keys
         self.versions = {"neighbour": [("v", b"77")]}  # the newest last; a delete has no body
         self.uploads = {"theirs": ("neighbour", {})}
         self.before = {}  # what each key held before its last change
@@ -50,15 +57,44 @@ class Bucket(ThreadingHTTPServer):
     def contents(self):
         return sorted(self.versions), sorted(self.uploads)
 
+    def has(self, *switches):
+        return not self.switches.isdisjoint(switches)
+
+    def chance(self, switch, share):
+        return switch in self.switches and self.random.random() < share
+
     def body_of(self, key):
         return self.versions.get(key, [(None, None)])[-1][1]
 
     def store(self, key, body):
-        self.before[key] = self.body_of(key)
+        self.before[key] = self.body_of(key), self.etags.get(key)
         if "versions" not in self.switches:
             self.versions.pop(key, None)
         if body is not None or "versions" in self.switches:
             self.versions.setdefault(key, []).append((f"v{next(self.numbers):06}", body))
+        self.etags[key] = self.new_etag(body or b"")
+        self.changed[key] = time.monotonic()
+        self.lock.notify_all()
+
+    def new_etag(self, body):
+        if self.has("etag-of-length"):
+            return etag(b"%d" % len(body))
+        opaque = self.has("opaque-etags", "changing-etags")
+        return etag(b"#%d" % next(self.numbers) if opaque else body)
+
+    def await_change(self, key):
+        """Lets other requests in, until one has changed the object."""
+        last = self.changed.get(key)
+        self.lock.wait_for(lambda: self.changed.get(key) != last, GAP)
+
+    def is_too_soon(self, key):
+        if not self.has("one-write-a-second", "one-attempt-a-second"):
+            return False
+        if time.monotonic() < self.changed.get(key, -1) + 1:
+            return True
+        if self.has("one-attempt-a-second"):
+            self.changed[key] = time.monotonic()
+        return False
 
     def serve(self, method, key, query, headers, body):
         self.requests += 1
@@ -66,6 +102,8 @@ class Bucket(ThreadingHTTPServer):
                          headers["Authorization"].split("/")[2], headers["X-Amz-Security-Token"]))
         if any(f"denies-{name}" in self.switches for name in [*query, method, "all"]):
             return error(403, "AccessDenied")
+        if self.chance("throttles", 1 / 7):
+            return error(503, "SlowDown")
         if not key:
             return self.about_bucket(query)
         if method == "DELETE" and not key.endswith("owner"):
@@ -73,47 +111,96 @@ class Bucket(ThreadingHTTPServer):
                 return error(500, "InternalError")
             if "throttles-deletes" in self.switches and self.requests % 3 == 0:
                 return error(503, "SlowDown")
-        of_run = not key.endswith("owner") and "uploads/" not in key and method != "DELETE"
-        if "throttles" in self.switches and of_run and self.requests % 7 == 0:
-            return error(503, "SlowDown")
+        if method == "GET":
+            return self.get(key)
         if "uploads" in query:
+            if self.has("no-uploads"):
+                return error(501, "NotImplemented")
             upload = f"u{next(self.numbers)}"
             self.uploads[upload] = key, {}
             return 200, xml("InitiateMultipartUploadResult", UploadId=upload)
+        if "partNumber" not in query and self.is_too_soon(key):
+            return error(429, "TooManyRequests")
         if "uploadId" in query:
             return self.about_upload(method, key, query, headers, body)
-        if method == "PUT":
-            return self.put(key, headers, body)
-        if method == "DELETE" and "versionId" in query:
-            self.versions[key] = [one for one in self.versions[key] if one[0] != query["versionId"]]
-            self.versions = {name: kept for name, kept in self.versions.items() if kept}
-        elif method == "DELETE":
-            self.store(key, None)
-        if method == "DELETE":
-            return 204, b""
-        # Only the first read after a change is stale. A write that never shows would be lost.
-        stale = "stale-reads" in self.switches and of_run and key in self.before
-        found = self.before.pop(key) if stale else self.body_of(key)
-        return error(404, "NoSuchKey") if found is None else (200, found, etag(found))
+        answer = self.put(key, headers, body) if method == "PUT" else self.delete(key, query)
+        return error(503, "SlowDown") if self.chance("fails-after-writes", 1 / 15) else answer
 
-    def put(self, key, headers, body):
-        old, match, create = self.body_of(key), headers["If-Match"], headers["If-None-Match"]
+    def get(self, key):
+        found, tag = self.body_of(key), self.etags.get(key)
+        # Only the first read after a change is stale. A write that never shows would be lost.
+        if (self.has("stale-reads") or key in self.lagging) and key in self.before:
+            found, tag = self.before.pop(key)
+        if self.has("etag-of-next-version") and found:
+            self.await_change(key)
+            tag = self.etags[key] if self.body_of(key) else tag
+        if found is None:
+            hidden = self.has("hides-absence") or self.has("hides-deleted") and key in self.changed
+            return error(403, "AccessDenied") if hidden else error(404, "NoSuchKey")
+        if found == self.body_of(key) and self.chance("changing-etags", 1 / 10):
+            self.etags[key] = self.new_etag(found)
+        if self.chance("damages-reads", 1 / 10):
+            found = found[:-1] + bytes([found[-1] ^ 1])
+        return 200, found, tag
+
+    def delete(self, key, query):
+        if "versionId" in query:
+            self.versions[key] = [one for one in self.versions.get(key, [])
+                                  if one[0] != query["versionId"]]
+            self.versions = {name: kept for name, kept in self.versions.items() if kept}
+            return 204, b""
+        if not self.has("deletes-skip-lock", "check-then-store"):
+            self.lock.wait_for(lambda: key not in self.deciding)
+        if self.has("absent-deletes-fail") and self.body_of(key) is None:
+            return error(404, "NoSuchKey")
+        self.lagging.discard(key)
+        self.store(key, None)
+        return 204, b""
+
+    def refusal(self, key, match, create):
+        old = self.body_of(key)
+        if match and not self.has("ignores-if-match"):
+            if old is None and not self.has("if-match-on-absent"):
+                return error(404, "NoSuchKey")
+            if old and match != self.etags[key] or self.has("refuses-if-match"):
+                return error(412, "PreconditionFailed")
+        exists = old is not None or self.has("marker-blocks-create") and key in self.before
+        if create and exists and not self.has("ignores-if-none-match"):
+            return error(412, "PreconditionFailed")
+        return None
+
+    def put(self, key, headers, body, in_parts=False):
+        match, create = headers["If-Match"], headers["If-None-Match"]
+        if in_parts and self.has("parts-ignore-conditions"):
+            match = create = None
         if match and "no-if-match" in self.switches:
             return error(501, "NotImplemented")
-        if (match or create) and "throttles" in self.switches and self.requests % 5 == 0:
+        conditional = bool(match or create)
+        if conditional and key in self.deciding and self.chance("conflicts", 1 / 2):
             return error(409, "ConditionalRequestConflict")
-        if match and "ignores-if-match" not in self.switches:
-            if old is None:
-                return error(404, "NoSuchKey")
-            if match != etag(old) or "refuses-if-match" in self.switches:
-                return error(412, "PreconditionFailed")
-        if create and old is not None and "ignores-if-none-match" not in self.switches:
-            return error(412, "PreconditionFailed")
-        if not ("loses-k0" in self.switches and key.endswith("_k0") and not (match or create)):
+        if not self.has("check-then-store") and (conditional or not self.has("puts-skip-lock")):
+            self.lock.wait_for(lambda: key not in self.deciding)
+        refusal = self.refusal(key, match, create)
+        if refusal and not self.chance("refused-puts-happen", 1 / 2):
+            return refusal
+        if conditional and self.has("conflicts", "check-then-store", "puts-skip-lock",
+                                    "deletes-skip-lock"):
+            self.deciding.append(key)
+            self.await_change(key)
+            self.deciding.remove(key)
+        if not (self.has("loses-k0") and key.endswith("_k0") and not conditional):
             self.store(key, body)
-        return 200, b"", etag(body)
+        self.lagging.discard(key)
+        if self.has("stale-after-conditions") and conditional or (
+                self.has("stale-after-uploads") and in_parts):
+            self.lagging.add(key)
+        return refusal or (200, b"", self.etags.get(key))
 
     def about_upload(self, method, key, query, headers, body):
+        if method == "DELETE" and self.has("denies-abort"):
+            return error(403, "AccessDenied")
+        if query["uploadId"] not in self.uploads:
+            return error(404, "NoSuchUpload")
         parts = self.uploads[query["uploadId"]][1]
         if method == "PUT":
             parts[int(query["partNumber"])] = body
@@ -121,10 +208,10 @@ class Bucket(ThreadingHTTPServer):
         if method == "POST":
             self.most_parts = max(self.most_parts, len(parts))
             whole = b"".join(parts[number] for number in sorted(parts))
-            if (answer := self.put(key, headers, whole))[0] != 200:
+            if (answer := self.put(key, headers, whole, in_parts=True))[0] != 200:
                 return answer
-        del self.uploads[query["uploadId"]]
-        return 200, xml("CompleteMultipartUploadResult", ETag=etag(self.body_of(key) or b""))
+        self.uploads.pop(query["uploadId"], None)
+        return 200, xml("CompleteMultipartUploadResult", ETag=self.etags.get(key))
 
     def about_bucket(self, query):
         keys = sorted(key for key in self.versions if key.startswith(query.get("prefix", "")))
@@ -144,12 +231,24 @@ class Bucket(ThreadingHTTPServer):
             return 200, xml("ListVersionsResult", *(
                 xml("DeleteMarker" if body is None else "Version", Key=key, VersionId=version)
                 for key in keys for version, body in self.versions[key]))
-        keys = [key for key in keys
-                if key > query.get("continuation-token", "") and self.body_of(key) is not None]
+        return self.page([key for key in keys if self.body_of(key) is not None], query)
+
+    def page(self, keys, query):
+        after = query.get("continuation-token", " ").partition(" ")[2]
+        keys = [key for key in keys if key > after or self.has("ignores-token")]
         if "late-listing" in self.switches and query["prefix"].endswith("/") and keys:
             keys.remove(max(keys, key=lambda key: self.versions[key][-1][0]))
-        page = keys[:int(query["max-keys"])]
-        more = {"IsTruncated": "true", "NextContinuationToken": page[-1]} if page != keys else {}
+        most = int(query["max-keys"])
+        if self.has("short-pages"):
+            most = min(most, self.random.choice([0, 2, 5, 5]))
+        page = keys[:most]
+        if after and self.has("empty-pages-for-ever"):
+            page = []
+        token = f"{next(self.numbers)} {page[-1] if page else after}"
+        if after and self.has("same-token"):
+            token = query["continuation-token"]
+        more = {} if page == keys or self.has("hides-truncation") and page else {
+            "IsTruncated": "true", "NextContinuationToken": "" if self.has("no-token") else token}
         return 200, xml("ListBucketResult", *(xml("Contents", Key=key) for key in page),
                         Name=NAME, **more)
 
@@ -183,6 +282,7 @@ class Handler(BaseHTTPRequestHandler):
         with self.server.lock:
             answer = self.server.serve(self.command, key, dict(parse_qsl(url.query, True)),
                                        self.headers, body)
+            self.server.lock.notify_all()
         self.answer(*answer)
 
     do_PUT = do_POST = do_DELETE = do_GET
