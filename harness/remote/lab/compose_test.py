@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import Any
 
 import lab_test
-from lab_test import CLEAVE, CUT, fault_events, sh, signal_controller, wait_for
+from lab_test import (CLEAVE, CUT, checks_without_pass, fault_events, sh, signal_controller,
+                      wait_for)
 
 Service = dict[str, Any]
 NAMES = ["etcd1", "etcd2", "etcd3"]
@@ -326,7 +327,9 @@ class Compose(lab_test.Lab):
         self.up({**etcd(), "app": APPLICATION})
         seconds = os.environ.get("SECONDS_OF_RUN", 120)
         for seed in seeds[:len(rounds(len(seeds)))]:
-            self.cleave(f"test etcd --nemesis all --seed {seed} --time-limit {seconds}s --rate 30")
+            words = f"--seed {seed} --time-limit {seconds}s --rate 30"
+            self.cleave(f"test etcd --nemesis all {words}", 2)
+            self.assertEqual(checks_without_pass(), ["missing-faults"])
             print(Path("output").read_text(), flush=True)
 
     def test_stale_reads(self) -> None:

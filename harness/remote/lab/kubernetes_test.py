@@ -130,7 +130,10 @@ class Pods(unittest.TestCase):
     def test_valid(self) -> None:
         for seed in rounds(5):
             self.cleave(f"test etcd --nemesis all,delete-pod --time-limit 100s --rate 15 "
-                        f"--nemesis-interval 2s --seed {seed}")
+                        f"--nemesis-interval 2s --seed {seed}", 2)
+            checks = json.loads(Path("store/latest/results.json").read_text())["checkers"]
+            self.assertEqual([one["checker"] for one in checks if one["verdict"] != "valid"],
+                             ["missing-faults"])
 
     def test_stale_reads(self) -> None:
         self.cleave("test etcd --serializable --nemesis partition --time-limit 120s --rate 50", 1)

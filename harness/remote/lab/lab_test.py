@@ -60,6 +60,12 @@ def fault_events():
     return [event for event in map(json.loads, lines) if event.get("process") == "nemesis"]
 
 
+def checks_without_pass():
+    """Machines lack some faults of a group, which must then be all that keeps a run from a pass."""
+    checks = json.loads(Path("store/latest/results.json").read_text())["checkers"]
+    return [check["checker"] for check in checks if check["verdict"] != "valid"]
+
+
 class Lab(unittest.TestCase):
     maxDiff = None
 
@@ -235,7 +241,8 @@ class Hosts(Lab):
 
     def test_verdicts(self):
         for target in ["raft", "etcd", "example-store --set quorum=2 --set sync=yes"]:
-            self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50")
+            self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50", 2)
+            self.assertEqual(checks_without_pass(), ["missing-faults"])
 
     def test_stale_reads(self):
         self.expect_stale_read()

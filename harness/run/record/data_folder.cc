@@ -1,6 +1,7 @@
 // See data_folder.h.
 #include "harness/run/record/data_folder.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -19,6 +20,9 @@ namespace fs = std::filesystem;
 
 /// The paths that the run has had, each ended by a zero byte.
 constexpr char kPlacesOfRun[] = "places";
+/// The identity of the mount that has the run, and in a second line its path.
+constexpr char kMountOfRun[] = "mount";
+constexpr std::chrono::days kKeptUnseen(30);
 
 bool IsOwnFolder(const fs::path& folder) {
   struct stat status = {};
@@ -56,6 +60,36 @@ void AddPlaceOfRun(const fs::path& folder, const fs::path& run) {
   std::ofstream(folder / kPlacesOfRun, std::ios::app) << absolute(run).string() + '\0';
 }
 
+std::string IdentityOfFolder(const fs::path& folder) {
+  struct stat status = {};
+  stat(folder.c_str(), &status);
+  return std::to_string(status.st_dev) + ":" + std::to_string(status.st_ino);
+}
+
+fs::path MountPointOf(fs::path folder) {
+  const auto is_top = [](const fs::path& path) {
+    struct statx own = {}, parent = {};
+    statx(AT_FDCWD, path.c_str(), 0, 0, &own);
+    statx(AT_FDCWD, path.parent_path().c_str(), 0, 0, &parent);
+    return (own.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0 ||
+           own.stx_dev_major != parent.stx_dev_major || own.stx_dev_minor != parent.stx_dev_minor;
+  };
+  while (folder.has_relative_path() && !is_top(folder)) folder = folder.parent_path();
+  return folder;
+}
+
+/// The run may be on a disk that is not mounted, or in another container with the same home. It
+/// may also have gone with a tmpfs, so its data is not kept for ever.
+bool MayHaveUnseenRun(const fs::path& folder) {
+  std::ifstream in(folder / kMountOfRun);
+  std::string identity, mount;
+  std::getline(std::getline(in, identity), mount, '\0');
+  std::error_code gone;
+  const auto written = last_write_time(folder / kMountOfRun, gone);
+  return !gone && IdentityOfFolder(mount) != identity &&
+         fs::file_time_type::clock::now() < written + kKeptUnseen;
+}
+
 /// A place that cannot be looked at may still have the run.
 bool HasRun(const fs::path& folder) {
   const fs::path own = folder / kDataFolderFile;
@@ -67,7 +101,7 @@ bool HasRun(const fs::path& folder) {
     const fs::path file = fs::path(place) / kDataFolderFile;
     if (exists(file, error) ? ContentOfFile(file) == ContentOfFile(own) : bool{error}) return true;
   }
-  return !listed;  // It is just being made.
+  return !listed || MayHaveUnseenRun(folder);  // Without a list, it is just being made.
 }
 
 void RemoveDataIn(const fs::path& folder) {
@@ -99,7 +133,11 @@ fs::path MakeDataFolder(const fs::path& run) try {
   WriteFile(run / kDataFolderFile, LineNaming(folder));
   std::error_code other_disk;
   fs::create_hard_link(run / kDataFolderFile, folder / kDataFolderFile, other_disk);
-  if (other_disk) WriteFile(folder / kDataFolderFile, LineNaming(folder));
+  if (other_disk) {
+    WriteFile(folder / kDataFolderFile, LineNaming(folder));
+    const fs::path mount = MountPointOf(fs::canonical(run));
+    WriteFile(folder / kMountOfRun, IdentityOfFolder(mount) + "\n" + mount.string());
+  }
   AddPlaceOfRun(folder, run);
   return folder;
 } catch (const std::system_error& error) {

@@ -127,6 +127,23 @@ class Secrets(Case):
         self.assertEqual(self.found_in("store"), set())
         self.assertEqual(list(self.state.glob("cleave/data/*")), [])
 
+    def test_a_run_on_a_disk_that_a_command_cannot_see_keeps_its_data(self):
+        (self.folder / "disk").mkdir()
+        script = """mount -t tmpfs none disk
+            for run in deleted unseen; do
+                "$0" test raft --nodes 1 --nemesis none --ops 20 --quiet --store disk/$run >&2
+                cat disk/$run/latest/data-folder.txt
+            done
+            rm -r disk/deleted; "$0" list workloads >&2"""
+        said = subprocess.run(["unshare", "-rm", "sh", "-c", script, CLEAVE], cwd=self.folder,
+                              capture_output=True, text=True)
+        deleted, unseen = map(Path, said.stdout.splitlines())
+        self.cleave(0, "list", "workloads")
+        self.assertEqual((deleted.exists(), unseen.exists()), (False, True))
+        os.utime(unseen / "mount", (0, 0))
+        self.cleave(0, "list", "workloads")
+        self.assertFalse(unseen.exists())
+
     def test_a_killed_run_leaves_clean_logs(self):
         log = self.folder / "store/latest/nodes/n1/server.log"
         with subprocess.Popen([CLEAVE, "test", "talk.json", *SHORT, "--nemesis", "none",

@@ -92,12 +92,16 @@ TEST_F(SuiteEndToEnd, ASecondNightOfShardsNamesWhatIsNewAndFixed) {
 TEST_F(SuiteEndToEnd, KilledFiveTimesItHasEachRunOnceAndLeavesNoProcess) {
   Write({Light("a", 8), Light("b", 8)});
   Random random(1);
+  // A night that has finished would begin anew.
+  const std::string unless_finished =
+      R"sh([ "$(grep -sc '}$' out/runs.jsonl)" != 16 ] || exit 0; )sh";
   for (int i = 0; i < 5; ++i) {
-    Shell(R"("$c" $night -j 2 & sleep )" + std::to_string(1.5 * random.Unit()) + R"sh(
+    Shell(unless_finished + R"("$c" $night -j 2 & sleep )" + std::to_string(1.5 * random.Unit()) +
+          R"sh(
       kill -9 $!; wait; await '[ -z "$(children)" ]'
       find . -name results.json -exec cat {} + | grep p999 >>finished; true)sh");
   }
-  Shell(R"("$c" $night -j 4)");
+  Shell(unless_finished + R"("$c" $night -j 4)");
   EXPECT_EQ(Headline(), "16 runs passed.");
   EXPECT_EQ(Shell("wc -l <out/runs.jsonl; find out -name test.json | wc -l; children"), "16\n16\n");
   // A run that was repeated would have other latencies.
