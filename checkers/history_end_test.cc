@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/run/run_checkers.h"
+#include "checkers/run/final_table.h"
 #include "checkers/testing/verdict_of.h"
 
 namespace cleave {
@@ -51,8 +51,11 @@ TEST(HistoryEnd, JudgesRegistersSetsAndCountersAlike) {
 
 TEST(HistoryEnd, AKeyThatCaughtUpIsNotLost) {
   const std::string run = "p0: k.w1 ok" + kThenFinal + "p0: k.r=nil";
-  EXPECT_TRUE(FindLostKeys(ParseNotation(run)));
-  EXPECT_FALSE(FindLostKeys(ParseNotation(run + R"( | nemesis: info caught-up {"keys":["k"]})")));
+  const auto loses = [](const std::string& text) {
+    return FinalTable(ParseNotation(text), {}, {}).LostKeys().has_value();
+  };
+  EXPECT_TRUE(loses(run));
+  EXPECT_FALSE(loses(run + R"( | nemesis: info caught-up {"keys":["k"]})"));
 }
 
 TEST(HistoryEnd, AReplacedValueNamesItsCausesAndTheModelThatAllowsIt) {

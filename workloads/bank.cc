@@ -4,7 +4,6 @@
 #include "workloads/types/bank.h"
 
 #include "workloads/built_in.h"
-#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -34,8 +33,7 @@ Workload MakeBank(const WorkloadOptions& options) {
   workload.generator = gen::Fn(seed, [](int64_t, Random& random) {
     return random.Chance(0.5) ? Balances() : Transfer(random, kMostMoved);
   });
-  workload.final_generator = gen::EachThread(FinalReadOfNode(options, Balances()));
-  AwaitLag(options, Balances(), &workload);
+  workload.final_generator = OnFewThreadsOfEachNode(options, FinalReadOfNode(options, Balances()));
   workload.write_again = [seed](int64_t n) {
     Random random(seed + static_cast<uint64_t>(n));  // an account may be empty
     return std::vector{Transfer(random, 1)};

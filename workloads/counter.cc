@@ -1,7 +1,6 @@
 // counter: half of the operations add a small number to a single counter, and half read it. At the
-// end every client reads it, which shows whether an acknowledged add was lost.
+// end it is read on every node, which shows whether an acknowledged add was lost.
 #include "workloads/built_in.h"
-#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -19,8 +18,8 @@ Workload MakeCounter(const WorkloadOptions& options) {
   workload.generator = gen::Fn(seed, [](int64_t, Random& random) {
     return random.Chance(0.5) ? MakeOp("read") : MakeOp("add", random.Between(1, kMostAdded));
   });
-  workload.final_generator = gen::EachThread(FinalReadOfNode(options, MakeOp("read")));
-  AwaitLag(options, MakeOp("read"), &workload);
+  workload.final_generator =
+      OnFewThreadsOfEachNode(options, FinalReadOfNode(options, MakeOp("read")));
   workload.write_again = [](int64_t) { return std::vector{MakeOp("add", 1)}; };
   workload.checkers = {"counter", "stats", "availability", "vacuous"};
   return workload;

@@ -11,6 +11,7 @@ namespace cleave {
 namespace {
 
 constexpr int64_t kNewestKeys = 20;
+constexpr int kMostSweepersOfNode = 16;
 constexpr int64_t kSweepPause = 100 * kMillisecond;
 /// A thread gives up after this time without an answer.
 constexpr int64_t kSweepPatience = 10 * kSecond;
@@ -73,14 +74,16 @@ void FinalSweep::Begin() {
   for (int64_t& group : sample) {
     if (group >= old) group = written_once_[group - old];
   }
+  std::ranges::reverse(sample);
+  for (int64_t group = old; group < groups(); ++group) sample.push_back(group);
+  std::ranges::reverse(sample);
   // Threads are assigned to the nodes in turn, so `nodes` of them in a row reach every node.
   const int nodes = options_.nodes;
-  const int teams = std::max(1, options_.concurrency / nodes);
-  readers_.resize(options_.concurrency);
-  for (int thread = 0; thread < options_.concurrency; ++thread) {
+  const int teams = std::clamp(options_.concurrency / nodes, 1, kMostSweepersOfNode);
+  readers_.resize(std::min(options_.concurrency, teams * nodes));
+  for (int thread = 0; thread < std::ssize(readers_); ++thread) {
     std::deque<int64_t>& own = readers_[thread].groups;
-    for (int64_t group = groups() - 1; group >= old; --group) own.push_back(group);
-    for (size_t i = thread / nodes % teams; i < sample.size(); i += teams) own.push_back(sample[i]);
+    for (size_t i = thread / nodes; i < sample.size(); i += teams) own.push_back(sample[i]);
   }
 }
 

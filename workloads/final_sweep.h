@@ -8,8 +8,8 @@
 
 namespace cleave {
 
-/// Every thread reads the newest groups. The threads of each node share the others, in a random
-/// order, so that they have read a sample of all ages whenever the time is up.
+/// A few threads of each node share the groups. They read the newest ones first, and the others in
+/// a random order, so that they have read a sample of all ages whenever the time is up.
 class FinalSweep {
  public:
   FinalSweep(WorkloadOptions options, ReadBack how)

@@ -1,4 +1,4 @@
-// The final reads of log and set wait for a replica that lags, and long enough for the checkers.
+// The final polls of a log wait for a replica that lags, and long enough for the checkers.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -9,15 +9,18 @@
 namespace cleave {
 namespace {
 
+constexpr int64_t kRecoveryTimeOfLog = 2 * kConvergenceTime;
+
 /// The time from each thread's first final read to its last. Thread 1 sees nothing before `until`.
-std::map<int, int64_t> TimesOfFinalReads(const std::string& name, int64_t until) {
+std::map<int, int64_t> TimesOfFinalPolls(int64_t until) {
   WorkloadOptions options;
   options.reads_may_lag = true;
-  const Workload workload = FindWorkload(name)->make(options);
+  options.recovery_time = kRecoveryTimeOfLog;
+  const Workload workload = FindWorkload("log")->make(options);
   workload.on_result(0, "send", "k1", Json::array({5, 0}));
   std::map<int, int64_t> first, times;
   FinalInvocations(workload, [&](const SimulatedEvent& read) {
-    const bool there = name == "set" || (read.op.key == "k1" && read.op.value <= 5);
+    const bool there = read.op.key == "k1" && read.op.value <= 5;
     const bool seen = there && (read.thread != 1 || read.time >= until);
     workload.on_result(read.thread, read.op.f, read.op.key, ParseJson(seen ? "[[5,0]]" : "[]"));
     const SimulatedAnswer answer;
@@ -28,32 +31,15 @@ std::map<int, int64_t> TimesOfFinalReads(const std::string& name, int64_t until)
   return times;
 }
 
-TEST(LaggingReplica, IsReadUntilItCatchesUpOrHasDiverged) {
-  for (const char* name : {"log", "set"}) {
-    const auto late = TimesOfFinalReads(name, 2 * kSecond);
-    EXPECT_EQ(late.size(), 5u) << name;
-    EXPECT_LT(late.at(0), kSecond) << name;
-    EXPECT_GT(late.at(1), kSecond) << name;
-    EXPECT_LT(late.at(1), 3 * kSecond) << name;
-    const auto never = TimesOfFinalReads(name, INT64_MAX);
-    EXPECT_GE(never.at(1), kConvergenceTime) << name;
-    EXPECT_LT(never.at(1), kConvergenceTime + kSecond) << name;
-  }
-}
-
-TEST(LaggingReplica, AnAddThatNoReplicaShowsGetsTimeToo) {
-  WorkloadOptions options;
-  options.reads_may_lag = true;
-  const Workload workload = FindWorkload("set")->make(options);
-  workload.on_result(0, "add", nullptr, 7);
-  int64_t last = 0;
-  FinalInvocations(workload, [&](const SimulatedEvent& read) {
-    workload.on_result(read.thread, read.op.f, read.op.key, Json::array());
-    last = read.time;
-    return SimulatedAnswer();
-  });
-  EXPECT_GE(last, kLongestLag);
-  EXPECT_LT(last, 2 * kLongestLag);
+TEST(LaggingReplica, IsPolledUntilItCatchesUpOrTheRecoveryTimeIsOver) {
+  const auto late = TimesOfFinalPolls(2 * kSecond);
+  EXPECT_EQ(late.size(), 5u);
+  EXPECT_LT(late.at(0), kSecond);
+  EXPECT_GT(late.at(1), kSecond);
+  EXPECT_LT(late.at(1), 3 * kSecond);
+  const auto never = TimesOfFinalPolls(INT64_MAX);
+  EXPECT_GE(never.at(1), kRecoveryTimeOfLog);
+  EXPECT_LT(never.at(1), kRecoveryTimeOfLog + kSecond);
 }
 
 }  // namespace

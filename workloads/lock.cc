@@ -69,7 +69,6 @@ Workload LockWorkload(const WorkloadOptions& options, const char* end) {
   workload.write_again = [end](int64_t n) {
     return std::vector{MakeOp("acquire", nullptr, KeyName(n)), MakeOp(end, nullptr, KeyName(n))};
   };
-  workload.write_used_keys = [](int64_t) { return std::vector<Op>(); };  // A lease may still run.
   workload.checkers = {"lock", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -80,8 +80,8 @@ class PositionedPolls : public Generator {
 class FinalPolls : public Generator {
  public:
   FinalPolls(std::shared_ptr<LogPositions> positions, std::shared_ptr<LogDrain> drain,
-             int64_t patience)
-      : positions_(std::move(positions)), drain_(std::move(drain)), patience_(patience) {
+             int64_t patience, int64_t lag)
+      : positions_(std::move(positions)), drain_(std::move(drain)), patience_(patience), lag_(lag) {
     for (const int64_t log : drain_->Unread()) unread_.push_back({log});
   }
 
@@ -123,7 +123,7 @@ class FinalPolls : public Generator {
     if (reached > poll.op->value.get<int64_t>()) return Unread{unread.log};
     const bool whole = reached >= positions_->End(poll.op->key);
     if (unread.empty_since < 0) unread.empty_since = poll.time;
-    if (!whole && called_ - unread.empty_since < kConvergenceTime) return unread;
+    if (!whole && called_ - unread.empty_since < lag_) return unread;
     drain_->ReadToEnd(unread.log, whole);
     return std::nullopt;
   }
@@ -131,6 +131,7 @@ class FinalPolls : public Generator {
   std::shared_ptr<LogPositions> positions_;
   std::shared_ptr<LogDrain> drain_;
   int64_t patience_;  // nanoseconds without an answer
+  int64_t lag_;       // nanoseconds for which a log may end too early
   std::vector<Unread> unread_;
   int64_t called_ = 0, answered_ = -1;  // of the last poll, and of the last one that was ok
 };
@@ -153,10 +154,11 @@ Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendO
   workload.on_result = std::bind_front(&LogPositions::Take, positions);
   const auto drain = std::make_shared<LogDrain>(logs, send, reader);
   workload.on_event = std::bind_front(&LogDrain::Take, drain);
-  const auto polls = [positions, drain, nodes](int64_t patience) {
+  const int64_t lag = std::max(kConvergenceTime, options.reads_may_lag ? options.recovery_time : 0);
+  const auto polls = [positions, drain, nodes, lag](int64_t patience) {
     return gen::OnThreads(
         [nodes](int32_t thread) { return thread < nodes; },
-        gen::EachThread(std::make_shared<FinalPolls>(positions, drain, patience)));
+        gen::EachThread(std::make_shared<FinalPolls>(positions, drain, patience, lag)));
   };
   workload.final_generator = Late([positions, drain, polls] {
     positions->Rewind();
@@ -167,7 +169,7 @@ Workload LogWorkload(const WorkloadOptions& options, gen::OpFunction make, SendO
     return gen::Then(polls(patience), LastRecords(drain, patience));
   };
   workload.backlog = std::bind_front(&LogDrain::Left, drain);
-  workload.final_time = kFinalPollsTime;
+  workload.final_time = kFinalPollsTime + lag;
   workload.write_again = [send](int64_t n) { return std::vector{send(KeyName(0), n)}; };
   workload.write_used_keys = [logs, send](int64_t n) {
     std::vector<Op> ops;

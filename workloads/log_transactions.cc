@@ -101,6 +101,9 @@ Workload MakeLogGroup(const WorkloadOptions& options) {
   for (int64_t log = 0; log < NumberOfLogs(options); ++log) logs.push_back(KeyName(log));
   workload.generator = std::make_shared<GroupMembers>(std::move(logs), workload.generator);
   workload.functions.emplace_back("subscribe");
+  workload.write_again = [send = workload.write_again](int64_t n) {
+    return std::vector{send(n).front(), MakeOp("subscribe", Json::array())};
+  };
   return workload;
 }
 

@@ -6,7 +6,6 @@
 #include <numeric>
 
 #include "workloads/built_in.h"
-#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 #include "workloads/transactions.h"
 
@@ -56,7 +55,6 @@ Workload MakeLongFork(const WorkloadOptions& options) {
   });
   AddReadBack(options, ReadByTransactions(keys, 1), &workload);
   AddLastWrites("w", &workload);
-  AwaitLag(options, ReadByTransactions(keys, 1).read(0, 0), &workload);
   workload.checkers = {"long-fork", "stats", "availability", "vacuous"};
   return workload;
 }

@@ -3,7 +3,6 @@
 // keys of the store, so they need no data type of their own, and a sharded store has them on
 // several shards.
 #include "workloads/built_in.h"
-#include "workloads/catch_up.h"
 #include "workloads/read_back.h"
 #include "workloads/recent_keys.h"
 
@@ -65,6 +64,7 @@ Workload MakeComments(const WorkloadOptions& options) {
   });
   workload.calls = CallsOfComments;
   workload.result = ResultOfComments;
+  workload.form = DataForm::kComments;
   AddReadBack(options, {.read = ReadOfKey}, &workload);
   workload.write_again = [](int64_t n) { return std::vector{MakeOp("write", 1, KeyName(n))}; };
   WriteUsedKeys([](int64_t key, int64_t) { return MakeOp("write", 1, KeyName(key)); }, &workload);
@@ -91,7 +91,7 @@ Workload MakeSequential(const WorkloadOptions& options) {
     return op.f == "read" ? Json::array({op.value, Json(results)}) : Json();
   };
   AddReadBack(options, {.live = 3, .read = read}, &workload);
-  AwaitLag(options, read(0, 0), &workload);
+  workload.form = DataForm::kSequence;
   workload.write_again = [write](int64_t n) { return std::vector{write(n)}; };
   WriteUsedKeys([write](int64_t key, int64_t) { return write(key); }, &workload);
   workload.checkers = {"sequential", "stats", "availability", "vacuous"};

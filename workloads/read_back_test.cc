@@ -39,6 +39,17 @@ TEST(ReadBack, EveryKeyIsReadOnEveryNode) {
   }
 }
 
+TEST(ReadBack, MoreClientsMakeNoMoreReadsOfAKey) {
+  const Workload workload = FindWorkload("register")->make({.concurrency = 300, .nodes = 3});
+  SimulateOptions options;
+  options.threads = 300;
+  options.max_invocations = 1000;
+  SimulateInvocations(gen::Clients(workload.generator), options);
+  options.max_invocations = 100'000;
+  const auto reads = SimulateInvocations(gen::Clients(workload.final_generator), options);
+  EXPECT_EQ(std::ssize(reads), 3 * workload.coverage().used);
+}
+
 TEST(ReadBack, AVeryLongRunReadsASampleOfAllAges) {
   Workload workload;
   workload.generator = gen::Repeat(MakeOp("write", 1, "k999999"));

@@ -1,6 +1,8 @@
 // See recent_keys.h.
 #include "workloads/recent_keys.h"
 
+#include "workloads/read_round.h"
+
 namespace cleave {
 namespace {
 
@@ -34,6 +36,11 @@ GeneratorPtr UntilOkWithin(Op op, int64_t tries) {
 GeneratorPtr FinalReadOfNode(const WorkloadOptions& options, Op read, int64_t tries) {
   constexpr int64_t kTriesOfFollower = 2;  // The first may meet a connection that a fault broke.
   return UntilOkWithin(std::move(read), options.only_leader_serves ? kTriesOfFollower : tries);
+}
+
+GeneratorPtr OnFewThreadsOfEachNode(const WorkloadOptions& options, GeneratorPtr reads) {
+  const auto few = [most = kMostReadersOfNode * options.nodes](int32_t one) { return one < most; };
+  return gen::OnThreads(few, gen::EachThread(std::move(reads)));
 }
 
 }  // namespace cleave

@@ -23,5 +23,7 @@ GeneratorPtr UntilOkWithin(Op op, int64_t tries = kUsualTries);
 /// The same for a final read that each node gets. It does not wait for followers that refuse by
 /// design.
 GeneratorPtr FinalReadOfNode(const WorkloadOptions& options, Op read, int64_t tries = kUsualTries);
+/// Gives a copy of `reads` to a few threads of each node, however many clients the run has.
+GeneratorPtr OnFewThreadsOfEachNode(const WorkloadOptions& options, GeneratorPtr reads);
 
 }  // namespace cleave

@@ -257,8 +257,10 @@ Workload MakeRegister(const WorkloadOptions& options) {
   }
   AddReadBackOfRegisters(options, std::move(read_back), &workload);
   workload.write_again = [mix](int64_t n) {
+    constexpr int64_t kAside = 500'000'000;  // between the usual keys and those written once
     std::vector<Op> ops = {MakeOp("write", 1, KeyName(n))};
     if (mix.has_cas) ops.push_back(MakeOp("cas", Json::array({1, 2}), KeyName(n)));
+    if (mix.creates) ops.push_back(MakeOp("cas", Json::array({nullptr, 3}), KeyName(kAside + n)));
     if (mix.deletes) ops.push_back(MakeOp("delete", nullptr, KeyName(n)));
     return ops;
   };

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "workloads/built_in.h"
-#include "workloads/catch_up.h"
 #include "workloads/recent_keys.h"
 
 namespace cleave {
@@ -53,7 +52,6 @@ Workload MakeSet(const WorkloadOptions& options) {
   read.timeout = kFinalRead;
   workload.final_generator = FinalReadsByNode(options, read, nodes);
   workload.final_time = nodes * kPatience;
-  if (options.reads_may_lag) AddCatchUp(read, &workload);
   workload.write_again = [](int64_t n) { return std::vector{MakeOp("add", n)}; };
   workload.checkers = {"set", "stats", "availability", "vacuous"};
   workload.repeatable_reads = true;

@@ -9,6 +9,7 @@
 #include "checkers/queue/empty_answers.h"
 #include "checkers/with_promise.h"
 #include "checkers/words.h"
+#include "harness/base/json_at.h"
 
 namespace cleave {
 namespace {
@@ -272,10 +273,14 @@ Shown LookAtQueues(Findings* findings, bool total) {
                     " acknowledged elements did not come out, but a drain of unknown outcome may "
                     "have taken them";
   }
-  shown.valid =
-      "all " + std::to_string(f.out) + " elements that came out had been enqueued" +
-      (total ? ", and none of the " + std::to_string(f.acknowledged) + " acknowledged ones is lost"
-             : "");
+  shown.valid = "all " + std::to_string(f.out) + " elements that came out had been enqueued";
+  const std::string acknowledged =
+      " of the " + std::to_string(f.acknowledged) + " acknowledged ones";
+  if (total && f.excused == 0) shown.valid += ", and none" + acknowledged + " is lost";
+  if (total && f.excused > 0) {
+    shown.valid += "; " + std::to_string(f.excused) + acknowledged +
+                   " never came out, but dequeues of unknown outcome may have taken them";
+  }
   if (AllowsDuplicates(findings->options().consistency_models)) {
     shown.data["redelivered"] = f.redelivered;
     shown.valid += "; " + std::to_string(f.redelivered) + " came again, as the promise allows";
@@ -292,8 +297,13 @@ CheckResult CheckQueue(const History& history, const CheckOptions& options) {
 
 CheckResult CheckTotalQueue(const History& history, const CheckOptions& options) {
   const auto look = [](Findings* findings) { return LookAtQueues(findings, true); };
-  return WithPromise(Judged("total-queue", history, options, look), history, options,
-                     JudgeEmptyAnswers);
+  CheckResult result = Judged("total-queue", history, options, look);
+  if (const auto excused = CountAt(result.data, "excused"); excused > 0) {
+    result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                NumberOf("element", excused) + " that never came out",
+                                "dequeues of unknown outcome may have taken them"});
+  }
+  return WithPromise(std::move(result), history, options, JudgeEmptyAnswers);
 }
 
 }  // namespace cleave

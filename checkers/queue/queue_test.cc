@@ -100,6 +100,8 @@ TEST(TotalQueue, ACrashedDequeueMayHaveTakenOneElement) {
                "p0: enqueue(1) ok | p0: enqueue(2) ok | p1: dequeue() info | p2: drain()=[2]");
   EXPECT_EQ(valid.verdict, Verdict::kValid);
   EXPECT_EQ(valid.data["excused"], 1);
+  EXPECT_THAT(valid.reason, testing::HasSubstr("1 of the 2 acknowledged ones never came out"));
+  EXPECT_EQ(valid.unchecked.size(), 1u);
 }
 
 TEST(TotalQueue, ACrashedDequeueDoesNotExcuseTwoElements) {

@@ -9,30 +9,15 @@
 
 #include "checkers/final_reads.h"
 #include "checkers/streaming/small_checkers.h"
+#include "workloads/types/accesses.h"
 
 namespace cleave {
 namespace {
 
-/// Calls `take` with the key and the value of each add, append or send, or else of each read.
-template <class Take>
-void EachElementAccess(const History& history, const Operation& op, bool writes, Take take) {
-  const ValueTable& values = history.values();
-  if (op.outcome != Outcome::kOk) return;
-  if (op.function == (writes ? kAdd : kRead)) take(op.key, writes ? op.input : op.output);
-  if (writes && history.FunctionName(op.function) == "send") take(op.key, op.input);
-  if (op.function != kTxn || !values.IsList(op.output)) return;
-  for (const ValueId step : values.Elements(op.output)) {
-    if (!values.IsList(step) || values.Elements(step).size() != 3) continue;
-    const auto parts = values.Elements(step);
-    if (values.kind(parts[0]) != ValueKind::kString) continue;
-    if (values.AsText(parts[0]) == (writes ? "append" : "r")) take(parts[1], parts[2]);
-    if (writes && values.AsText(parts[0]) == "send") take(parts[1], parts[2]);
-  }
-}
-
 /// A write of one element, or a read of a list.
 struct ElementAccess {
-  uint32_t op = 0, key = 0;
+  uint32_t op = 0;
+  int64_t key = 0;
   ValueId value = kNull;
 };
 
@@ -44,10 +29,16 @@ std::span<const ValueId> ElementsOfRead(const History& history, const ElementAcc
 std::vector<ElementAccess> ElementAccesses(const History& history, bool writes) {
   std::vector<ElementAccess> found;
   for (uint32_t i = 0; i < history.operations().size(); ++i) {
-    EachElementAccess(history, history.operations()[i], writes, [&](uint32_t key, ValueId value) {
-      if (writes || value == kNull || history.values().IsList(value)) {
-        found.push_back({i, key, value});
-      }
+    const Operation& op = history.operations()[i];
+    if (op.outcome != Outcome::kOk) continue;
+    EachAccess(DataForm::kKeys, history, op, [&](const KeyAccess<HistoryView>& access) {
+      const bool list = access.use == KeyUse::kRead && (access.value.null() || access.value.list());
+      if (writes ? access.use == KeyUse::kAdd : list)
+        found.push_back({i, access.key, access.value.id()});
+    });
+    EachAccess(DataForm::kLog, history, op, [&](const KeyAccess<HistoryView>& access) {
+      if (writes && access.use != KeyUse::kRead)
+        found.push_back({i, access.key, access.value.id()});
     });
   }
   return found;
@@ -64,7 +55,7 @@ std::optional<std::vector<ElementAccess>> LostElementWrites(
   };
   const auto ops = history.operations();
   const Position final = FinalPhase(history);
-  std::unordered_map<uint32_t, Kept> by_key;
+  std::unordered_map<int64_t, Kept> by_key;
   bool lists = false;
   for (auto read = reads.rbegin(); read != reads.rend() && ops[read->op].call > final; ++read) {
     Kept& kept = by_key[read->key];
@@ -136,7 +127,7 @@ class LossSearch {
     int64_t newest = INT64_MIN;  // when the write of its newest element was called
   };
 
-  const LastRead* ReadBefore(size_t index, uint32_t key) {
+  const LastRead* ReadBefore(size_t index, int64_t key) {
     const auto found = last_reads_.find({index, key});
     if (found == last_reads_.end()) return nullptr;
     LastRead& last = found->second;
@@ -209,8 +200,8 @@ class LossSearch {
   const History& history_;
   const Leaders& leaders_;
   const std::vector<Failover>& all_;
-  std::map<std::pair<uint32_t, ValueId>, uint32_t> written_;    // by key and element
-  std::map<std::pair<size_t, uint32_t>, LastRead> last_reads_;  // by failover and key
+  std::map<std::pair<int64_t, ValueId>, uint32_t> written_;    // by key and element
+  std::map<std::pair<size_t, int64_t>, LastRead> last_reads_;  // by failover and key
   std::map<uint16_t, std::vector<int64_t>> kept_;  // by node, the calls of the writes that survived
 };
 
@@ -224,6 +215,12 @@ void CountLoss(int64_t time, Failover* failover) {
 }  // namespace
 
 void AddLosses(const History& history, const Leaders& leaders, std::vector<Failover>* all) {
+  for (const Operation& op : history.operations()) {
+    bool removes = false;  // An element may then be gone for a good reason.
+    EachAccess(DataForm::kKeys, history, op,
+               [&removes](const auto& access) { removes |= access.use == KeyUse::kRemove; });
+    if (removes) return;
+  }
   const std::vector<ElementAccess> writes = ElementAccesses(history, true);
   const std::vector<ElementAccess> reads = ElementAccesses(history, false);
   const auto lost = reads.empty() && !writes.empty() ? LostSends(history)

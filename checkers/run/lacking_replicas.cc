@@ -1,15 +1,11 @@
-// See lacking_replicas.h.
-#include "checkers/run/lacking_replicas.h"
-
+// Finds the replicas that end without an acknowledged write, while others show it. A checker calls
+// each such read stale, or allows it. But the store has had its time, so it is damage.
 #include <algorithm>
-#include <map>
 #include <set>
-#include <unordered_map>
 
-#include "checkers/run/key_accesses.h"
+#include "checkers/run/final_table.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
-#include "harness/history/convergence.h"
 #include "harness/history/run_course.h"
 #include "harness/history/settled_reads.h"
 #include "harness/history/verdict_words.h"
@@ -17,147 +13,131 @@
 namespace cleave {
 namespace {
 
-/// The last final read of one key on one replica.
-struct EndOfReplica {
-  uint32_t read;
-  ValueId value;
-  std::set<ValueId> elements = {};
-  Position stored = 0;  // when the last write of this value returned; 0 for the initial one
-};
-using EndsOfKey = std::map<std::string, EndOfReplica>;  // by node
-
-ValueId KeyOrNull(const History& history, const Operation& op) {
-  return op.key == kNoKey ? kNull : history.keys()[op.key];
-}
-
-/// Calls `visit(key, value, adds)` for each change that the operation may have made.
-void EachChangeOfKey(const History& history, const Operation& op, const auto& visit) {
-  const ValueTable& values = history.values();
-  if (op.outcome == Outcome::kFail) return;
-  const ValueId key = KeyOrNull(history, op);
-  if (op.function == kWrite || op.function == kAdd) visit(key, op.input, op.function == kAdd);
-  if (op.function == kDelete) visit(key, kNull, false);
-  if (!values.IsList(op.input)) return;
-  const auto parts = values.Elements(op.input);
-  if (op.function == kCas && parts.size() == 2) visit(key, parts[1], false);
-  for (const ValueId step : parts) {
-    if (op.function != kTxn || !StepWrites(values, step) || values.Elements(step).size() != 3)
-      continue;
-    const auto words = values.Elements(step);
-    visit(words[1], words[2], words[0] != values.FindString("w"));
-  }
-}
-
-/// Only the keys on which the replicas disagree.
-std::unordered_map<ValueId, EndsOfKey> DisputedEnds(const History& history,
-                                                    const FinalReplicas& replicas) {
-  const auto ops = history.operations();
-  const ValueTable& values = history.values();
-  const SettledReads settled(history);
-  const Position begin = FinalPhase(history);
-  std::unordered_map<ValueId, EndsOfKey> keys;
-  for (auto i = static_cast<uint32_t>(ops.size()); i-- > 0 && ops[i].call > begin;) {
-    std::string node = replicas.NodeOf(history, i);
-    if (node.empty()) node = history.node_names()[history.nodes()[i]];
-    const auto take = [&](ValueId key, bool writes, ValueId value) {
-      if (writes || node.empty() || value == kNoValue) return;
-      const auto replaces = [&](const auto& end) {
-        return settled.Between(ops[i], ops[end.second.read]);
-      };
-      if (std::ranges::none_of(keys[key], replaces))
-        keys[key].try_emplace(node, EndOfReplica{i, value});
-    };
-    const bool keyless = ops[i].key == kNoKey && ops[i].function == kRead;
-    if (keyless && ops[i].outcome == Outcome::kOk) take(kNull, false, ops[i].output);
-    EachKeyAccess(history, ops[i], take);
-  }
-  std::erase_if(keys, [](const auto& key) {
-    const ValueId first = key.second.begin()->second.value;
-    return std::ranges::all_of(key.second,
-                               [first](const auto& end) { return end.second.value == first; });
-  });
-  for (auto& [key, ends] : keys) {
-    for (auto& [node, end] : ends) {
-      if (values.IsList(end.value))
-        end.elements.insert(values.Elements(end.value).begin(), values.Elements(end.value).end());
-    }
-  }
-  for (size_t i = 0; i < ops.size() && !keys.empty(); ++i) {
-    EachChangeOfKey(history, ops[i], [&](ValueId key, ValueId value, bool) {
-      if (!keys.contains(key)) return;
-      for (auto& [node, end] : keys.at(key)) {
-        if (end.value == value) end.stored = std::max(end.stored, ops[i].ret);
-      }
-    });
-  }
-  return keys;
-}
-
 struct LackedWrite {
-  uint32_t write;
-  ValueId key, value;
-  const EndsOfKey::value_type *lacks, *shows;
+  std::optional<KeyChange> write;  // not set if the table does not say which replica is right
+  int64_t key;
+  const ReplicaEnd *lacks, *shows;
 };
 
-CheckResult ResultOfLackedWrites(const History& history, const std::vector<LackedWrite>& all) {
-  const ValueTable& values = history.values();
-  const auto& [write, key, value, lacks, shows] = all.front();
-  std::set<std::string> nodes;
-  std::set<std::pair<uint32_t, ValueId>> writes;
-  for (const LackedWrite& one : all) {
-    nodes.insert(one.lacks->first);
-    writes.emplace(one.write, one.key);
-  }
+std::string TextOfLastRead(const History& history, DataForm form, const ReplicaEnd& end) {
+  const bool whole = form == DataForm::kBank || form == DataForm::kSequence;
+  return history.values().ToShortText(whole ? history.operations()[end.read].output
+                                            : end.value.id());
+}
+
+CheckResult ResultOfDifferences(const History& history, DataForm form,
+                                const std::vector<LackedWrite>& all) {
+  const ReplicaEnd &one = *all.front().lacks, &other = *all.front().shows;
   Anomaly anomaly;
   anomaly.name = "diverged";
-  anomaly.explanation = lacks->first + " lacks the write of " + values.ToShortText(value) +
-                        (key == kNull ? "" : " to key " + values.ToShortText(key)) + ", unlike " +
-                        shows->first + ".\nIts last read began " +
-                        HowLongAfter(history, write, lacks->second.read) +
-                        " the write was acknowledged, and returned " +
-                        values.ToShortText(lacks->second.value) + ". The last read on " +
-                        shows->first + " returned " + values.ToShortText(shows->second.value) + ".";
-  anomaly.operations = {write, shows->second.read, lacks->second.read};
+  anomaly.explanation = "The replicas on " + one.node + " and " + other.node +
+                        " never came to agree.\nThe last read on " + one.node + " returned " +
+                        TextOfLastRead(history, form, one) + ", and the last read on " +
+                        other.node + " returned " + TextOfLastRead(history, form, other) + ".";
+  anomaly.operations = {other.read, one.read};
+  anomaly.detail = {{"former-name", "lost"}, {"nodes", Json::array({one.node, other.node})}};
+  const std::string reason = "diverged: " + CountOf(all.size(), "key");
+  return {"read-back", Verdict::kInvalid, reason, {std::move(anomaly)}, all.size(), nullptr};
+}
+
+CheckResult ResultOfLackedWrites(const History& history, DataForm form,
+                                 const std::vector<LackedWrite>& all) {
+  const ValueTable& values = history.values();
+  const LackedWrite& first = all.front();
+  const KeyChange change = first.write.value_or(KeyChange());
+  std::set<std::string> nodes;
+  std::set<std::pair<uint32_t, int64_t>> writes;
+  for (const LackedWrite& one : all) {
+    nodes.insert(one.lacks->node);
+    writes.emplace(one.write.value_or(change).operation, one.key);
+  }
+  std::string what;
+  EachAccess(form, history, history.operations()[change.operation], [&](const auto& access) {
+    if (access.key != first.key || TokenOf(access.value) != change.value) return;
+    what = values.ToShortText(access.value.id());
+  });
+  const ValueId key = KeyOfToken(history, first.key);
+  Anomaly anomaly;
+  anomaly.name = "diverged";
+  anomaly.explanation =
+      first.lacks->node + " lacks the write of " + what +
+      (key == kNull ? "" : " to key " + values.ToShortText(key)) + ", unlike " + first.shows->node +
+      ".\nIts last read began " + HowLongAfter(history, change.operation, first.lacks->read) +
+      " the write was acknowledged, and returned " + TextOfLastRead(history, form, *first.lacks) +
+      ". The last read on " + first.shows->node + " returned " +
+      TextOfLastRead(history, form, *first.shows) + ".";
+  anomaly.operations = {change.operation, first.shows->read, first.lacks->read};
   // As with ClaimOfLoss, a ticket for lost writes covers it, and one for stale reads does not.
   anomaly.detail = {{"former-name", "lost"},
                     {"written-keys", 0},
                     {"nodes", nodes},
-                    {kLatestLostWrite, history.operations()[all.back().write].call}};
+                    {kLatestLostWrite, history.operations()[writes.rbegin()->first].call}};
   const std::string reason = "diverged: " + Grouped(writes.size()) + " of the acknowledged writes";
   return {"read-back", Verdict::kInvalid, reason, {std::move(anomaly)}, writes.size(), nullptr};
 }
 
+CheckResult ResultOfEarlyReads(const LackedWrite& one) {
+  const Unchecked gap = {CheckEnding::kUnfinished, "whether the replicas come to agree",
+                         "the last reads on " + one.lacks->node + " and " + one.shows->node +
+                             " differ, but the recovery time was not over"};
+  return {"read-back", Verdict::kUnknown, "not checked: " + gap.Words(), {}, 0, nullptr, {gap}};
+}
+
 }  // namespace
 
-std::optional<CheckResult> FindLackingReplicas(const History& history,
-                                               const FinalReplicas& replicas) {
-  const auto keys = DisputedEnds(history, replicas);
-  const auto ops = history.operations();
+std::optional<CheckResult> FinalTable::Divergence() const {
+  const auto ops = history_.operations();
   int64_t calm_since = 0;
-  for (const FaultSpan& fault : history.course().faults)
+  for (const FaultSpan& fault : history_.course().faults)
     calm_since = std::max(calm_since, fault.healed.time);
-  std::vector<LackedWrite> lacked;
-  for (uint32_t i = 0; i < ops.size() && !keys.empty(); ++i) {
-    EachChangeOfKey(history, ops[i], [&](ValueId key, ValueId value, bool adds) {
-      if (ops[i].outcome != Outcome::kOk || !keys.contains(key)) return;
-      const auto lacks = [&](const EndsOfKey::value_type& replica) {
-        const EndOfReplica& end = replica.second;
-        if (!adds) return end.stored < ops[i].call && (end.stored > 0 || end.value == kNull);
-        return (end.value == kNull || history.values().IsList(end.value)) &&
-               !end.elements.contains(value);
-      };
-      const EndsOfKey& ends = keys.at(key);
-      const auto shows = std::ranges::find_if_not(ends, lacks);
-      const int64_t due = std::max(calm_since, history.times()[i].ret) + kLongestLag;
-      for (const auto& end : ends) {
-        if (shows == ends.end() || !lacks(end) || history.times()[end.second.read].call < due)
-          continue;
-        lacked.push_back({i, key, value, &end, &*shows});
+  const auto overdue = [&](const ReplicaEnd& end, int64_t since) {
+    return history_.times()[end.read].call - std::max(calm_since, since) >= rules_.until_diverged;
+  };
+  // A write of unknown outcome may come between two reads, unless the run has repeated them.
+  const bool at_rest = SettledReads(history_).any() ||
+                       std::ranges::count(ops, Outcome::kInfo, &Operation::outcome) == 0;
+  std::vector<LackedWrite> lacked, differing, early;
+  for (const auto& [token, key] : keys_) {
+    std::vector<const ReplicaEnd*> ends;
+    for (const ReplicaEnd& end : key.ends) {
+      if (end.last_shown) ends.push_back(&end);
+    }
+    const auto digest = [](const ReplicaEnd* end) { return TokenOf(end->value, true); };
+    const auto odd = std::ranges::adjacent_find(ends, std::not_equal_to(), digest);
+    if (odd == ends.end()) continue;
+
+    std::vector<std::map<std::pair<uint32_t, int64_t>, KeyChange>> missed(ends.size());
+    for (size_t i = 0; i < ends.size(); ++i) {
+      for (const KeyChange& change : Missed(key, *ends[i], LaterWrites::kByTime)) {
+        if (change.use != KeyUse::kCount) missed[i][{change.operation, change.value}] = change;
       }
-    });
+    }
+    const size_t before = lacked.size() + early.size();
+    for (size_t i = 0; i < ends.size(); ++i) {
+      for (const auto& [name, change] : missed[i]) {
+        const auto has_it = [&name = name](const auto& own) { return !own.contains(name); };
+        const size_t other = std::ranges::find_if(missed, has_it) - missed.begin();
+        if (other == ends.size() || ops[ends[other]->read].call < change.ret) continue;
+        const bool late = overdue(*ends[i], history_.times()[change.operation].ret);
+        (late ? lacked : early).push_back({change, token, ends[i], ends[other]});
+      }
+    }
+    const ReplicaEnd& earlier = **std::next(odd);
+    const auto meanwhile = [&](const KeyChange& change) {
+      return change.acknowledged() && change.ret > ops[earlier.read].call;
+    };
+    if (lacked.size() + early.size() > before || !at_rest) continue;
+    if (std::ranges::any_of(key.must.changes(), meanwhile)) continue;
+    const bool late = overdue(earlier, history_.course().phases.final.time);
+    (late ? differing : early).push_back({std::nullopt, token, *odd, &earlier});
   }
-  if (lacked.empty()) return std::nullopt;
-  return ResultOfLackedWrites(history, lacked);
+  std::ranges::stable_sort(
+      lacked, {}, [](const LackedWrite& one) { return one.write.value_or(KeyChange()).operation; });
+  if (!lacked.empty()) return ResultOfLackedWrites(history_, rules_.form, lacked);
+  if (!differing.empty()) return ResultOfDifferences(history_, rules_.form, differing);
+  // With fresh reads, the checker has said what there is to say.
+  if (early.empty() || rules_.later == LaterWrites::kByTime) return std::nullopt;
+  return ResultOfEarlyReads(early.front());
 }
 
 }  // namespace cleave

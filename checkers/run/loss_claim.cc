@@ -6,12 +6,12 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "checkers/run/key_accesses.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/settled_reads.h"
 #include "harness/history/verdict_words.h"
+#include "workloads/types/accesses.h"
 
 namespace cleave {
 namespace {
@@ -19,6 +19,7 @@ namespace {
 struct FinalSight {
   uint32_t read;
   ValueId value;
+  int64_t token;
 };
 
 /// What the final reads show of one missing write.
@@ -28,19 +29,11 @@ struct ReplicasOfKey {
   bool diverged = false;            // the audit has gone from that replica to one that lacks it
 };
 
-bool AreSameSight(const ValueTable& values, ValueId one, ValueId other) {
-  if (ShowsNoValue(values, one) && ShowsNoValue(values, other)) return true;
-  if (!values.IsList(one) || !values.IsList(other)) return one == other;
-  return std::ranges::equal(values.Elements(one), values.Elements(other));
-}
-
 /// `sights` are the final reads of the key, in their order.
 ReplicasOfKey ReplicasOfSights(const History& history, const FinalReplicas& replicas,
                                const std::vector<FinalSight>& sights) {
   const auto call = [&](const FinalSight& sight) { return history.operations()[sight.read].call; };
-  const auto misses = [&](const FinalSight& sight) {
-    return AreSameSight(history.values(), sight.value, sights.back().value);
-  };
+  const auto misses = [&](const FinalSight& sight) { return sight.token == sights.back().token; };
   std::map<std::string, FinalSight> last;
   for (const FinalSight& sight : sights) {
     const std::string& node = replicas.NodeOf(history, sight.read);
@@ -67,14 +60,16 @@ ReplicasOfKey ReplicasOfSights(const History& history, const FinalReplicas& repl
 }
 
 std::vector<ReplicasOfKey> ReplicasOfWrites(const History& history, const FinalReplicas& replicas,
+                                            DataForm data,
                                             const std::vector<MissingWrite>& missing) {
-  std::unordered_map<ValueId, std::vector<FinalSight>> sights;
+  std::unordered_map<int64_t, std::vector<FinalSight>> sights;
   for (const MissingWrite& one : missing) sights[one.key];
   const auto ops = history.operations();
   const auto begin = std::ranges::upper_bound(ops, FinalPhase(history), {}, &Operation::call);
   for (auto i = static_cast<uint32_t>(begin - ops.begin()); i < ops.size(); ++i) {
-    EachKeyAccess(history, ops[i], [&](ValueId key, bool writes, ValueId value) {
-      if (!writes && sights.contains(key)) sights[key].push_back({i, value});
+    EachAccess(data, history, ops[i], [&](const KeyAccess<HistoryView>& access) {
+      if (access.use != KeyUse::kRead || !sights.contains(access.key)) return;
+      sights[access.key].push_back({i, access.value.id(), TokenOf(access.value)});
     });
   }
   std::vector<ReplicasOfKey> all;
@@ -96,7 +91,7 @@ std::string ExplainMissingWrite(const History& history, const FinalReplicas& rep
   constexpr const char* kEndings[] = {"without it", "with an older value", "in a state without it"};
   constexpr const char* kWrites[] = {"a write to it", "the write", "it"};
   const ValueTable& values = history.values();
-  std::string what = "key " + values.ToShortText(missing.key);
+  std::string what = "key " + values.ToShortText(KeyOfToken(history, missing.key));
   if (form != LossForm::kAbsent)
     what = "the write of " + values.ToShortText(missing.value) + " to " + what;
   const std::string nodes = Join({seen.lacking.begin(), seen.lacking.end()});
@@ -123,23 +118,30 @@ std::string ExplainMissingWrite(const History& history, const FinalReplicas& rep
 
 }  // namespace
 
+ValueId KeyOfToken(const History& history, int64_t token) {
+  return static_cast<uint64_t>(token) < history.values().size() ? token : kNull;
+}
+
 KeysReadBack CountKeysReadBack(const History& history) {
   const Position final_phase = FinalPhase(history);
-  std::unordered_set<ValueId> unread;
+  std::unordered_set<int64_t> unread;
   KeysReadBack keys;
   for (const Operation& op : history.operations()) {
-    EachKeyAccess(history, op, [&](ValueId key, bool writes, ValueId) {
-      if (op.call < final_phase && writes) keys.written += unread.insert(key).second ? 1 : 0;
-      if (op.call > final_phase && !writes) keys.read += unread.erase(key);
+    if (op.outcome != Outcome::kOk || op.function == kAdd || op.function == kDelete) continue;
+    EachAccess(DataForm::kKeys, history, op, [&](const KeyAccess<HistoryView>& access) {
+      const bool writes = access.use == KeyUse::kReplace || access.use == KeyUse::kAdd;
+      if (op.call < final_phase && writes) keys.written += unread.insert(access.key).second ? 1 : 0;
+      if (op.call > final_phase && !writes) keys.read += unread.erase(access.key);
     });
   }
   return keys;
 }
 
 std::optional<CheckResult> ClaimOfLoss(const History& history, const FinalReplicas& replicas,
-                                       const std::vector<MissingWrite>& missing, LossForm form) {
+                                       DataForm data, const std::vector<MissingWrite>& missing,
+                                       LossForm form) {
   if (missing.empty()) return std::nullopt;
-  const std::vector<ReplicasOfKey> seen = ReplicasOfWrites(history, replicas, missing);
+  const std::vector<ReplicasOfKey> seen = ReplicasOfWrites(history, replicas, data, missing);
   const bool diverged = std::ranges::all_of(seen, &ReplicasOfKey::diverged);
   const size_t first = std::ranges::find(seen, diverged, &ReplicasOfKey::diverged) - seen.begin();
   uint64_t count = 0;

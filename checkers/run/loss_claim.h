@@ -7,13 +7,18 @@
 
 #include "harness/history/final_replicas.h"
 #include "harness/history/verdict.h"
+#include "workloads/types/data_form.h"
 
 namespace cleave {
 
 struct MissingWrite {
   uint32_t write, read;  // the last read of the key
-  ValueId key, value;
+  int64_t key;           // a token: see workloads/types/value_views.h
+  ValueId value = kNull;
 };
+
+/// Null if the key is no scalar.
+ValueId KeyOfToken(const History& history, int64_t token);
 
 /// How the key has ended.
 enum class LossForm : uint8_t { kAbsent, kOlderValue, kStateWithout };
@@ -21,7 +26,8 @@ enum class LossForm : uint8_t { kAbsent, kOlderValue, kStateWithout };
 /// The anomaly is `lost`, unless the audit has read another replica that differs in each of these
 /// keys. Then it is `diverged`. No result if nothing is missing. O(micro-operations).
 std::optional<CheckResult> ClaimOfLoss(const History& history, const FinalReplicas& replicas,
-                                       const std::vector<MissingWrite>& missing, LossForm form);
+                                       DataForm data, const std::vector<MissingWrite>& missing,
+                                       LossForm form);
 
 struct KeysReadBack {
   uint64_t written = 0;  // keys with a write that was acknowledged before the final phase

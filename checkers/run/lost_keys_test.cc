@@ -1,7 +1,7 @@
 // What counts as lost once a run has let the store settle.
 #include <gtest/gtest.h>
 
-#include "checkers/run/run_checkers.h"
+#include "checkers/run/final_table.h"
 #include "harness/history/reader.h"
 
 namespace cleave {
@@ -25,7 +25,12 @@ class SettledKeys : public testing::Test {
       Add(event);
     }
   }
-  bool Lost() const { return FindLostKeys(ReadHistoryText(text_, "history.jsonl")).has_value(); }
+  bool Lost(LaterWrites later = LaterWrites::kByTime) const {
+    const History history = ReadHistoryText(text_, "history.jsonl");
+    const FinalReplicas replicas;
+    const RulesOfEnd rules = {.later = later};
+    return FinalTable(history, replicas, rules).LostKeys().has_value();
+  }
 
   std::string text_;
   int64_t time_ = 0, process_ = 0;
@@ -53,14 +58,39 @@ TEST_F(SettledKeys, ACreatedKeyMustBeThere) {
   EXPECT_FALSE(Lost());
 }
 
+TEST_F(SettledKeys, ACasOnAWriteOfUnknownOutcomeMustBeThere) {
+  Call("n1", "write", 1, "info");
+  Call("n1", "cas", {1, 2});
+  Mark("phase", {{"phase", "final"}});
+  Call("n1", "read", nullptr);
+  EXPECT_TRUE(Lost(LaterWrites::kThatSawIt));
+}
+
+TEST_F(SettledKeys, ADeleteExcusesAnAbsentKeyOnlyIfItMayBeTheLastChange) {
+  Call("n1", "write", 1);
+  Call("n1", "delete", nullptr);
+  const std::string deleted = text_;
+  Call("n1", "cas", {nullptr, 2});
+  Mark("phase", {{"phase", "final"}});
+  Call("n1", "read", nullptr);
+  EXPECT_TRUE(Lost());
+  text_ = deleted;
+  Call("n1", "delete", nullptr, "info");
+  Call("n1", "cas", {nullptr, 2});
+  Mark("phase", {{"phase", "final"}});
+  Call("n1", "read", nullptr);
+  EXPECT_FALSE(Lost());
+}
+
 TEST_F(SettledKeys, ARegisterThatKeepsAnOlderValueHasLostAWrite) {
   Call("n1", "write", 1);
   Call("n1", "write", 2);
   Mark("phase", {{"phase", "final"}});
   Call("n1", "read", 1);
-  EXPECT_FALSE(Lost());  // Without a promise of fresh reads, the writes may come in any order.
+  EXPECT_FALSE(Lost());
   Mark("settled");
   Call("n1", "read", 1);
+  EXPECT_FALSE(Lost(LaterWrites::kThatSawIt));  // The writes may then come in any order.
   EXPECT_TRUE(Lost());
   Call("n1", "read", 2);
   EXPECT_FALSE(Lost());

@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "checkers/checker.h"
-#include "harness/history/final_replicas.h"
 #include "harness/history/history.h"
 #include "harness/history/verdict.h"
 
@@ -57,17 +56,6 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
 /// In the data, "calm" and "faults" have times as [low, high] in milliseconds, with null for no
 /// bound. "series" has [when, age of the write, missed] for a chart.
 CheckResult MeasureLag(const History& history, std::string_view type, int64_t limit);
-
-/// A key is lost if each node's last read finds it absent, the latest at least 5 s after a write to
-/// it was acknowledged. It knows registers and transactions. No result if no key is lost.
-/// O(micro-operations).
-std::optional<CheckResult> FindLostKeys(const History& history, const FinalReplicas& replicas = {});
-
-/// The same for keys that are still there. All last reads agree on a list that lacks an
-/// acknowledged element, or on a value that an acknowledged cas or transaction has read and
-/// replaced. No value may be written twice to a key. O(micro-operations · length of a list).
-std::optional<CheckResult> FindLostLastWrites(const History& history,
-                                              const FinalReplicas& replicas = {});
 
 /// Nothing if no value is torn. No consistency level allows one.
 std::optional<CheckResult> FindTornValues(const History& history);

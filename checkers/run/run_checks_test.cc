@@ -246,6 +246,14 @@ TEST(Vacuous, ACasThatWasNeverAnsweredProvesNothing) {
   EXPECT_EQ(WhyVacuous(Busy(9) + refused + "p1: c1>2 ok"), "");
 }
 
+TEST(Vacuous, AnErrorOfOtherFunctionsExcusesOnlyTheCasThatMetTheSameOutage) {
+  const std::string begin = Busy(9) + "p1: c7>8 mismatch | p0: r fail busy\n";
+  EXPECT_THAT(WhyVacuous(begin + Repeated("p1: c1>2 fail busy | p0: w1 ok")),
+              StartsWith("no cas was ok"));
+  EXPECT_EQ(WhyVacuous(begin + Repeated("p1: c1>2 fail busy | p0: w1 fail busy") + "p0: w1 ok"),
+            "");
+}
+
 TEST(Vacuous, TransactionsThatOnlyReadDoNotStandInForThoseThatWrite) {
   const std::string refused = Repeated("p0: rx ok") + Repeated("p0: ax1 fail read-only");
   EXPECT_EQ(WhyVacuous(refused), "no txn that writes was ok, of 20 (20 ended with \"read-only\")");

@@ -158,9 +158,32 @@ bool CasWasCompared(const History& history, size_t i) {
   return values.AsText(error) == "mismatch" || values.AsText(error) == "key-does-not-exist";
 }
 
+/// For each operation, whether it is a cas between two other requests that its node has served.
+/// These are plain writes if the history has any, because a follower may serve reads.
+std::vector<bool> CasAmidService(const History& history) {
+  const auto ops = history.operations();
+  const bool writes = std::ranges::count(ops, kWrite, &Operation::function) > 0;
+  std::vector<bool> amid(ops.size());
+  std::map<uint16_t, std::vector<size_t>> waiting;  // by node, while its last request was served
+  for (size_t i = 0; i < ops.size(); ++i) {
+    const uint16_t node = history.nodes()[i];
+    if (ops[i].function == kCas) {
+      if (waiting.contains(node)) waiting[node].push_back(i);
+    } else if (writes && ops[i].function != kWrite) {
+      continue;
+    } else if (ops[i].outcome == Outcome::kOk) {
+      for (const size_t cas : std::exchange(waiting[node], {})) amid[cas] = true;
+    } else {
+      waiting.erase(node);
+    }
+  }
+  return amid;
+}
+
 /// A client may compare by itself before it asks the store to swap, so mismatches do not show that
 /// a cas can work. Returns "" unless several have failed with an error that no other function has
-/// met. The others may only have come during a fault, or to a follower.
+/// met, or on a node that has served its other requests just before and after. The others may only
+/// have come during a fault, or to a follower.
 ///
 /// A cas from null is usually another request, so neither kind speaks for the other.
 std::string NoCasWorked(const History& history, bool from_null) {
@@ -182,9 +205,10 @@ std::string NoCasWorked(const History& history, bool from_null) {
   for (const Operation& op : ops) {
     if (op.function != kCas) common.insert(error_of(op));
   }
+  const std::vector<bool> amid_service = CasAmidService(history);
   const auto failed = [&](const Operation& op) {
     return of_kind(op) && !CasWasCompared(history, &op - ops.data()) &&
-           !common.contains(error_of(op));
+           (!common.contains(error_of(op)) || amid_service[&op - ops.data()]);
   };
   const int64_t count = std::ranges::count_if(ops, failed);
   if (count < kFewestFailures) return "";

@@ -12,6 +12,7 @@
 #include "checkers/streaming/small_checkers.h"
 #include "checkers/words.h"
 #include "harness/history/convergence.h"
+#include "harness/history/settled_reads.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -186,7 +187,8 @@ class Ledger {
   boost::unordered_flat_map<int32_t, std::vector<Turnover>> at_call_;
 };
 
-/// What became of the final reads that were called kLongestLag after the first answered one.
+/// What became of the final reads that followed the run's wait for agreement. In a history without
+/// that mark, they are those that were called kLongestLag after the first answered one.
 struct LateReads {
   /// The first one, if they all agree. Otherwise the replicas may still be catching up.
   uint32_t settled = kNone;
@@ -196,6 +198,7 @@ struct LateReads {
 LateReads FindLateReads(const History& history) {
   const auto ops = history.operations();
   const Position final_phase = FinalPhase(history);
+  const auto marks = history.course().Marks({kSettledMark});
   uint32_t early = kNone, first = kNone;
   bool asked = false, at_rest = true;
   for (uint32_t i = 0; i < ops.size(); ++i) {
@@ -206,7 +209,10 @@ LateReads FindLateReads(const History& history) {
       continue;
     }
     if (early == kNone && ok) early = i;
-    if (early == kNone || TimeBetween(history, early, i) < kLongestLag) continue;
+    const bool late = marks.empty()
+                          ? early != kNone && TimeBetween(history, early, i) >= kLongestLag
+                          : ops[i].call > marks.back().get().position;
+    if (!late) continue;
     asked = true;
     if (!ok) continue;
     if (first == kNone) first = i;

@@ -72,6 +72,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"damaged-nodes", CheckInfo::kListsUnread},
     {"data"},
     {"environment"},
+    {"final-operations", CheckInfo::kUnfair},
     {"functions"},
     {"interrupted"},
     {"leader-faults"},

@@ -9,9 +9,9 @@
 
 namespace cleave {
 
-/// A mark in the final phase of a store that promises fresh reads. The reads that had missed a
-/// write follow again, and replace all earlier reads of their keys. A deposed leader may have
-/// answered those, and may refuse these.
+/// A mark in the final phase. The reads that had missed a write or had differed follow again, and
+/// replace all earlier reads of their keys. A deposed leader may have answered those, and may
+/// refuse these.
 inline constexpr char kSettledMark[] = "settled";
 
 class SettledReads {

@@ -8,6 +8,7 @@
 
 #include "harness/base/hangup.h"
 #include "harness/base/json_at.h"
+#include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/asio.h"
 #include "harness/run/clients/answers.h"
@@ -351,29 +352,62 @@ asio::awaitable<void> RunningTest::AfterHeal() {
 asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const Workload& workload = setup_.workload;
   Recovery& recovery = outcome_.recovery;
-  const LastPhase last{phase, workload, runner_, *setup_.clients, places_, calls_, missed_};
   const std::map<std::string, std::string> unready = recovery.missing;
+  const LastPhase last{phase,  workload,           runner_,        *setup_.clients, places_, calls_,
+                       table_, setup_.fresh_reads, unready.empty()};
   for (const auto& part : parts_) co_await part->BeforeFinalReads(last);
   co_await ChooseReplicas(last, view_.survey());
   // The last fault may have ended before its failover was seen, and the final reads can take long.
   if (!named_leader_.empty()) co_await NoteLastLeader(/*only_new=*/true);
   if (workload.final_generator || workload.write_again || workload.go_on) Enter(kFinal);
   if (workload.final_generator) co_await JudgeFinalReads(last, answers_, &recovery);
-  // The verdict on the data needs this wait, so it does not depend on the recovery time.
-  bool settled = true;
-  if (!outcome_.interrupted) settled = co_await AwaitMissedWrites(last, last.nodes);
-  if (!settled) {
-    recovery.LeaveOut({CheckEnding::kUnfinished, "whether a write that a final read missed is lost",
-                       "no node answered that read again"});
-  }
-  if (!violation_.empty() || missed_.first_miss() > 0) co_await NoteLastLeader(/*only_new=*/false);
+  bool settled = co_await Settle(last);
+  if (!violation_.empty() || table_.first_miss() > 0) co_await NoteLastLeader(/*only_new=*/false);
   co_await AtRest(last, RunPart::kBeforeLastWrites);
   if (held_) co_return;
   // Writes are worth the wait only if the run can still pass.
   const bool writes = phase.limit > 0 && outcome_.violation.empty() && !outcome_.interrupted;
-  if (writes) co_await ReadAfterNextWrite(last);
-  co_await EndRecovery(last, setup_.options, writes ? &*writes_ : nullptr, unready, &recovery);
+  if (writes) {
+    co_await locks_.LetGo(last, setup_.options.concurrency);
+    const bool was_wrong = co_await ReadAfterNextWrite(last);
+    settled = settled && !was_wrong;
+  }
+  // In a store that only converges, an earlier write may win by its timestamp.
+  KeptWrites kept(
+      last, answers_.Readers(setup_.target),
+      OnlyConverges(setup_.options.consistency) ? LaterWrites::kThatSawIt : LaterWrites::kByTime,
+      settled ? "" : "the final reads had not settled");
+  const WritesAtEnd all = {*writes_, locks_, kept};
+  co_await EndRecovery(last, setup_.options, writes ? &all : nullptr, unready, &recovery);
   co_await AtRest(last, RunPart::kAfterLastWrites);
+  const bool sound = !outcome_.audit.contains("findings") && !outcome_.audit.contains("failed");
+  // The requests of the workload api have their own rule for recovery.
+  const bool repeats = !workload.file || DataFormOf(workload) != DataForm::kNone;
+  if (writes && last.restarted && sound && repeats && !outcome_.interrupted)
+    co_await WriteAfterRestart(last, setup_.options, all, &recovery);
+}
+
+/// The verdict on the data needs this wait, so it also comes without a recovery time.
+asio::awaitable<bool> RunningTest::Settle(const LastPhase& last) {
+  const Workload& workload = setup_.workload;
+  if (workload.convergence) co_return true;  // Its final reads have waited.
+  const bool expects_losses = setup_.fresh_reads && !setup_.options.max_rpo.empty();
+  if (outcome_.interrupted || expects_losses || (workload.file && !AnyClientMayRead(last)))
+    co_return table_.TakeOpenReads().empty();
+  const std::vector<OpenRead> open = co_await SettleFinalReads(last, last.nodes);
+  if (hurry_) co_return false;
+  // The judge cannot decode the functions of a user's client.
+  const bool unjudged = table_.form() == DataForm::kOpaque;
+  if (!std::ranges::all_of(open, &OpenRead::answered)) {
+    outcome_.recovery.LeaveOut({CheckEnding::kUnfinished,
+                                "whether a write that a final read missed is lost",
+                                "no node answered that read again"});
+  } else if (unjudged && std::ranges::any_of(open, &OpenRead::differs)) {
+    outcome_.recovery.LeaveOut({CheckEnding::kUnfinished, "whether the replicas agree",
+                                "their answers to the final reads differed for all of the "
+                                "recovery time"});
+  }
+  co_return open.empty();
 }
 
 asio::awaitable<void> RunningTest::NoteLastLeader(bool only_new) {

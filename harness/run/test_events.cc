@@ -6,16 +6,6 @@
 #include "harness/run/test_state.h"
 
 namespace cleave {
-namespace {
-
-/// A workload that follows its answers waits by itself, and --max-rpo expects losses.
-bool AwaitsMissedWrites(const TestSetup& setup) {
-  const Workload& workload = setup.workload;
-  return workload.repeatable_reads && workload.usual_values && !workload.calls &&
-         !workload.on_event && !workload.on_result && setup.options.max_rpo.empty();
-}
-
-}  // namespace
 
 RunnerConfig RunningTest::Config() {
   RunnerConfig config = RunnerLimitsOf(setup_);
@@ -64,7 +54,10 @@ void RunningTest::Observe(const Event& event) {
 }
 
 void RunningTest::Publish(const Event& event) {
-  if (event.process != kNemesis && AwaitsMissedWrites(setup_)) missed_.Take(event, AtEnd());
+  if (event.process != kNemesis) {
+    table_.Take(event, AtEnd());
+    locks_.Take(event);
+  }
   if (Phase() == kMain) clock_.Progress(event.time);
   for (const auto& part : parts_) part->Take(event, Phase());
   if (!setup_.online.take || !outcome_.violation.empty()) return;
@@ -99,7 +92,7 @@ void RunningTest::ObserveClient(const Event& event, const Node& asked) {
     view_.Take(event, asked);
     writes_->Take(event, asked);
   }
-  if (event.type != EventType::kInvoke) answers_.Take(event, asked, Phase() == kFinal);
+  answers_.Take(event, asked, Phase() == kFinal);
 }
 
 void RunningTest::ObserveThread(const Event& event) {

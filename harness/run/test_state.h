@@ -5,6 +5,7 @@
 #include "harness/history/journal.h"
 #include "harness/run/clients/client_places.h"
 #include "harness/run/final/last_phase.h"
+#include "harness/run/final/used_locks.h"
 #include "harness/run/final/write_check.h"
 #include "harness/run/live/phase_clock.h"
 #include "harness/run/live/progress.h"
@@ -81,6 +82,8 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   asio::awaitable<void> Heal();
   asio::awaitable<void> AfterHeal();
   asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase);
+  /// Returns whether the final reads have come to agree, with every acknowledged write.
+  asio::awaitable<bool> Settle(const LastPhase& last);
   /// A run that has stopped at a violation may not have seen the failover that caused it.
   asio::awaitable<void> NoteLastLeader(bool only_new);
   asio::awaitable<void> BeforeStop();
@@ -111,7 +114,9 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   CrashWatch crashes_;
   FinalAnswers answers_{view_.survey()};
   FinalCalls calls_;
-  MissedWrites missed_{setup_.fresh_reads};
+  EndTable table_{DataFormOf(setup_.workload),
+                  setup_.fresh_reads ? LaterWrites::kByTime : LaterWrites::kThatSawIt};
+  UsedLocks locks_{setup_.workload};
   std::optional<WriteCheck> writes_;
   Journal journal_;
   Runner runner_;

@@ -88,7 +88,7 @@ void RunningTest::SpareTimeOfSearch() {
   if (violation_.empty() || healed_at_ == 0 || setup_.accepts_failures) return;
   const int64_t patience = std::max(kWaitAfterFailure, kWaitsPerStart * start_time_);
   // The name of the failure depends on whether a missed write comes back.
-  const int64_t settled_at = missed_.first_miss() > 0 ? missed_.first_miss() + kLongestLag : 0;
+  const int64_t settled_at = table_.first_miss() > 0 ? table_.first_miss() + kLongestLag : 0;
   if (now - std::max({healed_at_, violated_at_, settled_at}) < patience) return;
   Log("has failed already: waits no longer for the store");
   hurry_ = true;

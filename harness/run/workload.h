@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/run/generator.h"
+#include "workloads/types/data_form.h"
 
 namespace cleave {
 
@@ -41,6 +43,7 @@ struct WorkloadOptions {
   /// The other nodes refuse by design, and the run repeats the final reads until one has answered.
   bool only_leader_serves = false;
   bool writes_replace = true;  // false: the store refuses a second write of a register
+  int64_t recovery_time = 0;   // nanoseconds for which reads may lag, if they may
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }
@@ -127,7 +130,13 @@ struct Workload {
   /// is over. A round gives up after `patience` nanoseconds without progress. Both may be empty.
   std::function<GeneratorPtr(int64_t patience)> drain = nullptr;
   std::function<Backlog()> backlog = nullptr;
+  /// It is set if the operations do not mean what the functions of the data type mean.
+  std::optional<DataForm> form = std::nullopt;
+  /// Its check follows no model, but its target promises that a read shows all earlier writes.
+  bool target_reads_fresh = false;
 };
+
+DataForm DataFormOf(const Workload& workload);
 
 inline constexpr int64_t kMostKeysWrittenAgain = 100;
 

@@ -6,14 +6,18 @@
 #include "checkers/run/failovers.h"
 #include "checkers/words.h"
 #include "harness/base/duration.h"
+#include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/run_course.h"
+#include "harness/history/service.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
+#include "harness/verdict/judge_run.h"
 #include "nemesis/registry.h"
 #include "targets/common/tuning/timers.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -129,9 +133,30 @@ std::string NoteOnOutage(const Failover& longest, std::optional<int64_t> timed) 
   return words + (reads_went_on ? "; some reads succeeded during that outage" : "");
 }
 
+/// What is known of lost writes before the table of failovers is made.
+enum class KnownLosses : uint8_t { kNone, kToBeCounted, kUncountable };
+
+/// A check has counted only if it reads stored data back, and has left nothing out.
+KnownLosses LossesKnownOf(const RunFacts& facts) {
+  const History& history = facts.run.history;
+  const CheckResult& first = facts.earlier.results.front();
+  const DataForm form = DataFormOf(facts.run);
+  if (facts.run.workload && facts.run.workload->HasOwnCheck())
+    return form == DataForm::kNone ? KnownLosses::kUncountable : KnownLosses::kToBeCounted;
+  const auto read_back = [final = FinalPhase(history)](const Operation& op) {
+    return op.call > final && IsAnswer(op);
+  };
+  const bool counted = first.judged_data && first.verdict == Verdict::kValid &&
+                       WorstOf(facts.earlier.results) != Verdict::kInvalid &&
+                       CountAt(first.data, "excused") == 0 &&
+                       (form != DataForm::kNone || facts.run.workload) &&
+                       std::ranges::any_of(history.operations(), read_back);
+  return counted ? KnownLosses::kNone : KnownLosses::kToBeCounted;
+}
+
 /// Not set if the run knows no leader, and nothing else is worth a row.
 std::optional<CheckResult> ResultOfFailovers(const History& history, const TestRecord& test,
-                                             bool nothing_lost) {
+                                             KnownLosses losses) {
   const TestOptions& options = test.options;
   const Leaders& leaders = history.course().leaders;
   const bool limits = options.max_rto > 0 || !options.max_rpo.empty();
@@ -144,7 +169,10 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   int64_t failovers = 0;
   uint64_t lost = 0;
   bool counted = true;
-  const std::vector<Failover> all = FindFailovers(history, leaders, nothing_lost);
+  std::vector<Failover> all = FindFailovers(history, leaders, losses != KnownLosses::kToBeCounted);
+  for (Failover& failover : all) {
+    if (losses == KnownLosses::kUncountable) failover.lost.reset();
+  }
   const bool any_lost = std::ranges::any_of(all, [](const Failover& one) { return one.lost > 0U; });
   const Failover none;
   const Failover *longest = &none, *longest_of_run = &none;
@@ -251,11 +279,16 @@ std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
   const TestOptions& options = facts.test.options;
   const bool limited = options.max_rto > 0 || !options.max_rpo.empty();
   if (!limited && AnyFaultHas(options.nemesis, kForcesElections)) return {};
-  const bool nothing_lost = earlier[0].judged_data && earlier[0].verdict == Verdict::kValid &&
-                            WorstOf(earlier) != Verdict::kInvalid;
   std::optional<CheckResult> result =
-      ResultOfFailovers(facts.run.history, facts.test, nothing_lost);
-  if (result) DoubtIfBrokenOff(facts.test, &*result);
+      ResultOfFailovers(facts.run.history, facts.test, LossesKnownOf(facts));
+  if (!result) return result;
+  DoubtIfBrokenOff(facts.test, &*result);
+  const bool uncounted =
+      !ListAt(result->data, "rows").empty() && !result->data.contains("lost-writes");
+  if (uncounted && WorstOf(earlier) != Verdict::kInvalid) {
+    result->unchecked.push_back({CheckEnding::kDoesNotApply, "how many writes the failovers lost",
+                                 "no final reads count them"});
+  }
   return result;
 }
 
@@ -308,7 +341,9 @@ Json WithFailoverTable(const RecordedRun& run, Json results) {
       !FailoverData(results).is_null()) {
     return results;
   }
-  const auto result = ResultOfFailovers(run.history, *run.test, stored.verdict == "valid");
+  const bool counted = stored.verdict == "valid" && !run.workload;
+  const auto result = ResultOfFailovers(run.history, *run.test,
+                                        counted ? KnownLosses::kNone : KnownLosses::kToBeCounted);
   if (result) results["checkers"].push_back(ToJson(*result, run.history));
   return results;
 }

@@ -6,6 +6,7 @@
 
 #include "harness/history/notation.h"
 #include "targets/common/tuning/timers.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {
@@ -58,6 +59,30 @@ TEST(LossLimit, ANumberCountsTheLostWrites) {
 
 TEST(LossLimit, ALossWithoutAFailoverIsNotAccepted) {
   EXPECT_EQ(VerdictOnLoss("100", "1000ms", "n1"), Verdict::kInvalid);
+}
+
+TEST(Failovers, AUsersCheckThatPassesDoesNotShowThatNothingWasLost) {
+  const History history = ParseNotation(R"(nemesis: info leader {"node":"n1"} | p0@n1: a1 ok
+      nemesis: invoke start-kill {} | nemesis: info start-kill {"nodes":["n1"]} | +2000ms
+      nemesis: info leader {"node":"n2"} | p1@n2: a2 ok
+      nemesis: invoke stop-kill {} | nemesis: info stop-kill {}
+      nemesis: info phase {"phase":"heal"} | nemesis: info phase {"phase":"final"}
+      p1@n2: r=[2])");
+  for (const bool has_client : {false, true}) {
+    const auto file = std::make_shared<WorkloadFile>();
+    file->check = "function";
+    file->data_type = "set";
+    file->has_client = has_client;
+    const TestRecord test;
+    Judgement judgement;
+    judgement.results.emplace_back().judged_data = true;
+    const RecordedRun run = {"", history, test, Json(), file};
+    const CheckResult result =
+        JudgeFailovers({run, test, Judges(), judgement}).value_or(CheckResult());
+    // Only the user knows what the functions of an own client mean.
+    EXPECT_EQ(result.data.value("lost-writes", -1), has_client ? -1 : 1);
+    EXPECT_EQ(result.unchecked.size(), has_client ? 1u : 0u);
+  }
 }
 
 /// n2 replaces n1, which acknowledges the lost element 4 during a later partition.

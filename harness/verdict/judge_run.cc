@@ -6,7 +6,7 @@
 
 #include "checkers/promise.h"
 #include "checkers/run/creates.h"
-#include "checkers/run/lacking_replicas.h"
+#include "checkers/run/final_table.h"
 #include "checkers/run/run_checkers.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
@@ -17,7 +17,9 @@
 #include "targets/common/user/borrowed/borrowed_clients.h"
 #include "workloads/agreement.h"
 #include "workloads/own/api/requests.h"
+#include "workloads/own/workload_file.h"
 #include "workloads/registry.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 namespace {
@@ -39,7 +41,31 @@ std::optional<CheckResult> DoubtData(const RunFacts& facts, AnomalyInfo::Trait t
   return PlainResult(Verdict::kUnknown, cause);
 }
 
+/// Such a run has not waited for a store that may lag.
+bool BrokeOff(const TestRecord& test) { return test.interrupted || !test.error.empty(); }
+
+RulesOfEnd RulesOfEndOf(const RunFacts& facts) {
+  const bool fresh = PromisesFreshReads(facts.judges);
+  const int64_t lag = fresh ? kLongestLag : std::max(kLongestLag, facts.test.options.recovery_time);
+  return {.form = DataFormOf(facts.run),
+          .later = fresh ? LaterWrites::kByTime : LaterWrites::kThatSawIt,
+          .converges = OnlyConverges(facts.judges.promise),
+          .until_lost = BrokeOff(facts.test) ? lag : kLongestLag,
+          .until_diverged = lag};
+}
+
 }  // namespace
+
+DataForm DataFormOf(const RecordedRun& run) {
+  if (run.workload) {
+    const WorkloadFile& file = *run.workload;
+    if (file.has_client || file.HasRequests()) return DataForm::kNone;
+    // Without a data type it has registers, or functions that the decoder rejects.
+    return file.data_type.empty() ? DataForm::kKeys : DataTypeNamed(file.data_type).form;
+  }
+  const WorkloadInfo* const info = run.test ? FindWorkload(run.test->options.workload) : nullptr;
+  return info == nullptr ? DataForm::kKeys : DataFormOf(info->make(WorkloadOptions{}));
+}
 
 std::optional<CheckResult> CompareWithOnline(const RunFacts& facts) {
   const std::vector<CheckResult>& results = facts.earlier.results;
@@ -66,17 +92,48 @@ std::optional<CheckResult> JudgeTornValues(const RunFacts& facts) {
 }
 
 std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts) {
-  if (facts.run.workload) return {};  // A user's workload may remove keys on purpose.
+  const RulesOfEnd rules = RulesOfEndOf(facts);
+  if (HasOwnFinalReads(rules.form)) return {};
   const FinalReplicas replicas = FinalReplicasOf(facts.run.history, facts.test.options.nodes);
-  std::optional<CheckResult> lost = FindLostKeys(facts.run.history, replicas);
-  if (lost) return lost;
-  // Other anomalies, such as lost updates, would show up again under this name.
-  if (WorstOf(facts.earlier.results) != Verdict::kInvalid)
-    return FindLostLastWrites(facts.run.history, replicas);
-  // A folder may lack an object because it was removed.
-  if (!PromisesFreshReads(facts.judges) || std::ranges::count(facts.judges.checkers, "listing") > 0)
-    return {};
-  return FindLackingReplicas(facts.run.history, replicas);
+  const FinalTable table(facts.run.history, replicas, rules);
+  const bool invalid = WorstOf(facts.earlier.results) == Verdict::kInvalid;
+  std::optional<CheckResult> found;
+  // A user's own check says what the store may lose.
+  if (!facts.run.workload || !facts.run.workload->HasOwnCheck()) {
+    found = table.LostKeys();
+    // Other anomalies, such as lost updates, would show up again under this name.
+    if (!found && !invalid) found = table.LostLastWrites();
+  }
+  if (found || rules.converges) return found;
+  found = table.Divergence();
+  return found && invalid && found->verdict != Verdict::kInvalid ? std::nullopt : found;
+}
+
+std::optional<CheckResult> JudgeCutFinal(const RunFacts& facts) {
+  const Recovery& recovery = facts.test.recovery;
+  const bool failed = !recovery.missing.empty() || !recovery.unreadable.empty();
+  if (!facts.run.workload || failed || recovery.keys_read >= recovery.keys) return {};
+  const Unchecked gap = {CheckEnding::kUnfinished,
+                         "the end of " + Grouped(recovery.keys - recovery.keys_read) + " of " +
+                             CountOf(recovery.keys, "key"),
+                         "`final` did not finish within --recovery-time"};
+  const History& history = facts.run.history;
+  const auto covers = [&history, own = facts.run.workload->HasOwnCheck()](const CheckResult& result,
+                                                                          const Anomaly& anomaly) {
+    if (!own || !result.judged_data) return false;
+    const auto ops = history.operations();
+    const Position final = FinalPhase(history);
+    const auto of_end = [&](const Operation& op) {
+      return op.call > final && op.key == anomaly.key;
+    };
+    const auto cited = [&](uint32_t i) { return ops[i].call > final; };
+    // The check may also have missed a final operation that never came.
+    return std::ranges::any_of(anomaly.operations, cited) || std::ranges::none_of(ops, of_end);
+  };
+  facts.doubts->push_back({gap.cause, covers});
+  CheckResult result = PlainResult(Verdict::kUnknown, "not checked: " + gap.Words());
+  result.unchecked = {gap};
+  return result;
 }
 
 std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts) {
@@ -122,7 +179,8 @@ std::optional<CheckResult> JudgeOrderOfKeys(const RunFacts& facts) {
 }
 
 std::optional<CheckResult> JudgeTimeToConverge(const RunFacts& facts) {
-  if (!OnlyConverges(facts.judges.promise)) return {};
+  const bool may_lag = !facts.judges.promise.empty() && !PromisesFreshReads(facts.judges);
+  if (!OnlyConverges(facts.judges.promise) && !(may_lag && BrokeOff(facts.test))) return {};
   const History& history = facts.run.history;
   const FaultMoment& phase = history.course().phases.final;
   const int64_t waited =

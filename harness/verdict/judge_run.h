@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/verdict/run_checks.h"
+#include "workloads/types/data_form.h"
 
 namespace cleave {
 
@@ -13,7 +14,14 @@ std::optional<CheckResult> JudgeEnvironment(const RunFacts& facts);
 std::optional<CheckResult> JudgeInterruption(const RunFacts& facts);
 
 std::optional<CheckResult> JudgeTornValues(const RunFacts& facts);
+
+/// kNone if the run's record does not say what its functions do.
+DataForm DataFormOf(const RecordedRun& run);
+/// Reports `lost` and `diverged` from the table of the run's end.
 std::optional<CheckResult> JudgeLostKeys(const RunFacts& facts);
+/// Unknown if the generator `final` of a workload file ran out of time. It doubts what the file's
+/// own check has concluded from the end.
+std::optional<CheckResult> JudgeCutFinal(const RunFacts& facts);
 
 /// The requests of --beside.
 std::optional<CheckResult> JudgeRequestsBeside(const RunFacts& facts);

@@ -66,6 +66,7 @@ constexpr RunCheck kRunChecks[] = {
     {"online", CompareWithOnline},
     {"automatic-keys", JudgeOrderOfKeys},
     {"convergence", JudgeTimeToConverge},
+    {"final-operations", JudgeCutFinal},
     {"recovery", JudgeRecoveryOfRun, HeadlineOfRecovery},
     {"environment", JudgeEnvironment},
     {"interrupted", JudgeInterruption},

@@ -168,7 +168,10 @@ class OwnPhase {
     if (before_ == nullptr) {
       team.key = keys_++;
     } else {
-      if (std::exchange(team.has_key, false) && !EndFinal(team, now)) due += kPauseOfFinal;
+      if (std::exchange(team.has_key, false) && !EndFinal(team, now)) {
+        if (HandOver(team)) return true;
+        due += kPauseOfFinal;
+      }
       team.over = team.over || waiting_.empty();
       if (team.over) return false;
       team.key = waiting_.front();
@@ -181,6 +184,16 @@ class OwnPhase {
     for (Thread& thread : ThreadsOf(team)) {
       thread = {.team = thread.team, .state = State::kThinks, .due = due};
     }
+    return true;
+  }
+
+  /// A follower may refuse for ever, so a thread that has nothing left to do gets the key.
+  bool HandOver(Team& failed) {
+    const auto idle = std::ranges::find_if(
+        teams_, [](const Team& team) { return team.over && team.failing_since < 0; });
+    if (idle == teams_.end()) return false;
+    idle->over = false;
+    failed.over = true;
     return true;
   }
 

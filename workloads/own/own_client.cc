@@ -5,6 +5,7 @@
 #include "harness/base/words.h"
 #include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/first_fault.h"
+#include "harness/run/final/last_phase.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/workload_error.h"
@@ -29,6 +30,14 @@ struct OwnClients {
   std::map<std::string, int> failures = {};  // by function; -1 once it has been answered
   bool answered = false, final = false;
   bool goes_on = false;  // see Workload::go_on, which must tell a refusal from an outage
+  bool recovered = false;  // every node was ready before the final operations
+
+  /// Whether only the client can be to blame for this error.
+  bool StoreIsWell(const std::string& error) const {
+    if (!FirstFault::HasBegun()) return true;
+    return final && recovered && error == "crash" &&
+           std::ranges::all_of(cluster.nodes(), [](const auto& node) { return node->Running(); });
+  }
 
   ChildOptions CommandFor(const std::string& role, const Node& node) const {
     ChildOptions child = file->CommandFor(role);
@@ -138,7 +147,7 @@ class OwnClient : public Client {
     int& failures = clients_->failures[f];
     if (served) failures = -1;
     clients_->answered = clients_->answered || served;
-    const bool healthy = !FirstFault::HasBegun() || (clients_->final && error == "crash");
+    const bool healthy = clients_->StoreIsWell(error);
     if (failures < 0 || !healthy || ++failures < kHopelessFailures) return;
     Fail("its client's " + f + " has failed " + std::to_string(failures) +
          " times without a fault, and has never worked. The last time:\n  " +
@@ -171,6 +180,19 @@ asio::awaitable<void> RunOwnSetup(std::shared_ptr<OwnClients> clients, Node* fir
                       (said.empty() ? "" : ":\n" + said));
 }
 
+class RecoveryOfOwnClients : public RunPart {
+ public:
+  explicit RecoveryOfOwnClients(std::shared_ptr<OwnClients> clients)
+      : clients_(std::move(clients)) {}
+  asio::awaitable<void> BeforeFinalReads(const LastPhase& phase) override {
+    clients_->recovered = phase.all_ready;
+    co_return;
+  }
+
+ private:
+  const std::shared_ptr<OwnClients> clients_;
+};
+
 }  // namespace
 
 void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
@@ -189,6 +211,7 @@ void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
     part.before_clients = std::bind_front(RunOwnSetup, clients, NodesWithClients(*setup).front());
   }
   setup->parts.push_back(PartOf(std::move(part)));
+  setup->parts.push_back(std::make_shared<RecoveryOfOwnClients>(clients));
   if (const GeneratorPtr last = setup->workload.final_generator) {
     setup->workload.final_generator = gen::Map(
         [clients](Op op) {

@@ -3,9 +3,11 @@
 
 #include <set>
 
+#include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/run/clients/answers.h"
 #include "targets/common/user/own_workloads.h"
+#include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/operations.h"
 #include "workloads/own/own_client.h"
@@ -90,6 +92,13 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
     });
   }
   if (!beside) SetReadFunctions(file.reads, !own_functions);
+  workload.form = file.HasRequests() ? DataForm::kNone
+                  : own_functions    ? DataForm::kOpaque
+                                     : type.form;
+  workload.target_reads_fresh =
+      !own_functions && file.HasOwnCheck() &&
+      ForbidsStaleReads({PromiseOf(*target, workload.interface, setup->options.target_flags)});
+  workload.final_time = std::max(workload.final_time, setup->options.recovery_time);
   const auto writes = std::make_shared<RepeatableWrites>(type);
   workload.on_event = [writes, take = AddOwnOperations(file, options, &workload)](const Event& e) {
     take(e);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "workloads/types/data_form.h"
 
 namespace cleave {
 
@@ -65,6 +66,7 @@ struct DataType {
   bool counts_losses = false;
   /// Empty if the type can do without none of its functions, or has no key to spare.
   std::vector<TrialCall> trials = {};
+  DataForm form = DataForm::kNone;
 
   /// Returns nullptr if it has no such function.
   const DataFunction* Find(std::string_view function) const;

@@ -192,6 +192,7 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
                          AnyFaultHas(options.nemesis, kSendsRequests);
   workload.max_txn_length = options.max_txn_length;
   workload.key_skew = options.key_skew;
+  workload.recovery_time = options.recovery_time;
   workload.reads_may_lag = FindConsistencyModel(options.consistency) != nullptr &&
                            !ForbidsStaleReads({options.consistency});
   // The checkers of weaker levels must know which write a read saw, and all deletes look alike.

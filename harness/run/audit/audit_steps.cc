@@ -424,7 +424,7 @@ class StepsOnStore : public AuditSteps {
     const bool serves = co_await Serves(how);
     if (!serves) co_return;
     const int64_t for_reads = memory_.drains() ? 0 : kPatienceWithoutLag;
-    const int64_t patience = plan_.reads_may_lag ? plan_.patience : for_reads;
+    const int64_t patience = plan_.reads_may_lag && !memory_.drains() ? limit_ : for_reads;
     AuditPace pace;
     for (int64_t unanswered_until = 0; !stop_();) {
       co_await pace.Pause();

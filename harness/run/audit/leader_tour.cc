@@ -25,6 +25,7 @@ constexpr int64_t kShortestWaitForLeader = 4 * kSecond, kLongestWaitForLeader = 
 /// Chance decides each election if all nodes must be back before the leader shows. It also decides
 /// many if several groups elect at once.
 constexpr size_t kTurnsPerNode = 2, kTurnsPerNodeByChance = 4;
+constexpr size_t kProbesOfGroups = 32;
 
 std::string GroupsInWords(const std::vector<std::string>& groups) {
   constexpr size_t kMostNamed = 3;
@@ -61,7 +62,7 @@ class TourOfLeaders {
         if (CountLed(node, leaders, false) > 0 && !tour_.stop()) co_await ReadOn(node, leaders);
       }
       std::erase_if(leaders, [this](const auto& led) { return !IsOpen(visits_.at(led.first)); });
-      if (tour_.stop() || leaders.empty()) co_return;
+      if (tour_.stop() || leaders.empty()) break;
       Node* const old =
           std::ranges::max(nodes_, {}, [&](Node* node) { return CountLed(node, leaders, true); });
       // If no leader has been read, each has lost the lead by itself.
@@ -69,7 +70,8 @@ class TourOfLeaders {
       leaders = co_await std::move(next);
       GiveUpWithout(leaders, "no other node took the lead within " + Duration(patience_));
     }
-    if (leaders.empty() && struck_) co_await FindHaltedNodes();
+    const auto stuck = std::ranges::find_if(visits_, [](auto& one) { return one.second.given_up; });
+    if (stuck != visits_.end() && struck_ && !tour_.stop()) co_await FindHaltedNodes(stuck->first);
   }
 
   asio::awaitable<void> Heal() {
@@ -221,7 +223,8 @@ class TourOfLeaders {
     const NodeRequests ok =
         co_await phase_.clients.AskEach(one, reads, kTimeToReadReplica, Recorded::kYes);
     const bool whole = ok.size() == reads.size() || (!ok.empty() && phase_.runner.Now() >= end);
-    const bool settled = co_await AwaitMissedWrites(phase_, Present());
+    const std::vector<OpenRead> open = co_await SettleFinalReads(phase_, Present());
+    const bool settled = std::ranges::all_of(open, &OpenRead::answered);
     Leaders after = before;
     if (!followers_refuse_) after = co_await AwaitLeaders();
     std::erase_if(after,
@@ -233,10 +236,10 @@ class TourOfLeaders {
   }
 
   /// Returns a node that is not away and answers a read; nullptr if none does in time.
-  asio::awaitable<Node*> AwaitService() {
+  asio::awaitable<Node*> AwaitService(size_t read = 0) {
     // A leader that has just returned may answer until it hears of its successor.
     constexpr int kAnswersOfFormerLeader = 3;
-    Op probe = phase_.calls.reads().front();
+    Op probe = phase_.calls.reads().at(read);
     probe.patience = std::max(kSecond / 10, 2 * phase_.calls.slowest_read());
     NodeRequests probes;
     for (Node* node : Present()) probes.push_back({node, probe});
@@ -304,12 +307,11 @@ class TourOfLeaders {
   /// replica may also have halted while its process lives on. So each minority of the followers is
   /// taken away in turn. Equal followers are all needed or all dispensable, but a halted one leaves
   /// the leader without a quorum when the others are away.
-  asio::awaitable<void> FindHaltedNodes() {
-    if (view_.groups().shape().groups.size() > 1) co_return;  // The probe may be of another group.
+  asio::awaitable<void> FindHaltedNodes(std::string group) {
     while (!away_.empty()) co_await BringBack();
     const RecoveryPhase& with = phase_.recovery;
     co_await WaitUntilReady(with.cluster, with.target, patience_, with.give_up, true);
-    visits_.at(first_group_).given_up = false;  // Its leader is needed once more.
+    for (auto& [name, visit] : visits_) visit.given_up = name != group;  // Its leader is needed.
     const Leaders leaders = co_await AwaitLeaders();
     if (leaders.empty()) co_return;
     Node* const leader = leaders.begin()->second;
@@ -325,7 +327,10 @@ class TourOfLeaders {
         co_await TakeAway(followers[i % followers.size()]);
       }
       co_await Sleep(std::chrono::nanoseconds(patience_ / 2));  // until the leader's lease is over
-      const Node* const serving = co_await AwaitService();
+      // Nobody says which keys a group has, so several are read.
+      const size_t probes = std::min(grouped_ ? kProbesOfGroups : 1, phase_.calls.reads().size());
+      const Node* serving = leader;
+      for (size_t i = 0; i < probes && serving != nullptr; ++i) serving = co_await AwaitService(i);
       (serving != nullptr ? served : stalled) = true;
       std::erase_if(suspects, [&](Node* node) {
         return (std::ranges::count(away_, node) > 0) != (serving != nullptr);

@@ -82,7 +82,8 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
     NoteMissingNodes(back, how, record);
     co_return false;
   }
-  co_return !stop();
+  restart.phase.restarted = !stop();
+  co_return restart.phase.restarted;
 }
 
 std::string RestartWords(AuditPlan::Restart how) {

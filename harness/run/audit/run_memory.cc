@@ -119,7 +119,9 @@ std::vector<CopyDifference> ChangedAnswers(const DumpedObjects& before,
         name, object.key, name, "", {"the read before"}, {"the read afterwards"}, {}, {}};
     change.usual_value.emplace(ParseJson(object.value));
     change.other_value.emplace(ParseJson(after.at(name).value));
-    const bool same = ScalarsOnlyIn(change.usual_value, change.other_value).empty() &&
+    // One replica may have lost what the others still show.
+    const bool same = !change.other_value->contains(kDisagreeingNodes) &&
+                      ScalarsOnlyIn(change.usual_value, change.other_value).empty() &&
                       ScalarsOnlyIn(change.other_value, change.usual_value).empty();
     if (!same) changes.push_back(std::move(change));
   }

@@ -51,15 +51,16 @@ void NoteUnreadReplicas(const LastPhase& phase, Recovery* recovery) {
   }
 }
 
-asio::awaitable<void> ReadAfterNextWrite(const LastPhase& phase) {
-  if (!phase.workload.convergence || *phase.recovery.give_up) co_return;
+asio::awaitable<bool> ReadAfterNextWrite(const LastPhase& phase) {
+  if (!phase.workload.convergence || *phase.recovery.give_up) co_return false;
   GeneratorPtr operations = phase.workload.convergence->AfterNextWrite();
-  if (!operations) co_return;
+  if (!operations) co_return false;
   operations = gen::Clients(operations);
   co_await phase.runner.RunUnrecorded(operations, phase.workload.on_event);
   Json mark;
   mark["keys"] = phase.workload.convergence->CaughtUp();
   if (!mark["keys"].empty()) phase.runner.Mark(kCaughtUpMark, std::move(mark));
+  co_return true;
 }
 
 }  // namespace cleave

@@ -43,7 +43,8 @@ asio::awaitable<void> ChooseReplicas(const LastPhase& phase, const ServiceSurvey
 asio::awaitable<void> ReadOverdueKeys(const LastPhase& phase);
 /// Lists the nodes whose data was not compared with that of the others.
 void NoteUnreadReplicas(const LastPhase& phase, Recovery* recovery);
-/// The operations stay out of the history, which gets only the mark kCaughtUpMark.
-asio::awaitable<void> ReadAfterNextWrite(const LastPhase& phase);
+/// The operations stay out of the history, which gets only the mark kCaughtUpMark. Returns
+/// whether some key had ended wrongly.
+asio::awaitable<bool> ReadAfterNextWrite(const LastPhase& phase);
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
 
@@ -18,6 +19,12 @@ std::string ErrorInOneLine(const Json& error) {
 }
 
 void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
+  if (event.type == EventType::kInvoke) {
+    // The polls of one log differ in their offsets.
+    if (final)
+      open_[event.process] = event.f + DumpJson(event.key.is_null() ? event.value : event.key);
+    return;
+  }
   const bool answered = StoreAnswered(event);
   Kind& kind = kinds_[{event.f, IsRead(event.f, event.value)}];
   kind.answered |= answered;
@@ -34,6 +41,10 @@ void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
     return;
   }
   Reads& reads = final_[&asked];
+  if (const auto call = open_.extract(event.process)) {
+    (answered ? reads.holes : reads.served).erase(call.mapped());
+    (answered ? reads.served : reads.holes).insert(call.mapped());
+  }
   if (answered) {
     ++reads.answered;
     answerers_.insert(event.node);
@@ -66,10 +77,65 @@ bool FinalAnswers::ServedBesideOthers(const Node* node) const {
   return reads_.contains(node) && survey_.ReadsSideBySide();
 }
 
+bool FinalAnswers::ServesSideBySide() const {
+  return reads_.empty() ? survey_.WritesSideBySide() : survey_.ReadsSideBySide();
+}
+
+std::set<const Node*> FinalAnswers::Readers(const Target& target) const {
+  std::set<const Node*> readers;
+  for (const auto& [node, reads] : final_) {
+    if (reads.holes.empty() && reads.answered > 0 && target.MustRecover(*node))
+      readers.insert(node);
+  }
+  // Two leaders may have answered one after the other.
+  return readers.size() > 1 && ServesSideBySide() ? readers : std::set<const Node*>();
+}
+
+/// In a store with shards, each node may refuse the keys of the others. So it takes two equals to
+/// show that a call is for every node. If there is only one, the node must share some call with it.
+size_t FinalAnswers::HolesOf(const Node* node, const Target& target) const {
+  const Reads& own = final_.at(node);
+  if (own.holes.empty() || !target.MustRecover(*node) || !ServesSideBySide()) return 0;
+  std::vector<const Reads*> equals;
+  for (const auto& [other, reads] : final_) {
+    if (reads.holes.empty() && reads.answered > 0) equals.push_back(&reads);
+  }
+  const auto equals_with = [&equals](const std::string& call) {
+    return std::ranges::count_if(equals, [&](auto* other) { return other->served.contains(call); });
+  };
+  const bool pair = final_.size() == 2 && std::ranges::any_of(own.served, equals_with);
+  return std::ranges::count_if(
+      own.holes, [&](const std::string& call) { return equals_with(call) >= (pair ? 1 : 2); });
+}
+
+bool FinalAnswers::HasHoles(const Target& target) const {
+  return std::ranges::any_of(final_, [&](auto& node) { return HolesOf(node.first, target) > 0; });
+}
+
+void FinalAnswers::AskAgain(const std::set<const Node*>& nodes) {
+  for (auto& [node, reads] : final_) {
+    if (nodes.contains(node)) reads.holes.clear();
+  }
+}
+
+/// A node that has refused reads from the start may not be meant to serve them.
+void FinalAnswers::JudgeHoles(const Node& node, size_t holes, Recovery* recovery) const {
+  const std::string what = "refused " + CountOf(holes, "final read") +
+                           " that the other nodes answered (" + final_.at(&node).error + ")";
+  if (reads_.contains(&node) && !survey_.HasRefusedReads(node)) {
+    recovery->missing[node.name()] = node.name() + " " + what + ". " + EndOfNewestLog(node);
+  } else {
+    recovery->LeaveOut(
+        {CheckEnding::kUnfinished, "the data of " + node.name(),
+         "it " + what + R"(; if it is not meant to serve, leave it out of "serves")"});
+  }
+}
+
 std::set<const Node*> FinalAnswers::Owing(const Target& target) const {
   std::set<const Node*> owing;
   if (all_.empty()) return owing;  // the client may be wrong
   for (const auto& [node, reads] : final_) {
+    if (HolesOf(node, target) > 0) owing.insert(node);
     if (reads.answered > 0 || !target.MustRecover(*node)) continue;
     if (answerers_.empty() || ServedBesideOthers(node)) owing.insert(node);
   }
@@ -89,7 +155,13 @@ void FinalAnswers::Judge(const RecoveryPhase& phase, const std::string& leader,
     must_recover = must_recover && phase.target.MustRecover(*node);
     const auto reads = final_.find(node.get());
     if (reads == final_.end() && HasClients(phase, node.get())) all_asked = false;
-    if (reads == final_.end() || reads->second.answered > 0 || gave) continue;
+    if (reads == final_.end()) continue;
+    const bool in_part = reads->second.answered > 0 || !ServedBesideOthers(node.get());
+    if (const size_t holes = HolesOf(node.get(), phase.target); holes > 0 && in_part) {
+      JudgeHoles(*node, holes, recovery);
+      continue;
+    }
+    if (reads->second.answered > 0 || gave) continue;
     if (!none && !owing.contains(node.get())) {
       recovery->silent.push_back(name);
       continue;

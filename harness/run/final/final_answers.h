@@ -19,12 +19,17 @@ class FinalAnswers {
  public:
   explicit FinalAnswers(const ServiceSurvey& survey) : survey_(survey) {}
 
-  /// Takes every completion of a client. `asked` is the node of its thread.
+  /// Takes every event of a client. `asked` is the node of its thread.
   void Take(const Event& event, const Node& asked, bool final);
   /// The nodes that owe an answer: all that were asked, if none has answered. Otherwise those that
-  /// used to answer beside the others. The followers of a store that answers only on its leader owe
-  /// nothing.
+  /// used to answer beside the others, and those that refuse a call which their equals answer. The
+  /// followers of a store that answers only on its leader owe nothing.
   std::set<const Node*> Owing(const Target& target) const;
+  bool HasHoles(const Target& target) const;
+  /// These nodes get another round, which shows again what they refuse.
+  void AskAgain(const std::set<const Node*>& nodes);
+  /// The nodes that have answered all their final calls side by side.
+  std::set<const Node*> Readers(const Target& target) const;
   /// Why more final reads are useless; "" if they may still work. They are useless if such reads
   /// have never worked, not even without a fault, while other operations do. The client is then the
   /// likely cause. `at_first`: the main phase alone has shown that.
@@ -37,6 +42,8 @@ class FinalAnswers {
   struct Reads {
     int64_t answered = 0, failed = 0;
     std::string error;  // the last one
+    /// The names of calls, by how they have ended last.
+    std::set<std::string> served, holes;
   };
 
   /// The calls of one function that only read, or its other calls.
@@ -48,10 +55,15 @@ class FinalAnswers {
   };
 
   bool ServedBesideOthers(const Node* node) const;
+  bool ServesSideBySide() const;
+  /// How many calls the node refuses, although nodes that refuse nothing have answered them.
+  size_t HolesOf(const Node* node, const Target& target) const;
+  void JudgeHoles(const Node& node, size_t holes, Recovery* recovery) const;
 
   const ServiceSurvey& survey_;
   std::map<std::pair<std::string, bool>, Kind> kinds_;
   std::set<const Node*> reads_, all_;  // they have answered such calls in the main phase
+  std::map<int32_t, std::string> open_;  // the name of each process's final call
   std::map<const Node*, Reads> final_;
   std::set<std::string> answerers_;
   std::string error_;  // the last one of a node that has answered

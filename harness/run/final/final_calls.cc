@@ -26,6 +26,8 @@ void FinalCalls::Take(const Event& event, const Node& asked, RunPhase phase) {
       reads_.push_back(MakeOp(event.f, event.value, event.key));
     }
     if (places_.contains(name)) open_[event.process] = {places_.at(name), event.time};
+  } else {
+    only_reads_ = false;
   }
 }
 

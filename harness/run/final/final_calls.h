@@ -17,6 +17,8 @@ class FinalCalls {
   /// sample of all ages. So only the first ones are kept if they are many.
   const std::vector<Op>& reads() const { return reads_; }
   std::vector<Op> UnreadOn(const Node& node) const;
+  /// Whether the final phase has had no other calls.
+  bool only_reads() const { return only_reads_; }
   int64_t slowest_read() const { return slowest_read_; }  // nanoseconds
 
  private:
@@ -31,6 +33,7 @@ class FinalCalls {
   std::set<std::pair<const Node*, size_t>> answered_;
   std::set<std::string> stored_;  // keys whose only write was acknowledged or read
   int64_t slowest_read_ = 0;
+  bool only_reads_ = true;
 };
 
 }  // namespace cleave

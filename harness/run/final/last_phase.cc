@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/run/clients/answers.h"
 #include "harness/run/final/convergence_reads.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
@@ -16,15 +17,11 @@ KeyCoverage KeysCovered(const Workload& workload) {
   return workload.coverage ? workload.coverage() : KeyCoverage{};
 }
 
-/// A workload that follows its answers may keep a position for each client, or its own state.
-bool AnyClientMayRead(const Workload& workload) {
-  return workload.repeatable_reads || (!workload.on_event && !workload.on_result);
-}
-
 /// The nodes that the workload's own final reads do not reach, although they have their own data.
+/// Those of a user's file visit each key on one node.
 std::vector<Node*> NodesBeyondThreads(const LastPhase& phase) {
   if (phase.workload.convergence || phase.recovery.target.ClientsFollowLeader()) return {};
-  return phase.places.WithoutThread();
+  return phase.workload.file ? phase.nodes : phase.places.WithoutThread();
 }
 
 asio::awaitable<void> ReadBeyondThreads(const LastPhase& phase) {
@@ -35,30 +32,47 @@ asio::awaitable<void> ReadBeyondThreads(const LastPhase& phase) {
   }
 }
 
+void NoteNodesWithoutReads(const LastPhase& phase, Recovery* recovery) {
+  const std::vector<Node*> nodes = NodesBeyondThreads(phase);
+  if (AnyClientMayRead(phase) && !phase.calls.reads().empty()) return;
+  if (phase.workload.file) {
+    if (nodes.size() < 2 || DataFormOf(phase.workload) == DataForm::kNone) return;
+    return recovery->LeaveOut({CheckEnding::kDoesNotApply, "each key on each node",
+                               "the final operations are not just reads, so none is repeated"});
+  }
+  for (const Node* node : nodes) {
+    recovery->LeaveOut({CheckEnding::kDoesNotApply, "final reads on " + node->name(),
+                        "there are fewer clients than nodes"});
+  }
+}
+
 /// Returns how much of the recovery time had passed before the last round.
-asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, const FinalAnswers& answers,
+asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, FinalAnswers& answers,
                                            int64_t begin) {
   const Workload& workload = phase.workload;
   GeneratorPtr reads = workload.final_generator;
   const auto hopeless = [&phase](const Node* node) { return phase.recovery.hopeless(*node); };
-  for (;;) {
+  for (bool first = true;; first = false) {
     const int64_t waited = phase.runner.Now() - begin;
     if (std::ranges::all_of(phase.nodes, hopeless)) co_return waited;
     GeneratorPtr round = gen::TimeLimit(workload.final_time, gen::Clients(reads));
     co_await phase.runner.Run(round);
-    if (AnyClientMayRead(workload)) co_await ReadBeyondThreads(phase);
+    if (AnyClientMayRead(phase)) co_await ReadBeyondThreads(phase);
     co_await ReadOverdueKeys(phase);
     if (!answers.NeverWorked(false).empty()) co_return waited;
     std::set<const Node*> owing = answers.Owing(phase.recovery.target);
     std::erase_if(owing, hopeless);
     const bool all = KeysCovered(workload).unreadable > 0;
     if (owing.empty() && !all) co_return waited;
-    if (phase.runner.Now() - begin >= phase.recovery.Limit()) co_return waited;
+    // One failure of one read says little, however late it is.
+    const bool late = phase.runner.Now() - begin >= phase.recovery.Limit();
+    if (late && !(first && answers.HasHoles(phase.recovery.target))) co_return waited;
     co_await phase.BeforeNextRound(owing);
     if (*phase.recovery.give_up) co_return waited;
     const auto asked = [&phase, owing, all](int32_t thread) {
       return all || owing.contains(&phase.places.NodeOf(thread));
     };
+    answers.AskAgain(owing);
     reads = gen::OnThreads(asked, workload.final_generator);
   }
 }
@@ -82,10 +96,8 @@ asio::awaitable<void> AwaitDrain(const LastPhase& phase, int64_t begin, Recovery
   }
   if (backlog.what.empty() || *with.give_up) co_return;
   recovery->unreadable = Redact(backlog.what);
-  recovery->waited = with.Limit();
   if (!backlog.excuse.empty()) recovery->excuses.push_back(backlog.excuse);
-  const auto must = [&with](const Node* node) { return with.target.MustRecover(*node); };
-  if (!std::ranges::all_of(all, must)) recovery->excuses.emplace_back("it may need an operator");
+  phase.ExcuseFailure(recovery);
 }
 
 }  // namespace
@@ -99,7 +111,45 @@ asio::awaitable<void> LastPhase::BeforeNextRound(const std::set<const Node*>& ow
   }
 }
 
-asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers& answers,
+asio::awaitable<NodeRequests> LastPhase::WriteAll(NodeRequests writes) const {
+  if (writes.size() > 1 && !places.WithoutThread().empty()) {
+    for (NodeRequest& one : writes) one.done = co_await Write(*one.node, one.op);
+    co_return writes;
+  }
+  const int64_t called = runner.Now();
+  writes = co_await clients.AskAll(writes);
+  for (const auto& [node, op, done] : writes) {
+    Event event = EventOf(op, &done);
+    event.time = runner.Now();
+    table.Take(op, event, called);
+  }
+  co_return writes;
+}
+
+asio::awaitable<Completion> LastPhase::Write(Node& node, Op op) const {
+  NodeRequests one(1, NodeRequest{&node, std::move(op)});
+  one = co_await WriteAll(one);
+  co_return one.front().done;
+}
+
+void LastPhase::ExcuseFailure(Recovery* found) const {
+  found->waited = std::max(found->waited, recovery.Limit());
+  const auto must = [this](const Node* node) { return recovery.target.MustRecover(*node); };
+  if (!std::ranges::all_of(nodes, must)) found->excuses.emplace_back("it may need an operator");
+}
+
+/// A workload that follows its answers may keep a position for each client, or its own state. The
+/// reads of a user's file may depend on the writes among them.
+bool AnyClientMayRead(const LastPhase& phase) {
+  const Workload& workload = phase.workload;
+  if (workload.file) {
+    const DataForm form = DataFormOf(workload);
+    return form != DataForm::kNone && !HasOwnFinalReads(form) && phase.calls.only_reads();
+  }
+  return workload.repeatable_reads || (!workload.on_event && !workload.on_result);
+}
+
+asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, FinalAnswers& answers,
                                       Recovery* recovery) {
   const int64_t limit = phase.recovery.limit;
   const int64_t begin = phase.runner.Now() - std::max<int64_t>(0, recovery->waited);
@@ -107,11 +157,7 @@ asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers
   recovery->untested = Redact(answers.NeverWorked(false));
   if (!recovery->untested.empty()) co_return;
   NoteUnreadReplicas(phase, recovery);
-  for (const Node* node : NodesBeyondThreads(phase)) {
-    if (AnyClientMayRead(phase.workload) && !phase.calls.reads().empty()) break;
-    recovery->LeaveOut({CheckEnding::kDoesNotApply, "final reads on " + node->name(),
-                        "there are fewer clients than nodes"});
-  }
+  NoteNodesWithoutReads(phase, recovery);
   Target& target = phase.recovery.target;
   std::optional<std::string> leader;
   if (target.ClientsFollowLeader()) leader = co_await target.Leader();

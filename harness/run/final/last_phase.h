@@ -6,9 +6,9 @@
 
 #include "harness/run/clients/client_places.h"
 #include "harness/run/clients/node_clients.h"
+#include "harness/run/final/end_table.h"
 #include "harness/run/final/final_answers.h"
 #include "harness/run/final/final_calls.h"
-#include "harness/run/final/missed_writes.h"
 #include "harness/run/final/recovery.h"
 #include "harness/run/live/store_view.h"
 #include "harness/run/runner.h"
@@ -23,16 +23,28 @@ struct LastPhase {
   NodeClients& clients;
   const ClientPlaces& places;
   const FinalCalls& calls;
-  MissedWrites& missed;
+  EndTable& table;
+  bool fresh_reads = false;  // see TestSetup
+  bool all_ready = false;    // The probes of all nodes have passed after the last fault.
   const std::vector<Node*>& nodes = clients.nodes();
+  mutable bool restarted = false;  // The audit sets it once all nodes are back from its restart.
 
   /// Pauses between two rounds, and starts those of the nodes whose servers have ended.
   asio::awaitable<void> BeforeNextRound(const std::set<const Node*>& owing) const;
+  /// These two send requests that the history lacks, and give them to the table. The first sends
+  /// them together, unless the run has fewer clients than nodes.
+  asio::awaitable<NodeRequests> WriteAll(NodeRequests writes) const;
+  asio::awaitable<Completion> Write(Node& node, Op op) const;
+  /// The whole recovery time has passed in vain. Adds why the store may not be to blame.
+  void ExcuseFailure(Recovery* found) const;
 };
+
+/// Whether clients other than the workload's threads may repeat its final reads.
+bool AnyClientMayRead(const LastPhase& phase);
 
 /// Makes the final reads, and corrects what the probes have said. `answers` must get their events.
 /// Then it drains the workload's backlog.
-asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, const FinalAnswers& answers,
+asio::awaitable<void> JudgeFinalReads(const LastPhase& phase, FinalAnswers& answers,
                                       Recovery* recovery);
 
 }  // namespace cleave

@@ -42,6 +42,10 @@ asio::awaitable<void> Restart(const RecoveryPhase& phase, std::set<const Node*>&
 
 }  // namespace
 
+bool HasUnfinished(const Recovery& recovery) {
+  return std::ranges::count(recovery.left_out, CheckEnding::kUnfinished, &Unchecked::ending) > 0;
+}
+
 bool HasClients(const RecoveryPhase& phase, const Node* node) {
   const auto nodes = phase.cluster.nodes();
   for (size_t i = 0; i < phase.roles.size(); ++i) {

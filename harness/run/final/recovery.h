@@ -34,6 +34,8 @@ struct RecoveryPhase {
   int64_t Limit() const;
 };
 
+/// Whether a step was due, and has not come to an end.
+bool HasUnfinished(const Recovery& recovery);
 bool HasClients(const RecoveryPhase& phase, const Node* node);
 
 /// Starts servers that do not run, and waits until every node is ready. Warns of those that are not

@@ -38,7 +38,7 @@ void ServiceSurvey::Take(const Event& event, const Node& asked) {
     }
     if (answered) kind.serving.insert(&asked);
     if (!answered) kind.serving.erase(&asked);
-    kind.refused = kind.refused || !answered;
+    if (!answered) kind.refusers.insert(&asked);
   };
   note(writes ? writes_ : reads_);
   if (writes) note(functions_[event.f]);
@@ -73,19 +73,19 @@ bool ServiceSurvey::SideBySide(const Kind& kind) const {
   if (declared_) return !*declared_;
   if (OnlyLeaderServes()) return false;  // By chance, its followers may have got only writes.
   return (early_.Mixed(kFewestEarlySwitches) && kind.serving.size() > 1) ||
-         (!kind.refused && kind.mixed_late);
+         (kind.refusers.empty() && kind.mixed_late);
 }
 
 bool ServiceSurvey::WritesSideBySide(const std::string& f) const {
   const auto kind = functions_.find(f);
   if (kind == functions_.end()) return WritesSideBySide();
-  return SideBySide(kind->second) || (!kind->second.refused && WritesSideBySide());
+  return SideBySide(kind->second) || (kind->second.refusers.empty() && WritesSideBySide());
 }
 
 bool ServiceSurvey::OnlyLeaderServes() const {
   if (declared_) return *declared_;
   const bool one_serves = writes_.serving.size() == 1 && reads_.serving.size() <= 1;
-  return one_serves && writes_.refused && !early_.Mixed(kFewestEarlySwitches);
+  return one_serves && !writes_.refusers.empty() && !early_.Mixed(kFewestEarlySwitches);
 }
 
 }  // namespace cleave

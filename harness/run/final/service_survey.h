@@ -37,6 +37,9 @@ class ServiceSurvey {
   bool WritesSideBySide() const { return SideBySide(writes_); }
   /// The same for one function that writes.
   bool WritesSideBySide(const std::string& f) const;
+  /// Whether the node did so before the first fault, and after the store had begun to serve.
+  bool HasRefusedReads(const Node& node) const { return reads_.refusers.contains(&node); }
+  bool HasRefusedWrites(const Node& node) const { return writes_.refusers.contains(&node); }
 
  private:
   struct Turns {
@@ -48,7 +51,7 @@ class ServiceSurvey {
   };
   struct Kind {
     std::set<const Node*> serving;  // they have answered the last such call that they got
-    bool refused = false;           // by any node, since the store first answered
+    std::set<const Node*> refusers;  // since the store first answered
     /// The answers since the first fault, or since one of the `answerers` has refused a call.
     Turns late;
     std::set<const Node*> answerers;

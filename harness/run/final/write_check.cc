@@ -13,12 +13,13 @@ namespace {
 
 /// The time is up only after so many rounds in which no node came further.
 constexpr int kFewestIdleRounds = 2;
-
-bool IsCreateIfAbsent(const std::string& f, const Json& pair) {
-  return f == "cas" && pair.is_array() && !pair.empty() && pair[0].is_null();
-}
+constexpr int kNewKeysOfNode = 2, kNewKeysAfterFailure = 8;
 
 }  // namespace
+
+std::string KindOfCall(const std::string& f, const Json& value) {
+  return f == "cas" && value.is_array() && !value.empty() && value[0].is_null() ? "create" : f;
+}
 
 std::string CommonestOf(const std::vector<std::string>& errors) {
   std::map<std::string, size_t> counts;
@@ -33,10 +34,7 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
 WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
     : workload_(workload), survey_(survey), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
-  for (const Op& op : workload.write_again(0)) {
-    calls_.push_back({op.f});
-    creates_ = creates_ || IsCreateIfAbsent(op.f, op.value);
-  }
+  for (const Op& op : workload.write_again(0)) calls_.push_back({KindOfCall(op.f, op.value), op.f});
 }
 
 /// The first call must change something. A later one may fail because of the data: a replica may
@@ -47,23 +45,26 @@ bool WriteCheck::Passes(const Call& call, const Event& event) const {
 }
 
 /// The value of a completion is a result, which does not show whether the call wrote.
-bool WriteCheck::Writes(const Event& event) {
-  if (event.type != EventType::kInvoke) return writing_.erase(event.process) > 0;
-  const bool own_functions = !workload_.client_file.empty();
-  if (!IsRead(event.f, event.value) && (own_functions || ChangesData(event.f, event.value))) {
-    writing_.insert(event.process);
+std::string WriteCheck::KindOfWrite(const Event& event) {
+  if (event.type != EventType::kInvoke) {
+    const auto call = writing_.extract(event.process);
+    return call ? call.mapped() : "";
   }
-  return false;
+  const bool own_functions = !workload_.client_file.empty();
+  const bool changes = own_functions || ChangesData(event.f, event.value) || event.f == "subscribe";
+  if (changes && !IsRead(event.f, event.value))
+    writing_[event.process] = KindOfCall(event.f, event.value);
+  return "";
 }
 
 void WriteCheck::Take(const Event& event, const Node& asked) {
-  if (!Writes(event)) return;
-  // A create-if-absent does not show that the cas of the last writes has ever worked.
-  if (!workload_.go_on && !creates_ && IsCreateIfAbsent(event.f, event.value)) return;
-  auto call = std::ranges::find(calls_, event.f, &Call::f);
+  const std::string kind = KindOfWrite(event);
+  if (kind.empty()) return;
+  has_failed_ = has_failed_ || !AnsweredWrite(event);
+  auto call = std::ranges::find(calls_, kind, &Call::kind);
   if (call == calls_.end() && event.type == EventType::kOk) {
-    if (workload_.go_on) call = calls_.insert(call, {event.f});
-    if (!workload_.go_on) left_out_.insert(event.f);
+    if (workload_.go_on) call = calls_.insert(call, {kind, event.f});
+    if (!workload_.go_on) left_out_.insert(kind);
   }
   if (call == calls_.end() || !Passes(*call, event)) return;
   call->before.insert(&asked);
@@ -76,26 +77,34 @@ bool WriteCheck::Note(Call& call, const Event& event, const Node* node) {
   if (event.type == EventType::kOk) writable_.insert(node);
   const bool passes = Passes(call, event);
   if (passes) passes_ += call.passed.insert(node).second;
+  has_failed_ = has_failed_ || !passes;
   if (!passes) call.errors[node].push_back(ErrorInOneLine(event.error));
   return passes;
+}
+
+bool WriteCheck::ServedAsEqual(const Call& call, const Node* node) const {
+  return call.before.contains(node) && survey_.WritesSideBySide(call.f);
 }
 
 /// While no node has passed a call, all owe it, because any of them may lead now. After that, only
 /// those do that used to answer it beside the others.
 WriteCheck::Nodes WriteCheck::Owing(size_t index, const Target& target) const {
   const Call& call = calls_[index];
-  if (!call.worked) return {};  // The check "vacuous" says so.
+  if (!call.worked || (!workload_.go_on && !calls_[0].worked)) return {};  // The run is vacuous.
   Nodes owing;
-  if (!workload_.go_on) owing = index == 0 ? asked_ : calls_[index - 1].passed;
+  if (!workload_.go_on) owing = asked_;
+  for (size_t i = 0; i < index && !workload_.go_on; ++i) {
+    if (calls_[i].worked) owing = calls_[i].passed;
+  }
   // The workload chooses who calls what, so a node owes only what has failed there repeatedly.
   for (const auto& [node, errors] : call.errors) {
     if (workload_.go_on && errors.size() > 1) owing.insert(node);
   }
   if (call.passed.empty()) return owing;
-  if (!survey_.WritesSideBySide(call.f) || target.ClientsFollowLeader()) return {};
+  if (target.ClientsFollowLeader()) return {};
   std::erase_if(owing, [&](const Node* node) {
-    return call.passed.contains(node) || !call.before.contains(node) ||
-           !target.MustRecover(*node);
+    const bool equal = ServedAsEqual(call, node) || call.odd.contains(node);
+    return call.passed.contains(node) || !equal || !target.MustRecover(*node);
   });
   return owing;
 }
@@ -116,8 +125,9 @@ asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) 
   bool failed = false;
   const std::function<void(const Event&)> take = [&](const Event& event) {
     if (workload_.on_event) workload_.on_event(event);
-    const auto call = std::ranges::find(calls_, event.f, &Call::f);
-    if (!Writes(event) || call == calls_.end()) return;
+    phase.table.Take(event, true);
+    const auto call = std::ranges::find(calls_, KindOfWrite(event), &Call::kind);
+    if (call == calls_.end()) return;
     failed |= !Note(*call, event, &phase.places.NodeOf(event));
   };
   const auto patient = [timeout](Op op) {
@@ -129,36 +139,120 @@ asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) 
   turn_ += failed;  // Perhaps only another node takes writes now.
 }
 
-asio::awaitable<void> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int64_t timeout) {
+asio::awaitable<bool> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int64_t timeout,
+                                        KeptWrites* kept, Recovery* recovery) {
   std::map<Node*, std::vector<Op>> ops;
   for (Node* node : phase.nodes) {
     if (nodes.contains(node)) ops[node] = phase.workload.write_again(number_++);
   }
   for (size_t i = 0; i < calls_.size() && !ops.empty() && !*phase.recovery.give_up; ++i) {
     Call& call = calls_[i];
-    if (!call.worked) break;
+    if (!call.worked) continue;
+    if (UndoesWrite(ops.begin()->second[i])) {
+      const bool all_kept = co_await kept->ReadBack(recovery);
+      if (!all_kept) co_return false;
+    }
     NodeRequests writes;
     for (auto& [node, own] : ops) {
       own[i].timeout = timeout;
       writes.push_back({node, own[i]});
     }
-    writes = co_await phase.clients.AskAll(writes);
+    writes = co_await phase.WriteAll(writes);
     for (const auto& [node, op, done] : writes) {
       if (!Note(call, EventOf(op, &done), node)) ops.erase(node);
     }
   }
+  co_return true;
 }
 
-asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, Recovery* recovery) {
+std::vector<Op> WriteCheck::CallsThatWork(int64_t number) const {
+  const std::vector<Op> all = workload_.write_again(number);
+  std::vector<Op> ops;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (calls_[i].worked) ops.push_back(all[i]);
+  }
+  return ops;
+}
+
+std::vector<KeyProbe> WriteCheck::ProbesOfNewKeys(const LastPhase& phase) {
+  // A write that has failed anywhere may be the sign of a part that never works.
+  const int keys = has_failed_ ? kNewKeysAfterFailure : kNewKeysOfNode;
+  std::vector<KeyProbe> probes;
+  if (!workload_.write_again || !phase.recovery.target.Traits().writes_replace) return probes;
+  const Op first = workload_.write_again(0).front(), second = workload_.write_again(1).front();
+  // A transaction has its keys in its value.
+  const bool keyed = first.key != second.key ||
+                     (DataFormOf(workload_) == DataForm::kKeys && first.value.is_array());
+  const int64_t number = TakeNumbers(keys * std::ssize(phase.nodes));
+  for (int key = 0; keyed && key < keys; ++key) {
+    for (int i = 0; i < std::ssize(phase.nodes); ++i) {
+      const Node* const node = phase.nodes[i];
+      const auto passed = [node](const Call& call) {
+        return !call.worked || call.passed.contains(node);
+      };
+      if (!std::ranges::all_of(calls_, passed)) continue;
+      const int64_t own = number + (int64_t{i} * keys) + key;
+      probes.push_back({[this, own] { return CallsThatWork(own); }, phase.nodes[i]});
+    }
+  }
+  return probes;
+}
+
+asio::awaitable<bool> WriteCheck::Serves(const LastPhase& phase, Node& node, int64_t number,
+                                         size_t call) {
+  const std::vector<Op> ops = phase.workload.write_again(number);
+  bool served = false;
+  for (size_t i = 0; i < ops.size(); ++i) {
+    if (!calls_[i].worked) continue;
+    const Completion done = co_await phase.Write(node, ops[i]);
+    if (i == call) served = AnsweredWrite(EventOf(ops[i], &done));
+  }
+  co_return served;
+}
+
+/// Two nodes may take writes because each leads a shard, while a third leads none. So they are
+/// equals only if both take the same request.
+asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase) {
+  for (size_t i = 0; i < calls_.size(); ++i) {
+    Call& call = calls_[i];
+    if (call.passed.size() < 2 || !survey_.WritesSideBySide()) continue;
+    if (workload_.go_on && !survey_.WritesSideBySide(call.f)) continue;
+    for (Node* node : phase.nodes) {
+      if (call.passed.contains(node) || ServedAsEqual(call, node)) continue;
+      if (!call.errors.contains(node) || !call.compared.insert(node).second) continue;
+      const int64_t number = number_++;
+      int equals = 0;
+      for (Node* other : phase.nodes) {
+        if (!call.passed.contains(other) || equals == 2) continue;
+        // A workload that goes on chooses its own keys, so its equals are those that refuse none.
+        bool serves = !call.errors.contains(other);
+        if (!workload_.go_on) serves = co_await Serves(phase, *other, number, i);
+        equals += serves;
+      }
+      if (equals == 2) call.odd.insert(node);
+    }
+  }
+}
+
+asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, KeptWrites* kept,
+                                      Recovery* recovery) {
   const Target& target = phase.recovery.target;
   const int64_t begin = phase.runner.Now(), limit = phase.recovery.limit;
-  number_ = phase.runner.counts().invoked + 1;
+  number_ = std::max(number_, phase.runner.counts().invoked + 1);
   asked_.insert(phase.nodes.begin(), phase.nodes.end());
+  writable_.clear();
+  for (Call& call : calls_) {
+    call.before.merge(std::exchange(call.passed, {}));
+    call.errors.clear();
+  }
+  // A node that the final reads have waited for in vain gets no second wait.
+  const bool compares = !HasUnfinished(*recovery);
   int64_t waited = 0;
   int idle = 0;
   // If only one thread of a workload writes, it takes a round for each node to try them all.
   const int fewest = kFewestIdleRounds + (workload_.go_on ? static_cast<int>(asked_.size()) : 0);
   for (unsigned round = 0; !*phase.recovery.give_up; ++round) {
+    if (compares && !target.ClientsFollowLeader()) co_await FindOddNodes(phase);
     Nodes owing;
     for (size_t i = 0; i < calls_.size(); ++i) owing.merge(Owing(i, target));
     const bool curious = workload_.go_on && idle < fewest && Unsettled(target);
@@ -178,7 +272,8 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, Recovery* recovery
     if (workload_.go_on) {
       co_await GoOn(phase, timeout);
     } else {
-      co_await Round(phase, owing, timeout);
+      const bool all_kept = co_await Round(phase, owing, timeout, kept, recovery);
+      if (!all_kept) co_return;
     }
     idle = passes_ == before ? idle + 1 : 0;
   }
@@ -195,9 +290,16 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
     const auto never = [&](const Node* node) { return !call.before.contains(node); };
     if (!std::ranges::all_of(owing, never)) std::erase_if(owing, never);
     for (const Node* node : owing) {
+      if (!call.errors.contains(node)) continue;
       const std::vector<std::string>& errors = call.errors.at(node);
+      if (never(node) && !call.passed.empty()) {
+        recovery->LeaveOut(
+            {CheckEnding::kUnfinished, call.kind + " on " + node->name(),
+             "it has refused each one (" + CommonestOf(errors) + "), unlike the other nodes"});
+        continue;
+      }
       recovery->missing[node->name()] =
-          node->name() + " took no " + call.f + " in " + std::to_string(errors.size()) +
+          node->name() + " took no " + call.kind + " in " + std::to_string(errors.size()) +
           " attempts (" + CommonestOf(errors) + "). " +
           (node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
       if (!target.MustRecover(*node)) excuses.insert("it may need an operator");

@@ -133,7 +133,7 @@ TEST_F(WriteCheckTest, AKeyInUseMayBeWritableLateAndOnlyThroughOneNode) {
   });
   EXPECT_EQ(refusals, -2);
   EXPECT_EQ(recovery.unwritable, "");
-  EXPECT_THAT(recovery.unchecked, IsEmpty());
+  EXPECT_THAT(recovery.unchecked, ElementsAre(HasSubstr("whether the last writes were kept")));
 }
 
 TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThereAreAny) {

@@ -19,7 +19,7 @@ int64_t AllowanceOf(RunPhase phase, const TestSetup& setup, int64_t recovery) {
   switch (phase) {
     case RunPhase::kSetup: return slack + (2 * setup.setup_time);
     case RunPhase::kMain: return slack + options.time_limit + options.failover_timeout + recovery;
-    case RunPhase::kFinal: return slack + (2 * setup.workload.final_time) + (4 * recovery);
+    case RunPhase::kFinal: return slack + (2 * setup.workload.final_time) + (10 * recovery);
     // A rolling restart waits for each node.
     case RunPhase::kAudit: return slack + ((nodes + 3) * recovery);
     default: return slack + (2 * recovery);

@@ -190,6 +190,28 @@ class Checks(Case):
 
 
 class Runs(Case):
+    def test_final_reads_visit_every_node_and_must_agree_unless_all_keep_changing(self):
+        for code, answer in (0, "[2, 1] if self.odd else [1, 2]"), (2, "self.odd"), (0, "time()"):
+            self.write("w.py", PYTHON + textwrap.dedent(f"""
+                from time import time
+                class Client:
+                    def __init__(self, store): self.odd = store.node == "n3"
+                    def put(self, key, value): pass
+                    def get(self, key, value): return {answer}
+                class W(Workload):
+                    keyed = False
+                    def ops(self, t):
+                        while True: yield op("put", t.unique())
+                    def final(self, t): yield op("get")
+                    def check(self, h):
+                        assert {{one.node for one in h.ok("get")}} == {{"n1", "n2", "n3"}}
+                        return []
+                """))
+            said = self.cleave(code, "test", "raft", "--nodes", 3, *QUICK, "-w", "w.py",
+                               "--ops", 20, "--no-audit", "--recovery-time",
+                               "3s" if code else "2m")
+            self.assertEqual("whether the replicas agree" in said, code == 2, said)
+
     def test_threads_share_a_key_wait_at_barriers_and_see_outcomes(self):
         self.write("w.py", PYTHON + CLIENT + textwrap.dedent("""
             class W(Workload):

@@ -84,7 +84,8 @@ class Pinned(unittest.TestCase):
         seen = {(check, verdict == "valid") for results in pinned_results().values()
                 for check, verdict in results["checks"].items()}
         silent_if_passed = {"online", "automatic-keys", "convergence", "environment", "data",
-                            "interrupted", "whole-values", "read-back", "changed-files"}
+                            "interrupted", "whole-values", "read-back", "changed-files",
+                            "final-operations"}
         only_notes = {"stops", "groups", "points", "durability", "log-stalls", "damaged-nodes",
                       "sequences", "snapshots", "functions", "workload", "leader-faults",
                       "unread-nodes", "servers"}

@@ -61,6 +61,12 @@ class Live(unittest.TestCase):
         self.assertIn("whether n3 ever serves again", summary["unchecked"][0])
         self.play("valid", "fixed-primary", schedule=pause, nodes=3, ops=250)
 
+    def test_a_halted_replica_is_no_pass_in_a_store_with_groups(self):
+        groups = [{"name": name, "members": ["n1", "n2", "n3"]} for name in ("g1", "g2")]
+        summary = self.play("unknown", "halts", schedule={"faults": strike("pause")}, nodes=3,
+                            ops=250, groups=groups, leader=["test", "{id}", "=", "1"])
+        self.assertIn("whether n3 ever serves again", " ".join(summary["unchecked"]))
+
     @unittest.skipUnless(os.access("/dev/fuse", os.W_OK), "this machine has no FUSE")
     def test_a_power_loss_must_meet_more_than_a_pid_file_and_a_log(self):
         twice = {"faults": strike("power-loss") * 2}

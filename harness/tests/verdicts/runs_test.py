@@ -123,6 +123,17 @@ def only_requests():
     return run.end([]).file("workload.json", {"version": 1, "file": "api.py", "check": "requests"})
 
 
+def cut_final():
+    run = sound().end().record(recovery={"waited": 0, "keys": 2, "keys_read": 1})
+    return run.file("workload.json", {"version": 1, "file": "own.py", "check": "linearizable"})
+
+
+def stale_replica(seconds):
+    """The recovery time is ten seconds."""
+    run = sound(consistency="serializable").write("n1", "w", 1).end().wait(seconds)
+    return run.read("n1", "w", 1).read("n2", "w", 1).read("n3", "w", None)
+
+
 def forming(from_start):
     run = Run(nemesis=["partition"]).isolate("n1").fails(1).stop("partition").works().end()
     run.events[0]["value"]["faults-from-start"] = from_start
@@ -235,6 +246,9 @@ def small_runs():
         "impossible-fault": missing_fault(False),
         "required-fault": missing_fault(True),
         "leader-missed": sound().fault("kill", ["n2"], **{"instead-of": "leader"}).works().end(),
+        "cut-final": cut_final(),
+        "replica-may-still-lag": stale_replica(7),
+        "replica-has-stopped": stale_replica(11),
         "nothing-judges-data": only_requests(),
         "unread-nodes": sound().end(["n1"]),
         "inseparable-servers": described(sound().end(), inseparable_ports=[7001, 7002]),

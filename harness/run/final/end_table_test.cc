@@ -1,5 +1,5 @@
 // Which final reads are repeated, and for how long.
-#include "harness/run/final/missed_writes.h"
+#include "harness/run/final/end_table.h"
 
 #include "harness/run/clients/answers.h"
 #include "harness/run/memory_test.h"
@@ -7,7 +7,7 @@
 namespace cleave {
 namespace {
 
-class MissedWritesTest : public testing::Test {
+class EndTableTest : public testing::Test {
  protected:
   /// The operations overlap.
   void Do(const std::vector<Op>& ops, const Completion& done = Succeeded(nullptr)) {
@@ -21,14 +21,14 @@ class MissedWritesTest : public testing::Test {
     }
   }
   bool Misses(const char* result, const char* f = "read") {
-    return writes_.Misses(EventOf(MakeOp(f, ParseJson(result)), nullptr));
+    return writes_.Misses(MakeOp(f), ParseJson(result));
   }
 
-  MissedWrites writes_{true};
+  EndTable writes_{DataForm::kKeys, LaterWrites::kByTime};
   int64_t time_ = 0;
 };
 
-TEST_F(MissedWritesTest, ARegisterMayEndWithAnyWriteThatNoOtherHasFollowed) {
+TEST_F(EndTableTest, ARegisterMayEndWithAnyWriteThatNoOtherHasFollowed) {
   EXPECT_FALSE(Misses("null"));
   Do({MakeOp("write", 1)}, Unanswered("timeout"));
   Do({MakeOp("write", 2)});
@@ -39,13 +39,14 @@ TEST_F(MissedWritesTest, ARegisterMayEndWithAnyWriteThatNoOtherHasFollowed) {
   EXPECT_FALSE(Misses("null"));
 }
 
-TEST_F(MissedWritesTest, AFreshReadDecidesBetweenWritesThatOverlap) {
-  Do({MakeOp("write", 1), MakeOp("write", 2)});
+TEST_F(EndTableTest, AReadDecidesWhenAWriteOfUnknownOutcomeHasHappened) {
+  Do({MakeOp("write", 1)}, Unanswered("timeout"));
   Do({MakeOp("read")}, Succeeded(1));
-  EXPECT_TRUE(Misses("2"));
+  Do({MakeOp("write", 2)});
+  EXPECT_TRUE(Misses("1"));
 }
 
-TEST_F(MissedWritesTest, SetsAndListsMustHaveEveryAcknowledgedElement) {
+TEST_F(EndTableTest, SetsAndListsMustHaveEveryAcknowledgedElement) {
   Do({MakeOp("add", 1), MakeOp("add", 2), MakeOp("txn", ParseJson(R"([["append","x",7]])"))});
   Do({MakeOp("add", 3)}, Unanswered("timeout"));
   EXPECT_FALSE(Misses("[2,1]"));
@@ -71,6 +72,7 @@ class SettlingTest : public TestTest {
 
   SettlingTest() {
     setup_.fresh_reads = setup_.workload.repeatable_reads = true;
+    setup_.workload.interface = "register";
     setup_.workload.generator = gen::Repeat(MakeOp("write", 7));
     target_.open = [this](Node&) { return std::make_unique<LateClient>(&misses_); };
   }

@@ -1,0 +1,38 @@
+// At the end of a run, it must be possible to take each lock that was in use. A refusal is service
+// only as long as somebody may hold the lock.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "harness/run/final/last_phase.h"
+
+namespace cleave {
+
+class UsedLocks {
+ public:
+  /// It does nothing unless the workload is a built-in one that acquires locks.
+  explicit UsedLocks(const Workload& workload);
+
+  /// Takes every event of a client.
+  void Take(const Event& event);
+
+  /// The clients that hold a lock when the main phase ends release it, outside the history. Call it
+  /// before anything closes them.
+  asio::awaitable<void> LetGo(const LastPhase& phase, int threads);
+  /// Takes and releases each lock twice. A lease may end within the recovery time.
+  asio::awaitable<void> Run(const LastPhase& phase, Recovery* recovery);
+
+ private:
+  struct Holders {
+    std::set<int32_t> known, unknown;  // processes; the second got no answer
+  };
+
+  asio::awaitable<bool> TakeAndRelease(const LastPhase& phase, const Json& lock);
+
+  std::map<Json, Holders> locks_;
+  std::string end_;  // the function that gives a lock up; "" if there are no locks
+  Event last_;       // the end of the last attempt
+};
+
+}  // namespace cleave
