@@ -57,6 +57,9 @@ std::string CaseXml(const JUnitCase& test, const std::string& suite) {
 void AddPromiseToCases(const PromiseResult& one, std::vector<JUnitCase>* cases) {
   auto own = std::ranges::find(*cases, one.promise->test, &JUnitCase::name);
   if (own == cases->end()) own = cases->insert(own, {one.promise->test, "skipped", "", ""});
+  // A run may break another promise than its own.
+  if (one.state == PromiseState::kKept) own->element.clear();
+  if (one.state == PromiseState::kBroken) own->element = JUnitElement(one.run->status);
   own->message = own->output =
       std::string(PromiseStateName(one.state)) + ": " + one.promise->words + " " + one.evidence;
 }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/base/words.h"
+#include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/run_effort.h"
 #include "harness/run/record/s3_promises.h"
@@ -42,17 +43,24 @@ struct NameOfPromise {
 bool ShowsOwnPromise(const NightRun& run) {
   const RunAttempt& attempt = run.first;
   if (run.status == RunStatus::kPassed) return true;
-  const auto of_promise = [&run](const SeenAnomaly& seen) {
-    return !S3PromiseBrokenBy(seen.check, NameOfPromise(run.test).promise).empty();
+  const std::string_view own = NameOfPromise(run.test).promise;
+  const auto of_promise = [own](const SeenAnomaly& seen) {
+    // The final reads wait for a stale GET to catch up. A damaged one leaves the object in doubt.
+    if (own == "durability" && !AnomalyNamed(seen.name).Has(AnomalyInfo::kStale)) return false;
+    return !S3PromiseBrokenBy(seen.check, own).empty();
   };
   const bool cut = attempt.interrupted || (attempt.left_out && attempt.left_out->cut_short);
   return !attempt.anomalies.empty() && std::ranges::all_of(attempt.anomalies, of_promise) && !cut &&
          attempt.error.empty() && attempt.other_verdict.empty();
 }
 
-/// Any run of the promise's row may show it. The promise's own run comes first.
+/// Any run of the promise's row may show it. A breach without a ticket comes first, and then one
+/// in the promise's own run.
 std::optional<PromiseResult> BreachOfPromise(const Night& night, const TestedPromise& promise) {
   const NameOfPromise wanted(promise.test);
+  const auto rank = [&promise](const PromiseResult& one) {
+    return std::pair(one.anomaly->ticket.empty(), one.run->test == promise.test);
+  };
   std::optional<PromiseResult> breach;
   for (const NightRun& run : night.runs) {
     const NameOfPromise name(run.test);
@@ -63,8 +71,7 @@ std::optional<PromiseResult> BreachOfPromise(const Night& night, const TestedPro
     for (const SeenAnomaly& seen : run.first.anomalies) {
       if (S3PromiseBrokenBy(seen.check, name.promise) != wanted.promise) continue;
       const PromiseResult found = {&promise, PromiseState::kBroken, seen.sentence, &run, &seen};
-      if (run.test == promise.test) return found;
-      if (!breach) breach = found;
+      if (!breach || rank(found) > rank(*breach)) breach = found;
     }
   }
   return breach;

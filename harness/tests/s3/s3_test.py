@@ -102,6 +102,13 @@ class Breaches(Case):
                     self.assertTrue(any("story" in anomaly["detail"]
                                         for anomaly in results["checkers"][0]["anomalies"]))
 
+    def test_a_run_can_break_another_promise_than_its_own(self):
+        self.assertEqual(self.table(1, "stale-after-conditions"),
+                         {"read-after-write": "broken", "durability": "not tried"})
+        cases = ElementTree.parse(Path(self.result["directory"], "junit.xml")).iter("testcase")
+        self.assertEqual([case.get("name") for case in cases if case[0].tag == "failure"],
+                         ["read-after-write"])
+
     def test_durability_is_tried_under_the_named_faults(self):
         delay = {"nodes": ["n1"], "percent": 100, "ms": 5}
         Path("delay.json").write_text(json.dumps({"faults": [
@@ -112,6 +119,9 @@ class Breaches(Case):
         self.assertIn("under request-delayed", self.rows["durability"]["evidence"])
         states = self.table(1, "loses-k0", words=[*words, "60s", "--ops-per-key", 5])
         self.assertEqual(states["durability"], "broken")
+        for bug, durability in [("loses-overwrites", "broken"), ("damages-reads", "not tried")]:
+            states = self.table(1, bug, words=[*words, "5s", "--ops", 100])
+            self.assertEqual(states["durability"], durability)
 
     def test_a_row_of_a_suite_has_the_same_table(self):
         with Bucket("ignores-if-match") as bucket:

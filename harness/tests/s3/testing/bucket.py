@@ -188,7 +188,9 @@ class Bucket(ThreadingHTTPServer):
             self.deciding.append(key)
             self.await_change(key)
             self.deciding.remove(key)
-        if not (self.has("loses-k0") and key.endswith("_k0") and not conditional):
+        lost = (self.has("loses-k0") and key.endswith("_k0")
+                or self.has("loses-overwrites") and self.body_of(key) is not None)
+        if conditional or not lost:
             self.store(key, body)
         self.lagging.discard(key)
         if self.has("stale-after-conditions") and conditional or (
