@@ -120,7 +120,7 @@ class Breaches(Case):
         states = self.table(1, "loses-k0", words=[*words, "60s", "--ops-per-key", 5])
         self.assertEqual(states["durability"], "broken")
         for bug, durability in [("loses-overwrites", "broken"), ("damages-reads", "not tried")]:
-            states = self.table(1, bug, words=[*words, "5s", "--ops", 100])
+            states = self.table(1, bug, words=[*words, "5s"])
             self.assertEqual(states["durability"], durability)
 
     def test_a_row_of_a_suite_has_the_same_table(self):
@@ -200,6 +200,11 @@ class Access(Case):
             self.cleave(255, bucket, *ONE_RUN, leaves=1)
         self.assertIn("DELETE: 403", self.said)
 
+    def test_a_write_that_lands_during_the_clean_up_is_removed(self):
+        with Bucket("late-write") as bucket:
+            self.cleave(0, bucket, "--workload", "register", *ONE_RUN[2:], "--ops-per-key", 1000)
+            self.assertEqual((bucket.late, bucket.switches), (None, set()))
+
     def test_a_clean_up_that_is_throttled_leaves_nothing(self):
         with Bucket("throttles-deletes") as bucket:
             self.cleave(0, bucket, "--workload", "folder", "--consistency", "read-after-write",
@@ -222,7 +227,7 @@ class Access(Case):
             self.assertEqual(bucket.most_parts, 1)
         with Bucket() as bucket:
             self.cleave(0, bucket, "--workload", "register-create", "--value-size", 6_000_000,
-                        "--ops", 30, "--concurrency", 1, "--op-timeout", "60s")
+                        "--ops", 24, "--concurrency", 2, "--rate", 0, "--op-timeout", "60s")
             self.assertEqual(bucket.most_parts, 2)
 
 

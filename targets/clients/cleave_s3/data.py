@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import collections
 import itertools
+import time
 from typing import Iterable, Iterator
 from xml.etree.ElementTree import Element
 
@@ -16,6 +17,8 @@ from .removal import PatientBucket, Removal, Remover
 ADDRESS = ("name the bucket as the path, as in https://HOST/BUCKET, or in the host, as in "
            "https://BUCKET.HOST, and a folder in it with ?prefix=")
 KEYS_OF_PAGE = 10_000
+# A PUT that waits for its object's lock outlives a killed client, on SeaweedFS by up to 1.7 s.
+LATE_WRITES = 2.0  # seconds
 
 
 class Denied(Exception):
@@ -127,7 +130,7 @@ class Objects(Data):
     def pages(self, start: str, cursor: str) -> Iterator[Page]:
         """A faulty listing may end early, and a write may land late. So a drop lists again until
         that shows nothing which it has not removed."""
-        done = self.remover.done
+        done, calm = self.remover.done, time.monotonic() + LATE_WRITES
         while True:
             before = len(done)
             for keys, after in self.listing(start, cursor):
@@ -138,6 +141,7 @@ class Objects(Data):
             if len(done) == before and not (cursor and start == access.RUN_PREFIX):
                 return
             cursor = ""
+            time.sleep(max(calm - time.monotonic(), 0))
 
     def listing(self, start: str, cursor: str) -> Iterator[tuple[list[str], str]]:
         """A store may not know the marker of a removed version, so versions are one page."""

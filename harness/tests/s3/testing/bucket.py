@@ -35,6 +35,7 @@ class Bucket(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.switches, self.lock = set(switches), threading.Condition()
         self.numbers, self.random = itertools.count(), random.Random(1)
+        self.late = None  # a key, and when it will be written
         self.etags, self.changed = {}, {}  # of each key's last change
         self.deciding, self.lagging = [], set()  # keys between condition and write; stale keys
         self.versions = {"neighbour": [("v", b"77")]}  # the newest last; a delete has no body
@@ -98,6 +99,9 @@ class Bucket(ThreadingHTTPServer):
 
     def serve(self, method, key, query, headers, body):
         self.requests += 1
+        if self.late and time.monotonic() > self.late[1]:
+            self.store(self.late[0], b"1")
+            self.late = None
         self.logins.add((headers["Authorization"].split("Credential=")[1].split("/")[0],
                          headers["Authorization"].split("/")[2], headers["X-Amz-Security-Token"]))
         if any(f"denies-{name}" in self.switches for name in [*query, method, "all"]):
@@ -111,6 +115,9 @@ class Bucket(ThreadingHTTPServer):
                 return error(500, "InternalError")
             if "throttles-deletes" in self.switches and self.requests % 3 == 0:
                 return error(503, "SlowDown")
+            if self.has("late-write"):  # as from a PUT that has outlived its client
+                self.switches.remove("late-write")
+                self.late = key + "-late", time.monotonic() + 1
         if method == "GET":
             return self.get(key)
         if "uploads" in query:
