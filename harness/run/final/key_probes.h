@@ -44,6 +44,8 @@ class KeyProbes {
 };
 
 /// Such a call would hide that the write before it was not kept.
-inline bool UndoesWrite(const Op& op) { return op.f == "delete" || op.f == "remove"; }
+inline bool UndoesWrite(const Op& op) {
+  return op.f == "write" || op.f == "delete" || op.f == "remove";
+}
 
 }  // namespace cleave

@@ -148,7 +148,7 @@ asio::awaitable<bool> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int
   for (size_t i = 0; i < calls_.size() && !ops.empty() && !*phase.recovery.give_up; ++i) {
     Call& call = calls_[i];
     if (!call.worked) continue;
-    if (UndoesWrite(ops.begin()->second[i])) {
+    if (i > 0 && UndoesWrite(ops.begin()->second[i])) {
       const bool all_kept = co_await kept->ReadBack(recovery);
       if (!all_kept) co_return false;
     }
