@@ -137,7 +137,7 @@ std::string RunFile(const TemporaryDirectory& directory, const char* name) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-TEST(Check, AnotherPromiseWritesTheResultsOfARunAnew) {
+TEST(Check, AnotherPromiseLeavesTheResultsOfARunAlone) {
   TemporaryDirectory directory;
   std::string history = Register("null");  // a stale read
   for (int i = 0; i < 10; ++i)
@@ -149,12 +149,13 @@ TEST(Check, AnotherPromiseWritesTheResultsOfARunAnew) {
   EXPECT_EQ(Verdicts(run), run + "\tfalse\n");
   EXPECT_NE(RunFile(directory, "report.html").find("is not linearizable, but it keeps sequential"),
             std::string::npos);
-  EXPECT_EQ(RunCleave("check --consistency sequential " + run).output, run + "\ttrue\n");
-  EXPECT_NE(RunFile(directory, "results.json").find("\"promise\": \"sequential\""),
+  const std::string results = RunFile(directory, "results.json");
+  const std::string files = " --report " + run + "/weak.html --junit " + run + "/weak.xml ";
+  EXPECT_EQ(RunCleave("check --consistency sequential" + files + run).exit_code, 0);
+  EXPECT_EQ(RunFile(directory, "results.json"), results);
+  EXPECT_NE(RunFile(directory, "weak.html").find("raft kept sequential consistency."),
             std::string::npos);
-  EXPECT_NE(RunFile(directory, "report.html").find("raft kept sequential consistency."),
-            std::string::npos);
-  EXPECT_NE(RunFile(directory, "junit.xml").find("name=\"promise\" value=\"sequential\""),
+  EXPECT_NE(RunFile(directory, "weak.xml").find("name=\"promise\" value=\"sequential\""),
             std::string::npos);
   EXPECT_EQ(RunCleave("check " + run).exit_code, 1);  // the store's own promise is still recorded
 }

@@ -51,7 +51,9 @@ TEST_F(NewStoreTest, InitOverwritesNothingAndRefusesBadNames) {
 }
 
 TEST_F(NewStoreTest, TheCallersVirtualEnvironmentComesBeforeTheSystem) {
-  Describe(R"({"check": ["python3", "-c", "import my_driver, cleave_client"]})");
+  // With private files, only a run has the overlay that "check" needs.
+  Describe(R"({"check": ["python3", "-c", "import my_driver, cleave_client"],
+               "private_files": null})");
   Expect(0, "/usr/bin/python3 -m venv --without-pip env && cd env/lib/*/site-* && :>my_driver.py");
   EXPECT_THAT(Expect(255, "$C install mine/mine.json"), HasSubstr("my_driver"));
   Expect(0, ". env/bin/activate; $C install mine/mine.json");
