@@ -133,7 +133,7 @@ std::string DescribeNode(const Node& node, const Target& target) {
 
 std::string EndOfNewestLog(const Node& node) {
   fs::path log = NewestLog(node);
-  if (log.empty()) return "It wrote no log to " + node.log_directory().string();
+  if (log.empty()) return "It wrote no log to " + Redact(node.log_directory().string());
   return EndOfLog(log);
 }
 
@@ -155,7 +155,7 @@ void DropRepetitions(std::deque<std::string>* lines) {
 std::string EndOfLog(const fs::path& log) {
   constexpr size_t kLinesOfCause = 3;
   const std::vector<std::string> all = LastWords(log, 0, kLongestDump);
-  if (all.empty()) return "Nothing was written to " + log.string();
+  if (all.empty()) return "Nothing was written to " + Redact(log.string());
   std::deque<std::string> lines;
   const auto quote = [&](size_t end, size_t most) {
     for (size_t i = end - std::min(end, most); i < end; ++i)
@@ -167,7 +167,7 @@ std::string EndOfLog(const fs::path& log) {
   }
   quote(all.size(), kLogLines - lines.size());
   DropRepetitions(&lines);
-  std::string text = "The end of " + log.string() + ":";
+  std::string text = "The end of " + Redact(log.string()) + ":";
   for (const std::string& line : lines) text += "\n  " + line;
   return text;
 }
