@@ -78,7 +78,8 @@ class Example:
         self.options["env"]["CLEAVE_PROGRAM"] = str(endless)
         with subprocess.Popen(["sh", "-c", self.killable], stdout=subprocess.DEVNULL,
                               stderr=subprocess.DEVNULL, **self.options) as runner:
-            while runner.poll() is None and not list(Path(self.store).glob("**/client.log")):
+            while runner.poll() is None and not any(
+                    file.stat().st_size for file in Path(self.store).glob("**/history.jsonl")):
                 time.sleep(0.05)
             self.assertTrue(processes_in(self.store))
             runner.kill()

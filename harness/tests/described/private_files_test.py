@@ -44,7 +44,7 @@ class Project(Case):
         self.variables = os.environ | {"HOME": f"{self.top}/home", "TMPDIR": f"{self.top}/tmp"}
 
     def tree(self):
-        own = ("store", "store.json", "kv.json", ".cache", "layers")
+        own = ("store", "store.json", "kv.json", ".cache", ".local", "layers")
         return {path: path.is_file() and path.read_bytes() for path in self.top.rglob("*")
                 if not any(part in own or part.startswith("cleave") for part in
                            path.relative_to(self.top).parts)}

@@ -113,7 +113,7 @@ class Bucket(ThreadingHTTPServer):
         if method == "DELETE" and not key.endswith("owner"):
             if "keeps-objects" in self.switches:
                 return error(500, "InternalError")
-            if "throttles-deletes" in self.switches and self.requests % 3 == 0:
+            if self.chance("throttles-deletes", 1 / 3):
                 return error(503, "SlowDown")
             if self.has("late-write"):  # as from a PUT that has outlived its client
                 self.switches.remove("late-write")
