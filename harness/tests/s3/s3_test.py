@@ -99,8 +99,10 @@ class Breaches(Case):
                 if name.endswith("after-write"):
                     report = Path(self.result["directory"], self.rows[name]["report"])
                     results = json.loads((report.parent / "results.json").read_text())
+                    # The evidence may come from another promise's run, whose own check is first.
                     self.assertTrue(any("story" in anomaly["detail"]
-                                        for anomaly in results["checkers"][0]["anomalies"]))
+                                        for check in results["checkers"]
+                                        for anomaly in check["anomalies"]))
 
     def test_a_run_can_break_another_promise_than_its_own(self):
         self.assertEqual(self.table(1, "stale-after-conditions"),
