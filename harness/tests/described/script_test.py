@@ -46,6 +46,10 @@ NEEDS_FORMAT = """
     """
 
 
+def data_folder(test):
+    return Path(test.stored("data-folder.txt").strip())
+
+
 def scripted(run="sh cluster.sh", script=None, **fields):
     file = store(localhost=True, ports={"port": [9001]}, script={"run": run} | (script or {}))
     del file["start"]
@@ -82,7 +86,8 @@ class Files(Scripted):
     def test_a_run_has_the_files_as_the_server_found_them_and_keeps_no_program(self):
         self.become_ordinary()
         self.run_store(0, scripted(), *FEW)
-        left = {path.name for path in (self.folder / "store/latest/").rglob("*")}
+        left = {path.name for folder in (self.folder / "store/latest/", data_folder(self))
+                for path in folder.rglob("*")}
         self.assertLessEqual({"block", "journal"}, left)
         self.assertFalse({"server", "server.out", "script-files"} & left)
         build = json.loads(self.stored("test.json"))["target"]["build"]
@@ -206,7 +211,7 @@ class Whole(Scripted):
             "echo SCRIPT >state; python3 -S late.py 9001 data/a & "
             "until [ -e begun ]; do sleep 0.05; done; "
             "curl -s localhost:9001/joined -d 424242 | cat; echo >state; wait"), *FEW)
-        journals = (self.folder / "store/latest/").rglob("data/a")
+        journals = data_folder(self).rglob("data/a")
         self.assertIn("424242", "".join(one.read_text() for one in journals))
 
     def test_a_file_that_did_not_fit_is_named_and_excuses_the_store(self):
@@ -254,7 +259,8 @@ class Whole(Scripted):
         self.prefix = ["unshare", "-Urm", "sh", "-ec", 'mount --bind hosts /etc/hosts; exec "$@"',
                        "-"]
         self.run_store(0, scripted(self.SERVE), *FEW)
-        self.assertEqual([line.split()[1] for line in self.stored("nodes/hosts").splitlines()],
+        hosts = (data_folder(self) / "nodes/hosts").read_text()
+        self.assertEqual([line.split()[1] for line in hosts.splitlines()],
                          ["localhost", "controller", "n1", "laptop"])
 
 
@@ -345,7 +351,7 @@ class Stores(Scripted):
         subprocess.run(["go", "build", "-o", os.devnull, "main.go"], cwd=self.folder,
                        env=self.variables, check=True)
         self.run_store(1, scripted("go run main.go localhost:9001"), *FEW)
-        self.assertIn("no program of the run has changed",
+        self.assertIn("nothing has changed that a server of the run ran",
                       self.cleave(254, "replay", "store/latest", "--compare"))
         self.write("main.go", GO_STORE.replace("KEEPS", "true"))
         self.assertIn("fixed", self.compare())
