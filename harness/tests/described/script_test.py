@@ -46,10 +46,6 @@ NEEDS_FORMAT = """
     """
 
 
-def data_folder(test):
-    return Path(test.stored("data-folder.txt").strip())
-
-
 def scripted(run="sh cluster.sh", script=None, **fields):
     file = store(localhost=True, ports={"port": [9001]}, script={"run": run} | (script or {}))
     del file["start"]
@@ -86,7 +82,7 @@ class Files(Scripted):
     def test_a_run_has_the_files_as_the_server_found_them_and_keeps_no_program(self):
         self.become_ordinary()
         self.run_store(0, scripted(), *FEW)
-        left = {path.name for folder in (self.folder / "store/latest/", data_folder(self))
+        left = {path.name for folder in (self.folder / "store/latest/", self.data())
                 for path in folder.rglob("*")}
         self.assertLessEqual({"block", "journal"}, left)
         self.assertFalse({"server", "server.out", "script-files"} & left)
@@ -211,7 +207,7 @@ class Whole(Scripted):
             "echo SCRIPT >state; python3 -S late.py 9001 data/a & "
             "until [ -e begun ]; do sleep 0.05; done; "
             "curl -s localhost:9001/joined -d 424242 | cat; echo >state; wait"), *FEW)
-        journals = data_folder(self).rglob("data/a")
+        journals = self.data().rglob("data/a")
         self.assertIn("424242", "".join(one.read_text() for one in journals))
 
     def test_a_file_that_did_not_fit_is_named_and_excuses_the_store(self):
@@ -259,7 +255,7 @@ class Whole(Scripted):
         self.prefix = ["unshare", "-Urm", "sh", "-ec", 'mount --bind hosts /etc/hosts; exec "$@"',
                        "-"]
         self.run_store(0, scripted(self.SERVE), *FEW)
-        hosts = (data_folder(self) / "nodes/hosts").read_text()
+        hosts = (self.data() / "nodes/hosts").read_text()
         self.assertEqual([line.split()[1] for line in hosts.splitlines()],
                          ["localhost", "controller", "n1", "laptop"])
 
