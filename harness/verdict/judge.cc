@@ -15,6 +15,7 @@
 #include "harness/history/checks.h"
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
+#include "harness/run/record/data_folder.h"
 #include "harness/run/record/history_file.h"
 #include "harness/run/record/results.h"
 #include "harness/run/record/run_directory.h"
@@ -249,6 +250,7 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
   if (!IsRun(directory)) {
     throw UsageError(directory.string() + " is not a run directory: it has no history.jsonl");
   }
+  KeepDataOfRun(directory);
   std::optional<TestRecord> test = TestRecordFromJson(ReadJson(directory / "test.json"));
   const WorkloadInfo* workload = test ? FindWorkload(test->options.workload) : nullptr;
   std::optional<SpillScope> spill;

@@ -2,11 +2,15 @@
 #include "harness/run/record/data_folder.h"
 
 #include <fcntl.h>
+#include <linux/fs.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 #include <optional>
+#include <vector>
 
 #include "harness/base/environment.h"
 #include "harness/base/read_file.h"
@@ -20,9 +24,11 @@ namespace fs = std::filesystem;
 
 /// The paths that the run has had, each ended by a zero byte.
 constexpr char kPlacesOfRun[] = "places";
-/// The identity of the mount that has the run, and in a second line its path.
-constexpr char kMountOfRun[] = "mount";
-constexpr std::chrono::days kKeptUnseen(30);
+/// A hard link between the run and its data folder.
+constexpr char kLinkOfRun[] = "data-folder.link";
+/// An empty file with the time since which no command has found the run.
+constexpr char kRunWasMissed[] = "missed";
+constexpr std::chrono::days kKeptForMissedRun(30);
 
 bool IsOwnFolder(const fs::path& folder) {
   struct stat status = {};
@@ -56,52 +62,75 @@ std::optional<fs::path> DataFolderOf(const fs::path& run) {
   return folder;
 }
 
+std::vector<fs::path> PlacesOfRun(const fs::path& folder) {
+  std::vector<fs::path> places;
+  std::ifstream in(folder / kPlacesOfRun);
+  for (std::string place; std::getline(in, place, '\0');) places.emplace_back(place);
+  return places;
+}
+
 void AddPlaceOfRun(const fs::path& folder, const fs::path& run) {
-  std::ofstream(folder / kPlacesOfRun, std::ios::app) << absolute(run).string() + '\0';
+  const fs::path place = absolute(run).lexically_normal();
+  if (std::ranges::count(PlacesOfRun(folder), place) > 0) return;
+  std::ofstream(folder / kPlacesOfRun, std::ios::app) << place.string() + '\0';
 }
 
-std::string IdentityOfFolder(const fs::path& folder) {
+bool IsUnread(const fs::path& file) {
   struct stat status = {};
-  stat(folder.c_str(), &status);
-  return std::to_string(status.st_dev) + ":" + std::to_string(status.st_ino);
+  return stat(file.c_str(), &status) == 0 && status.st_atime == 0;
 }
 
-fs::path MountPointOf(fs::path folder) {
-  const auto is_top = [](const fs::path& path) {
-    struct statx own = {}, parent = {};
-    statx(AT_FDCWD, path.c_str(), 0, 0, &own);
-    statx(AT_FDCWD, path.parent_path().c_str(), 0, 0, &parent);
-    return (own.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0 ||
-           own.stx_dev_major != parent.stx_dev_major || own.stx_dev_minor != parent.stx_dev_minor;
-  };
-  while (folder.has_relative_path() && !is_top(folder)) folder = folder.parent_path();
-  return folder;
+void MarkUnread(const fs::path& file) {
+  const timespec times[] = {{0, 0}, {0, UTIME_OMIT}};
+  utimensat(AT_FDCWD, file.c_str(), times, 0);
 }
 
-/// The run may be on a disk that is not mounted, or in another container with the same home. It
-/// may also have gone with a tmpfs, so its data is not kept for ever.
-bool MayHaveUnseenRun(const fs::path& folder) {
-  std::ifstream in(folder / kMountOfRun);
-  std::string identity, mount;
-  std::getline(std::getline(in, identity), mount, '\0');
-  std::error_code gone;
-  const auto written = last_write_time(folder / kMountOfRun, gone);
-  return !gone && IdentityOfFolder(mount) != identity &&
-         fs::file_time_type::clock::now() < written + kKeptUnseen;
+/// Copies the file as cp and mv do. A mount with noatime leaves no trace of that, and neither does
+/// a file system that clones the blocks.
+bool CopiesLeaveTrace(const fs::path& file) {
+  MarkUnread(file);
+  const ScopedFd from(open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  const ScopedFd to(open(file.parent_path().c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+  if (to.get() >= 0 && ioctl(to.get(), FICLONE, from.get()) != 0) ContentOfFile(file);
+  const bool traced = !IsUnread(file);
+  utimensat(AT_FDCWD, file.c_str(), nullptr, 0);
+  return traced;
+}
+
+/// No link is possible between two file systems.
+void LinkToRun(const fs::path& folder, const fs::path& run) {
+  const fs::path link = folder / kLinkOfRun;
+  WriteFile(link, "This file tells Cleave that the run still needs its data folder.\n");
+  std::error_code other_disk;
+  fs::create_hard_link(link, run / kLinkOfRun, other_disk);
+  if (!other_disk && CopiesLeaveTrace(link)) MarkUnread(link);
 }
 
 /// A place that cannot be looked at may still have the run.
 bool HasRun(const fs::path& folder) {
-  const fs::path own = folder / kDataFolderFile;
   std::error_code error;
-  if (hard_link_count(own, error) > 1 && !error) return true;
-  std::ifstream places(folder / kPlacesOfRun);
-  bool listed = false;
-  for (std::string place; std::getline(places, place, '\0'); listed = true) {
-    const fs::path file = fs::path(place) / kDataFolderFile;
-    if (exists(file, error) ? ContentOfFile(file) == ContentOfFile(own) : bool{error}) return true;
+  if (hard_link_count(folder / kLinkOfRun, error) > 1 && !error) return true;
+  const std::vector<fs::path> places = PlacesOfRun(folder);
+  // Without a list, the folder is just being made.
+  return places.empty() || std::ranges::any_of(places, [&](const fs::path& place) {
+           const fs::path file = place / kDataFolderFile;
+           if (!exists(file, error)) return bool{error};
+           return ContentOfFile(file) == ContentOfFile(folder / kDataFolderFile);
+         });
+}
+
+/// Notes when the run was first missed.
+bool IsNeedless(const fs::path& folder) {
+  const fs::path missed = folder / kRunWasMissed;
+  std::error_code error;
+  if (HasRun(folder)) {
+    fs::remove(missed, error);
+    return false;
   }
-  return !listed || MayHaveUnseenRun(folder);  // Without a list, it is just being made.
+  if (IsUnread(folder / kLinkOfRun)) return true;
+  if (!exists(missed, error)) std::ofstream(missed).flush();
+  const auto since = last_write_time(missed, error);
+  return !error && fs::file_time_type::clock::now() > since + kKeptForMissedRun;
 }
 
 void RemoveDataIn(const fs::path& folder) {
@@ -113,7 +142,7 @@ void RemoveDataIn(const fs::path& folder) {
   fs::remove_all(folder / "saved", ignored);
 }
 
-/// The list of places goes last, so that the next command finishes a removal that was stopped.
+/// The large files go first, so that the next command finishes a removal that was stopped.
 void RemoveDataFolder(const fs::path& folder) {
   RemoveDataIn(folder);
   std::error_code ignored;
@@ -131,13 +160,8 @@ fs::path MakeDataFolder(const fs::path& run) try {
   if (mkdtemp(name.data()) == nullptr) ThrowErrno(root);
   const fs::path folder = name;
   WriteFile(run / kDataFolderFile, LineNaming(folder));
-  std::error_code other_disk;
-  fs::create_hard_link(run / kDataFolderFile, folder / kDataFolderFile, other_disk);
-  if (other_disk) {
-    WriteFile(folder / kDataFolderFile, LineNaming(folder));
-    const fs::path mount = MountPointOf(fs::canonical(run));
-    WriteFile(folder / kMountOfRun, IdentityOfFolder(mount) + "\n" + mount.string());
-  }
+  WriteFile(folder / kDataFolderFile, LineNaming(folder));
+  LinkToRun(folder, run);
   AddPlaceOfRun(folder, run);
   return folder;
 } catch (const std::system_error& error) {
@@ -151,7 +175,11 @@ void RemoveServerData(const fs::path& run) {
   if (const auto folder = DataFolderOf(run)) RemoveDataFolder(*folder);
   RemoveDataIn(run);
   std::error_code ignored;
-  fs::remove(run / kDataFolderFile, ignored);
+  for (const char* name : {kDataFolderFile, kLinkOfRun}) fs::remove(run / name, ignored);
+}
+
+void KeepDataOfRun(const fs::path& run) {
+  if (const auto folder = DataFolderOf(run)) AddPlaceOfRun(*folder, run);
 }
 
 void KeepDataOfCopiedRuns(const fs::path& from, const fs::path& to) {
@@ -174,8 +202,7 @@ void FreeDataOfDeletedRuns() {
   if (!IsOwnFolder(RootOfDataFolders())) return;
   std::error_code error;
   for (fs::directory_iterator at(RootOfDataFolders(), error), end; at != end; at.increment(error)) {
-    // A run that was being moved at the first look has its new place at the second.
-    if (!HasRun(*at) && !HasRun(*at)) RemoveDataFolder(*at);
+    if (IsNeedless(*at)) RemoveDataFolder(*at);
   }
 }
 

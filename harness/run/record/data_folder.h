@@ -1,9 +1,12 @@
 // The data folder of a run has what must not be published: the servers' data directories, the saved
 // copies and the core files. It lies outside the results, and only its owner can enter it.
 //
-// The run names it in the file data-folder.txt. The folder is freed once its run is gone. It learns
-// that from a hard link to that file, which survives every move, and from a list of the run's
-// places, which also works between two file systems.
+// The run names it in the file data-folder.txt. The folder finds its run by a hard link, which
+// survives a rename, and by a list of the places where commands have seen the run.
+//
+// A move to another file system is a copy and a deletion. So the folder of a run that is gone is
+// freed at once only if the link's access time proves that nobody has copied it. Otherwise the
+// folder waits 30 days for a command to open the run in its new place.
 #pragma once
 
 #include <filesystem>
@@ -22,6 +25,8 @@ std::filesystem::path DataOfRun(const std::filesystem::path& run);
 /// Removes the servers' data, wherever it is.
 void RemoveServerData(const std::filesystem::path& run);
 
+/// Lets a run that a user has moved or copied keep its data.
+void KeepDataOfRun(const std::filesystem::path& run);
 /// Lets the runs in `from` keep their data for as long as they or their copies in `to` exist.
 void KeepDataOfCopiedRuns(const std::filesystem::path& from, const std::filesystem::path& to);
 /// Renames a run, or a folder of runs, so that they keep their data.

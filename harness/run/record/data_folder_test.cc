@@ -1,4 +1,4 @@
-// Tests that a run's data lives exactly as long as the run, and that only clean logs leave it.
+// Tests that a run's data lives as long as the run, and that only clean logs leave it.
 #include "harness/run/record/data_folder.h"
 
 #include <gmock/gmock.h>
@@ -33,21 +33,46 @@ TEST(DataFolder, OnlyItsOwnerCanEnterItAndItLiesOutsideTheResults) {
   EXPECT_FALSE(fs::exists(data));
 }
 
-TEST(DataFolder, ItFollowsItsRunThroughMovesAndIsFreedWithIt) {
-  for (const bool same_disk : {true, false}) {
+/// As mv does it between two file systems.
+void CopyAndDelete(const fs::path& from, const fs::path& to) {
+  fs::copy(from, to, fs::copy_options::recursive);
+  fs::remove_all(from);
+}
+
+void LetMonthPass(const fs::path& data) {
+  std::error_code not_missed;
+  last_write_time(data / "missed", fs::file_time_type::clock::now() - std::chrono::days(31),
+                  not_missed);
+}
+
+TEST(DataFolder, ItOutlivesAnyMovesOfItsRunAndIsFreedAfterIt) {
+  // The commands of other tests would note the times too.
+  const TemporaryDirectory state;
+  setenv("XDG_STATE_HOME", state.path().c_str(), 1);
+  Random random(1);
+  for (int trial = 0; trial < 50; ++trial) {
     const TemporaryDirectory results;
-    const fs::path data = RunWithData(results / "a/run");
-    if (same_disk && fs::hard_link_count(data / kDataFolderFile) == 2) {
-      fs::rename(results / "a", results / "b");  // as a user would
-    } else {
-      ReplaceFile(data / kDataFolderFile, ContentOfFile(data / kDataFolderFile));
-      MoveRuns(results / "a", results / "b");
+    fs::path place = results / "start";
+    const fs::path data = RunWithData(place / "run");
+    for (int step = 0; step < 4; ++step) {
+      const fs::path from = std::exchange(place, results / std::to_string(step));
+      const uint64_t way = random.Below(3);
+      if (way == 0) fs::rename(from, place);
+      if (way == 1) MoveRuns(from, place);
+      if (way == 2) CopyAndDelete(from, place);
+      FreeDataOfDeletedRuns();
+      if (random.Below(2) == 0) {
+        KeepDataOfRun(place / "run");
+        LetMonthPass(data);
+        FreeDataOfDeletedRuns();
+      }
+      ASSERT_TRUE(fs::exists(DataOfRun(place / "run") / "nodes/n1/data")) << trial << " " << step;
     }
+    fs::remove_all(place);
     FreeDataOfDeletedRuns();
-    EXPECT_TRUE(fs::exists(DataOfRun(results / "b/run") / "nodes/n1/data"));
-    fs::remove_all(results / "b");
+    LetMonthPass(data);
     FreeDataOfDeletedRuns();
-    EXPECT_FALSE(fs::exists(data));
+    EXPECT_FALSE(fs::exists(data)) << trial;
   }
 }
 

@@ -73,7 +73,7 @@ class Secrets(Case):
                 for text in readings_of(file.read_bytes())
                 for source, secret in SECRET.items() if secret.encode() in text}
 
-    def test_a_run_publishes_none_and_its_data_is_private_until_it_is_deleted(self):
+    def test_a_run_publishes_none_and_its_data_is_private(self):
         command = f"echo --token {SECRET['fault']}"
         said = self.cleave(1, "test", "talk.json", *SHORT, "--time-limit", "2s", "--keep-going",
                            "--capture", "--nemesis", "command", "--nemesis-interval", "200ms",
@@ -90,9 +90,6 @@ class Secrets(Case):
         stored = {source for text in readings_of(table)
                   for source in SOURCES if SECRET[source].encode() in text}
         self.assertEqual(stored, set(SOURCES) - {"fault", "connect"})
-        shutil.rmtree(self.folder / "store")
-        self.cleave(0, "list", "workloads")
-        self.assertFalse(data.exists())
 
     def test_a_suite_and_a_search_publish_none(self):
         self.write("suite.json", {"tests": [{"name": "calm", "args": [
@@ -127,22 +124,29 @@ class Secrets(Case):
         self.assertEqual(self.found_in("store"), set())
         self.assertEqual(list(self.state.glob("cleave/data/*")), [])
 
-    def test_a_run_on_a_disk_that_a_command_cannot_see_keeps_its_data(self):
-        (self.folder / "disk").mkdir()
-        script = """mount -t tmpfs none disk
-            for run in deleted unseen; do
-                "$0" test raft --nodes 1 --nemesis none --ops 20 --quiet --store disk/$run >&2
-                cat disk/$run/latest/data-folder.txt
-            done
-            rm -r disk/deleted; "$0" list workloads >&2"""
+    def test_a_deleted_run_frees_its_data_and_a_moved_one_keeps_it(self):
+        # Only a mount with access times can prove that a run was not copied.
+        script = """set -e
+            for disk in home other noatime; do mkdir $disk; mount -t tmpfs none $disk; done
+            mount -o remount,noatime noatime
+            cleave() { "$0" "$@" >&2; }
+            run() {
+                export XDG_STATE_HOME=$PWD/$2
+                cleave test raft --nodes 1 --nemesis none --ops 20 --quiet --store $3/$1
+                data=$(cat $3/$1/latest/data-folder.txt)
+            }
+            tell() { cleave list workloads; if [ -e "$data/nodes/n1/data" ]; then echo $1; fi; }
+            wait_a_month() { touch -d '31 days ago' "$data/missed"; }
+            run a home home; rm -r home/a; tell deleted
+            run b home home; mv home/b other; tell moved
+            cleave report other/b/latest; wait_a_month; tell opened
+            rm -r other/b; tell missed; wait_a_month; tell forgotten
+            run c home other; mv other/c other/d; tell renamed
+            run e noatime noatime; mv noatime/e other; tell untraced"""
         said = subprocess.run(["unshare", "-rm", "sh", "-c", script, CLEAVE], cwd=self.folder,
                               capture_output=True, text=True)
-        deleted, unseen = map(Path, said.stdout.splitlines())
-        self.cleave(0, "list", "workloads")
-        self.assertEqual((deleted.exists(), unseen.exists()), (False, True))
-        os.utime(unseen / "mount", (0, 0))
-        self.cleave(0, "list", "workloads")
-        self.assertFalse(unseen.exists())
+        self.assertEqual(said.stdout.split(), ["moved", "opened", "missed", "renamed", "untraced"],
+                         said.stderr)
 
     def test_a_killed_run_leaves_clean_logs(self):
         log = self.folder / "store/latest/nodes/n1/server.log"
