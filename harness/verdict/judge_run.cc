@@ -13,6 +13,7 @@
 #include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/run_course.h"
+#include "harness/history/verdict_words.h"
 #include "harness/run/record/replica_marks.h"
 #include "targets/common/user/borrowed/borrowed_clients.h"
 #include "workloads/agreement.h"
@@ -117,18 +118,10 @@ std::optional<CheckResult> JudgeCutFinal(const RunFacts& facts) {
                          "the end of " + Grouped(recovery.keys - recovery.keys_read) + " of " +
                              CountOf(recovery.keys, "key"),
                          "`final` did not finish within --recovery-time"};
-  const History& history = facts.run.history;
-  const auto covers = [&history, own = facts.run.workload->HasOwnCheck()](const CheckResult& result,
-                                                                          const Anomaly& anomaly) {
-    if (!own || !result.judged_data) return false;
-    const auto ops = history.operations();
-    const Position final = FinalPhase(history);
-    const auto of_end = [&](const Operation& op) {
-      return op.call > final && op.key == anomaly.key;
-    };
-    const auto cited = [&](uint32_t i) { return ops[i].call > final; };
-    // The check may also have missed a final operation that never came.
-    return std::ranges::any_of(anomaly.operations, cited) || std::ranges::none_of(ops, of_end);
+  // A user's check may miss an operation that never came, whichever operations it cites.
+  const auto covers = [own = facts.run.workload->HasOwnCheck()](const CheckResult& result,
+                                                                const Anomaly&) {
+    return own && result.judged_data;
   };
   facts.doubts->push_back({gap.cause, covers});
   CheckResult result = PlainResult(Verdict::kUnknown, "not checked: " + gap.Words());

@@ -212,6 +212,45 @@ class Runs(Case):
                                "3s" if code else "2m")
             self.assertEqual("whether the replicas agree" in said, code == 2, said)
 
+    def test_a_final_that_was_cut_short_gives_no_verdict(self):
+        self.write("w.py", PYTHON + CLIENT + textwrap.dedent("""
+            class W(Workload):
+                keyed = False
+                def ops(self, t):
+                    while True: yield op("put", t.unique())
+                def final(self, t):
+                    yield op("lookup")
+                    yield sleep(3600)
+                    yield op("put", "last")
+                def check(self, h):
+                    if h.ok("put")[-1].value != "last":
+                        yield anomaly("never-ran", "The job never ran.", h.ok("put")[-1])
+            """))
+        self.cleave(2, *RAFT, "-w", "w.py", "--ops", 20, "--no-audit", "--recovery-time", "2s")
+        self.assertEqual(self.stored("results.json")["verdict"], "unknown")
+
+    def test_a_client_that_crashes_while_a_server_is_down_is_not_blamed(self):
+        self.write("w.py", PYTHON + textwrap.dedent("""
+            class Client:
+                def __init__(self, store): pass
+                def put(self, key, value): pass
+                def get(self, key, value): raise RuntimeError("the database is away")
+            class W(Workload):
+                def ops(self, t): yield op("put", t.unique())
+                def final(self, t): yield op("get")
+                def check(self, h): return []
+            """))
+        self.write("stack.json", json.dumps({
+            "name": "stack", "nodes": 2, "roles": {"db": 1, "app": "rest"}, "serves": "app",
+            "ports": {"port": 8000}, "ready": ["true"], "workloads": ["w.py"],
+            "start": ["sh", "-c", "[ -e {role} ] && exit 1; touch db; exec sleep 600"]}))
+        self.write("kill.json", json.dumps({"faults": [
+            {"at": 1, "f": "start-kill", "value": {"nodes": ["db"]}},
+            {"at": 1.2, "f": "stop-kill"}]}))
+        said = self.cleave(1, "test", "stack.json", "--schedule", "kill.json", "--rate", 200,
+                           "--time-limit", "2s", "--recovery-time", "3s")
+        self.assertNotIn("without a fault", said)
+
     def test_threads_share_a_key_wait_at_barriers_and_see_outcomes(self):
         self.write("w.py", PYTHON + CLIENT + textwrap.dedent("""
             class W(Workload):
