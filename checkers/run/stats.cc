@@ -4,6 +4,7 @@
 
 #include "checkers/run/percentiles.h"
 #include "checkers/run/run_checkers.h"
+#include "harness/history/service.h"
 
 namespace cleave {
 namespace {
@@ -38,9 +39,8 @@ CheckResult CheckStats(const History& history, const CheckOptions&) {
   Tally total;
   for (size_t i = 0; i < ops.size(); ++i) {
     const Times& t = history.times()[i];
-    ValueId error = history.errors()[i];
     // Only the error's symbol counts. Its text contains addresses and numbers.
-    if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+    const ValueId error = ErrorSymbol(history, i);
     for (Tally* tally : {&by_function[ops[i].function], &total}) {
       const size_t outcome = static_cast<size_t>(ops[i].outcome);
       ++(ops[i].outcome == Outcome::kOk     ? tally->ok

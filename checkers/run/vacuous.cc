@@ -1,7 +1,7 @@
 // Protects against runs that pass although nothing was tested.
 #include <algorithm>
+#include <array>
 #include <map>
-#include <ranges>
 #include <set>
 
 #include "checkers/function_named.h"
@@ -17,6 +17,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/run_course.h"
+#include "harness/history/service.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -131,31 +132,76 @@ std::string Describe(const Unproven& unproven) {
   return Join(texts, "; ");
 }
 
-using Functions = std::map<FunctionId, std::pair<uint64_t, uint64_t>>;  // called, answered
-
-/// Whether an ok transaction contains a read.
-bool TransactionRead(const History& history) {
-  const ValueTable& values = history.values();
-  const auto reads = [&](ValueId mop) { return StepReads(values, mop); };
-  for (const Operation& op : history.operations()) {
-    if (op.function != kTxn || op.outcome != Outcome::kOk || !values.IsList(op.output)) continue;
-    const auto mops = values.Elements(op.output);
-    if (std::any_of(mops.begin(), mops.end(), reads)) return true;
-  }
-  return false;
-}
-
 /// A cas may never meet the value that it expects, but then the store says so. In the histories of
 /// other tools, such a cas often has no error at all.
 bool CasWasCompared(const History& history, size_t i) {
   const Operation& op = history.operations()[i];
   if (op.function != kCas || op.outcome != Outcome::kFail) return false;
   const ValueTable& values = history.values();
-  ValueId error = history.errors()[i];
-  if (op.has_observed || error == kNoValue || error == kNull) return true;
-  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  const ValueId whole = history.errors()[i], error = ErrorSymbol(history, i);
+  if (op.has_observed || whole == kNoValue || whole == kNull) return true;
   if (values.kind(error) != ValueKind::kString) return false;
   return values.AsText(error) == "mismatch" || values.AsText(error) == "key-does-not-exist";
+}
+
+/// The calls of a function fall into these parts, which overlap. Success in one of them says
+/// nothing about another: a cas from null is usually another request than any other cas.
+enum CallPart : uint8_t {
+  kAllCalls,
+  kThatWrite,
+  kThatRead,
+  kCasFromValue,
+  kCasFromNull,
+  kCallParts
+};
+
+bool IsInPart(const History& history, const Operation& op, CallPart part) {
+  if (part == kAllCalls) return true;
+  if (part >= kCasFromValue)
+    return op.function == kCas && IsCasFromNull(history, op) == (part == kCasFromNull);
+  const ValueTable& values = history.values();
+  if (op.function != kTxn) {
+    return part == kThatWrite && op.input != kNoValue &&
+           ChangesData(history.FunctionName(op.function), values.ToJson(op.input));
+  }
+  const auto has = [&values](ValueId steps, auto does) {
+    return steps != kNoValue && values.IsList(steps) &&
+           std::ranges::any_of(values.Elements(steps),
+                               [&](ValueId step) { return does(values, step); });
+  };
+  if (part == kThatWrite) return has(op.input, StepWrites);
+  return has(op.input, StepReads) || has(op.output, StepReads);
+}
+
+/// What became of the calls of one function.
+struct FunctionService {
+  std::array<uint64_t, kCallParts> called = {};  // exact only for a part without success
+  std::array<bool, kCallParts> ok = {};
+  bool answered = false;  // One was ok, or its failure has told what the state was.
+  bool mixed = false;     // Only some of its calls write.
+
+  bool NeverWorked(CallPart part) const { return called[part] > 0 && !ok[part]; }
+};
+using ServedFunctions = std::map<FunctionId, FunctionService>;
+
+ServedFunctions CountService(const History& history, bool own_functions) {
+  ServedFunctions functions;
+  const auto ops = history.operations();
+  for (size_t i = 0; i < ops.size(); ++i) {
+    const Operation& op = ops[i];
+    const bool ok = op.outcome == Outcome::kOk;
+    const auto [place, is_new] = functions.try_emplace(op.function);
+    FunctionService& row = place->second;
+    if (is_new) row.mixed = OnlySomeCallsWrite(history.FunctionName(op.function));
+    row.answered |= ok || CasWasCompared(history, i) || (own_functions && IsAnswer(op));
+    for (const CallPart part : {kAllCalls, kThatWrite, kThatRead, kCasFromValue, kCasFromNull}) {
+      if (row.ok[part] || (part == kThatWrite && !row.mixed) || !IsInPart(history, op, part))
+        continue;
+      ++row.called[part];
+      row.ok[part] = ok;
+    }
+  }
+  return functions;
 }
 
 /// For each operation, whether it is a cas between two other requests that its node has served.
@@ -184,87 +230,45 @@ std::vector<bool> CasAmidService(const History& history) {
 /// a cas can work. Returns "" unless several have failed with an error that no other function has
 /// met, or on a node that has served its other requests just before and after. The others may only
 /// have come during a fault, or to a follower.
-///
-/// A cas from null is usually another request, so neither kind speaks for the other.
-std::string NoCasWorked(const History& history, bool from_null) {
+std::string NoCasWorked(const History& history, const FunctionService& cas, CallPart part) {
   constexpr int64_t kFewestFailures = 3;
+  if (!cas.NeverWorked(part)) return "";
   const auto ops = history.operations();
-  const ValueTable& values = history.values();
-  const auto of_kind = [&](const Operation& op) {
-    return op.function == kCas && IsCasFromNull(history, op) == from_null;
-  };
-  auto own = ops | std::views::filter(of_kind);
-  if (own.empty() || std::ranges::find(own, Outcome::kOk, &Operation::outcome) != own.end())
-    return "";
-  const auto error_of = [&](const Operation& op) {
-    const ValueId error = history.errors()[&op - ops.data()];
-    return values.IsList(error) && !values.Elements(error).empty() ? values.Elements(error)[0]
-                                                                   : error;
-  };
+  const auto error_of = [&](const Operation& op) { return ErrorSymbol(history, &op - ops.data()); };
   std::set<ValueId> common;
   for (const Operation& op : ops) {
     if (op.function != kCas) common.insert(error_of(op));
   }
   const std::vector<bool> amid_service = CasAmidService(history);
   const auto failed = [&](const Operation& op) {
-    return of_kind(op) && !CasWasCompared(history, &op - ops.data()) &&
+    return IsInPart(history, op, part) && !CasWasCompared(history, &op - ops.data()) &&
            (!common.contains(error_of(op)) || amid_service[&op - ops.data()]);
   };
   const int64_t count = std::ranges::count_if(ops, failed);
   if (count < kFewestFailures) return "";
-  const std::string kind = from_null ? "cas from null" : "cas";
+  const std::string kind = part == kCasFromNull ? "cas from null" : "cas";
   return "no " + kind + " was ok, although " + std::to_string(count) + " met no mismatch" +
          QuoteCommonestError(history, failed);
 }
 
-/// "" unless calls of the function tried to write, and only those that merely read were ok.
-std::string NoTransactionWrote(const History& history, FunctionId function) {
-  const ValueTable& values = history.values();
-  const std::string name(history.FunctionName(function));
-  const auto writes = [&](const Operation& op) {
-    if (op.function != function || op.input == kNoValue) return false;
-    if (function != kTxn) return ChangesData(name, values.ToJson(op.input));
-    if (!values.IsList(op.input)) return false;
-    return std::ranges::any_of(values.Elements(op.input),
-                               [&](ValueId mop) { return StepWrites(values, mop); });
+/// "no txn that reads was ok, of 12 (…)".
+std::string NoneWasOk(const History& history, FunctionId function, const FunctionService& row,
+                      CallPart part) {
+  const auto meant = [&](const Operation& op) {
+    return op.function == function && IsInPart(history, op, part);
   };
-  uint64_t called = 0;
-  for (const Operation& op : history.operations()) {
-    if (!writes(op)) continue;
-    if (op.outcome == Outcome::kOk) return "";
-    ++called;
-  }
-  if (called == 0) return "";
-  return "no " + name + " that writes was ok, of " + std::to_string(called) +
-         QuoteCommonestError(history, writes);
-}
-
-/// "" unless transactions tried to read, and none of those was ok.
-std::string NoTransactionRead(const History& history) {
-  const ValueTable& values = history.values();
-  const auto reads = [&](const Operation& op) {
-    if (op.function != kTxn || op.input == kNoValue || !values.IsList(op.input)) return false;
-    return std::ranges::any_of(values.Elements(op.input),
-                               [&](ValueId mop) { return StepReads(values, mop); });
-  };
-  uint64_t called = 0;
-  for (const Operation& op : history.operations()) {
-    if (!reads(op)) continue;
-    if (op.outcome == Outcome::kOk) return "";
-    ++called;
-  }
-  if (called == 0) return "";
-  return "no txn that reads was ok, of " + std::to_string(called) +
-         QuoteCommonestError(history, reads);
+  return "no " + std::string(history.FunctionName(function)) +
+         (part == kThatRead ? " that reads" : " that writes") + " was ok, of " +
+         std::to_string(row.called[part]) + QuoteCommonestError(history, meant);
 }
 
 /// Whether operations changed the state and none read it.
-bool NothingRead(const History& history, const Functions& functions) {
+bool NothingRead(const History& history, const ServedFunctions& functions) {
   const auto any = [&](std::initializer_list<FunctionId> which) {
     return std::any_of(which.begin(), which.end(),
                        [&](FunctionId f) { return functions.contains(f); });
   };
-  if (any({kTxn}) && !any({FunctionNamed(history, "poll")}) && !TransactionRead(history))
+  if (any({kTxn}) && !any({FunctionNamed(history, "poll")}) && !functions.at(kTxn).ok[kThatRead])
     return true;
   return any({kWrite, kPut, kCas, kAdd}) && !any({kRead, kGet, FunctionNamed(history, "scan")});
 }
@@ -278,21 +282,14 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
 CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bool own_functions) {
   CheckResult result;
   result.checker = "vacuous";
-  Functions functions;
+  const ServedFunctions functions = CountService(history, own_functions);
   std::vector<Position> calls;
   const bool asks_for_faults = !options.requested_faults.empty() || !options.package_faults.empty();
   uint64_t ok = 0;
-  std::vector<bool> succeeded(history.functions().size());
   Position last_ok = 0;
   for (const Operation& op : history.operations()) {
-    auto& [called, fine] = functions[op.function];
-    ++called;
-    const auto index = static_cast<size_t>(&op - history.operations().data());
-    fine += op.outcome == Outcome::kOk || CasWasCompared(history, index) ||
-            (own_functions && IsAnswer(op));
     ok += op.outcome == Outcome::kOk;
     if (op.outcome == Outcome::kOk) last_ok = op.call;
-    if (op.outcome == Outcome::kOk) succeeded[op.function] = true;
     if (asks_for_faults) calls.push_back(op.call);
   }
   std::vector<std::string> missing;
@@ -303,36 +300,35 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
                       std::to_string(kFewestOk) + " to call it a test" +
                       QuoteCommonestError(history));
   }
-  for (const auto& [function, count] : functions) {
-    if (function == kCas && count.second > 0) {
-      std::string why = NoCasWorked(history, false);
-      if (why.empty()) why = NoCasWorked(history, true);
+  for (const auto& [function, row] : functions) {
+    if (function == kCas && row.answered) {
+      std::string why = NoCasWorked(history, row, kCasFromValue);
+      if (why.empty()) why = NoCasWorked(history, row, kCasFromNull);
       if (!why.empty()) {
         missing.push_back(why);
         continue;
       }
     }
-    if (succeeded[function]) continue;
+    if (row.ok[kAllCalls]) continue;
     // Deletes are rare, so the few of a short run may all meet the same fault.
-    if (count.second > 0 || (function == kDelete && count.first < kFewestOk)) {
+    if (row.answered || (function == kDelete && row.called[kAllCalls] < kFewestOk)) {
       result.unchecked.push_back({CheckEnding::kDoesNotApply,
                                   "a successful " + Shortened(history.FunctionName(function)),
-                                  "none of " + std::to_string(count.first) + " was ok"});
+                                  "none of " + std::to_string(row.called[kAllCalls]) + " was ok"});
       continue;
     }
     const auto same = [f = function](const Operation& op) { return op.function == f; };
     missing.push_back("no " + Shortened(history.FunctionName(function)) + " was " +
                       (function == kCas ? "answered" : "ok") + ", of " +
-                      std::to_string(count.first) +
+                      std::to_string(row.called[kAllCalls]) +
                       (ok > 0 ? QuoteCommonestError(history, same) : ""));
   }
-  for (const auto& [function, count] : functions) {
-    if (count.second == 0 || !OnlySomeCallsWrite(history.FunctionName(function))) continue;
-    const std::string unwritten = NoTransactionWrote(history, function);
-    if (!unwritten.empty()) missing.push_back(unwritten);
+  for (const auto& [function, row] : functions) {
+    if (row.answered && row.NeverWorked(kThatWrite))
+      missing.push_back(NoneWasOk(history, function, row, kThatWrite));
+    if (own_functions && row.NeverWorked(kThatRead))
+      missing.push_back(NoneWasOk(history, function, row, kThatRead));
   }
-  const std::string unread = own_functions ? NoTransactionRead(history) : "";
-  if (!unread.empty()) missing.push_back(unread);
   if (!own_functions && NothingRead(history, functions)) missing.push_back("nothing was ever read");
   if (std::string silent = SilentMvccWatches(history); !silent.empty()) missing.push_back(silent);
   const std::vector<FaultSpan>& spans = history.course().faults;

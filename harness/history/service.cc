@@ -34,6 +34,17 @@ Service ServiceOfFailure(std::string_view error, bool acquires) {
 
 }  // namespace
 
+ValueId ErrorSymbol(const History& history, size_t operation) {
+  const ValueTable& values = history.values();
+  const ValueId all = history.errors()[operation];
+  return values.IsList(all) && !values.Elements(all).empty() ? values.Elements(all)[0] : all;
+}
+
+const Json& ErrorSymbol(const Event& completion) {
+  const Json& all = completion.error;
+  return all.is_array() && !all.empty() ? all[0] : all;
+}
+
 Service ServiceOf(const History& history, size_t operation) {
   const Operation& op = history.operations()[operation];
   if (op.outcome == Outcome::kInfo) return Service::kAway;
@@ -42,8 +53,7 @@ Service ServiceOf(const History& history, size_t operation) {
   if (op.has_observed) return acquires ? Service::kLockHeld : Service::kAnswered;
   if (op.mismatch) return ServiceOfFailure("mismatch", acquires);
   const ValueTable& values = history.values();
-  ValueId error = history.errors()[operation];
-  if (values.IsList(error) && !values.Elements(error).empty()) error = values.Elements(error)[0];
+  const ValueId error = ErrorSymbol(history, operation);
   const bool named = error != kNoValue && values.kind(error) == ValueKind::kString;
   return ServiceOfFailure(named ? values.AsText(error) : "", acquires);
 }
@@ -53,8 +63,7 @@ Service ServiceOf(const Event& completion) {
   if (completion.type != EventType::kFail) return Service::kAway;
   const bool acquires = completion.f == "acquire";
   if (completion.has_observed) return acquires ? Service::kLockHeld : Service::kAnswered;
-  const Json& all = completion.error;
-  const Json& error = all.is_array() && !all.empty() ? all[0] : all;
+  const Json& error = ErrorSymbol(completion);
   return ServiceOfFailure(error.is_string() ? error.get<std::string>() : "", acquires);
 }
 

@@ -16,6 +16,10 @@ enum class Service : uint8_t {
   kAnswered,       // it is ok, or its failure tells what the state was
 };
 
+/// The first part of an operation's error, such as "timeout". The rest is the store's own text.
+ValueId ErrorSymbol(const History& history, size_t operation);
+const Json& ErrorSymbol(const Event& completion);
+
 Service ServiceOf(const History& history, size_t operation);
 Service ServiceOf(const Event& completion);
 

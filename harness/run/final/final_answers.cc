@@ -35,11 +35,7 @@ void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
     kind.failed_calmly_at_first += !final;
     kind.error = ErrorInOneLine(event.error);
   }
-  if (!final) {
-    if (answered) all_.insert(&asked);
-    if (answered && IsRead(event.f, event.value)) reads_.insert(&asked);
-    return;
-  }
+  if (!final) return;
   Reads& reads = final_[&asked];
   if (const auto call = open_.extract(event.process)) {
     (answered ? reads.holes : reads.served).erase(call.mapped());
@@ -73,12 +69,7 @@ std::string FinalAnswers::NeverWorked(bool at_first) const {
 }
 
 bool FinalAnswers::ServedBesideOthers(const Node* node) const {
-  if (reads_.empty()) return all_.contains(node) && survey_.WritesSideBySide();
-  return reads_.contains(node) && survey_.ReadsSideBySide();
-}
-
-bool FinalAnswers::ServesSideBySide() const {
-  return reads_.empty() ? survey_.WritesSideBySide() : survey_.ReadsSideBySide();
+  return survey_.HasAnswered(*node) && survey_.AnswersSideBySide();
 }
 
 std::set<const Node*> FinalAnswers::Readers(const Target& target) const {
@@ -88,14 +79,14 @@ std::set<const Node*> FinalAnswers::Readers(const Target& target) const {
       readers.insert(node);
   }
   // Two leaders may have answered one after the other.
-  return readers.size() > 1 && ServesSideBySide() ? readers : std::set<const Node*>();
+  return readers.size() > 1 && survey_.AnswersSideBySide() ? readers : std::set<const Node*>();
 }
 
 /// In a store with shards, each node may refuse the keys of the others. So it takes two equals to
 /// show that a call is for every node. If there is only one, the node must share some call with it.
 size_t FinalAnswers::HolesOf(const Node* node, const Target& target) const {
   const Reads& own = final_.at(node);
-  if (own.holes.empty() || !target.MustRecover(*node) || !ServesSideBySide()) return 0;
+  if (own.holes.empty() || !target.MustRecover(*node) || !survey_.AnswersSideBySide()) return 0;
   std::vector<const Reads*> equals;
   for (const auto& [other, reads] : final_) {
     if (reads.holes.empty() && reads.answered > 0) equals.push_back(&reads);
@@ -122,7 +113,7 @@ void FinalAnswers::AskAgain(const std::set<const Node*>& nodes) {
 void FinalAnswers::JudgeHoles(const Node& node, size_t holes, Recovery* recovery) const {
   const std::string what = "refused " + CountOf(holes, "final read") +
                            " that the other nodes answered (" + final_.at(&node).error + ")";
-  if (reads_.contains(&node) && !survey_.HasRefusedReads(node)) {
+  if (survey_.HasAnsweredReads(node) && !survey_.HasRefusedReads(node)) {
     recovery->missing[node.name()] = node.name() + " " + what + ". " + EndOfNewestLog(node);
   } else {
     recovery->LeaveOut(
@@ -133,7 +124,7 @@ void FinalAnswers::JudgeHoles(const Node& node, size_t holes, Recovery* recovery
 
 std::set<const Node*> FinalAnswers::Owing(const Target& target) const {
   std::set<const Node*> owing;
-  if (all_.empty()) return owing;  // the client may be wrong
+  if (!survey_.AnyAnswered()) return owing;  // the client may be wrong
   for (const auto& [node, reads] : final_) {
     if (HolesOf(node, target) > 0) owing.insert(node);
     if (reads.answered > 0 || !target.MustRecover(*node)) continue;
@@ -180,7 +171,7 @@ void FinalAnswers::Judge(const RecoveryPhase& phase, const std::string& leader,
   std::vector<std::string>& excuses = recovery->excuses;
   if (!must_recover && (none || keys.unreadable > 0))
     excuses.emplace_back("it may need an operator");
-  if (none && all_.empty()) excuses.emplace_back("its clients never got an answer");
+  if (none && !survey_.AnyAnswered()) excuses.emplace_back("its clients never got an answer");
   if (none && !all_asked && !ServedBesideOthers(final_.begin()->first)) {
     excuses.emplace_back("not every node was asked");
   }

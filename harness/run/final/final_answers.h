@@ -55,14 +55,12 @@ class FinalAnswers {
   };
 
   bool ServedBesideOthers(const Node* node) const;
-  bool ServesSideBySide() const;
   /// How many calls the node refuses, although nodes that refuse nothing have answered them.
   size_t HolesOf(const Node* node, const Target& target) const;
   void JudgeHoles(const Node& node, size_t holes, Recovery* recovery) const;
 
   const ServiceSurvey& survey_;
   std::map<std::pair<std::string, bool>, Kind> kinds_;
-  std::set<const Node*> reads_, all_;  // they have answered such calls in the main phase
   std::map<int32_t, std::string> open_;  // the name of each process's final call
   std::map<const Node*, Reads> final_;
   std::set<std::string> answerers_;

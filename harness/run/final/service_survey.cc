@@ -10,25 +10,22 @@ namespace {
 /// After a fault, failovers make switches too.
 constexpr int64_t kFewestEarlySwitches = 2, kFewestLateSwitches = 10;
 
-const Json& SymbolOfFailure(const Event& event) {
-  return event.error.is_array() && !event.error.empty() ? event.error[0] : event.error;
-}
-
 }  // namespace
 
 bool AnsweredWrite(const Event& event) { return IsService(ServiceOf(event)); }
 
 void ServiceSurvey::Take(const Event& event, const Node& asked) {
-  if (declared_) return;
   if (event.type == EventType::kInvoke) {
     if (!IsRead(event.f, event.value)) writing_.insert(event.process);
     return;
   }
   const bool writes = writing_.erase(event.process) > 0;
+  if (StoreAnswered(event)) (writes ? writes_ : reads_).answered.insert(&asked);
+  if (declared_) return;
   const bool answered = AnsweredWrite(event);
   // A conflict or a planned abort is no refusal, and nor is an error before the first election.
   const bool starting = !closed_ && early_.last == nullptr;
-  const Json& error = SymbolOfFailure(event);
+  const Json& error = ErrorSymbol(event);
   if (!answered && (starting || error == "conflict" || error == "rolled-back")) return;
 
   const auto note = [&](Kind& kind) {

@@ -40,6 +40,13 @@ class ServiceSurvey {
   /// Whether the node did so before the first fault, and after the store had begun to serve.
   bool HasRefusedReads(const Node& node) const { return reads_.refusers.contains(&node); }
   bool HasRefusedWrites(const Node& node) const { return writes_.refusers.contains(&node); }
+  /// Whether the node has answered a call in the main phase. If any node has answered a read, only
+  /// reads count, because the final reads are compared with them.
+  bool HasAnswered(const Node& node) const { return LikeFinalReads().answered.contains(&node); }
+  /// Whether the nodes have answered those calls side by side.
+  bool AnswersSideBySide() const { return SideBySide(LikeFinalReads()); }
+  bool AnyAnswered() const { return !LikeFinalReads().answered.empty(); }
+  bool HasAnsweredReads(const Node& node) const { return reads_.answered.contains(&node); }
 
  private:
   struct Turns {
@@ -50,7 +57,8 @@ class ServiceSurvey {
     bool Mixed(int64_t fewest_switches) const;
   };
   struct Kind {
-    std::set<const Node*> serving;  // they have answered the last such call that they got
+    std::set<const Node*> answered;  // ever
+    std::set<const Node*> serving;   // they have answered the last such call that they got
     std::set<const Node*> refusers;  // since the store first answered
     /// The answers since the first fault, or since one of the `answerers` has refused a call.
     Turns late;
@@ -61,6 +69,7 @@ class ServiceSurvey {
   };
 
   bool SideBySide(const Kind& kind) const;
+  const Kind& LikeFinalReads() const { return reads_.answered.empty() ? writes_ : reads_; }
 
   std::optional<bool> declared_;  // "leader_only"
   Kind reads_, writes_;
