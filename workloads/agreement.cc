@@ -41,7 +41,8 @@ class Agreement : public ConvergenceReads, public std::enable_shared_from_this<A
         round_(options.concurrency),
         replicas_(options.nodes) {}
 
-  void SetNodes(const std::vector<bool>& required) override {
+  void Prepare(const std::vector<bool>& required, const EndTable& table) override {
+    table_ = &table;
     replicas_.clear();
     for (const bool is_required : required) replicas_.push_back({is_required});
   }
@@ -252,7 +253,7 @@ class Agreement : public ConvergenceReads, public std::enable_shared_from_this<A
   }
 
   bool IsWrong(const Json& key, const Streak& streak) const {
-    return streak.broken || (streak.has_value && !ends_.Allows(key, streak.value));
+    return streak.broken || (streak.has_value && !ends_.Allows(*table_, key, streak.value));
   }
 
   void GiveUp(const Json& key) {
@@ -265,6 +266,7 @@ class Agreement : public ConvergenceReads, public std::enable_shared_from_this<A
   }
 
   AllowedEnds ends_;
+  const EndTable* table_ = nullptr;
   const int64_t patience_;
   Random random_;
   ReadRound round_;

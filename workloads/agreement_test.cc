@@ -22,8 +22,13 @@ class AgreementTest : public testing::TestWithParam<std::string> {
     const WorkloadOptions options = {.concurrency = threads, .nodes = 3};
     workload_ = FindWorkload(GetParam())->make(options);
     AimAtConvergence(options, "eventual", kPatience, &workload_);
-    Tell(0, MakeOp(GetParam() == "register" ? "write" : "add", 1), EventType::kOk, 1);
-    reads().SetNodes({required, required, required});
+    const Op write = MakeOp(GetParam() == "register" ? "write" : "add", 1);
+    Tell(0, write, EventType::kOk, 1);
+    Event done;
+    done.type = EventType::kOk;
+    table_ = EndTable(DataFormOf(workload_), LaterWrites::kThatSawIt);
+    table_.Take(write, done, 0);
+    reads().Prepare({required, required, required}, table_);
     Play(workload_.final_generator);
     const GeneratorPtr overdue = reads().Overdue();
     if (overdue) Play(overdue);
@@ -72,6 +77,7 @@ class AgreementTest : public testing::TestWithParam<std::string> {
   int Replies(int node, Reply reply) { return replies_[{node, reply}]; }
 
   Workload workload_;
+  EndTable table_{DataForm::kNone, LaterWrites::kThatSawIt};
   std::function<Reply(int)> reply_;
   int threads_ = 0;
   int64_t now_ = 0;

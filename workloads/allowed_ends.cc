@@ -26,11 +26,12 @@ void AllowedEnds::Take(const Event& event) {
   const bool ok = event.type == EventType::kOk, reads = event.f == "read";
   if (!open || (reads && !ok)) return;
   std::vector<RegisterAccess>& accesses = keys_[event.key];
-  if (event.type == EventType::kFail || (reads && type_ != "register")) return;
-  const int64_t replica = replicas_.try_emplace(event.node, replicas_.size()).first->second;
+  if (event.type == EventType::kFail) return;
   const int64_t value = NumberOrAbsent(reads ? event.value : open.mapped().value);
+  if (type_ == "counter" && !reads) neutral_amount_ += 2 * value;
+  if (type_ != "register") return;
+  const int64_t replica = replicas_.try_emplace(event.node, replicas_.size()).first->second;
   accesses.push_back({!reads, value, replica, open.mapped().index, ok ? event.index : INT64_MAX});
-  if (type_ == "counter") neutral_amount_ += 2 * value;
 }
 
 std::vector<Json> AllowedEnds::Keys() const {
@@ -51,20 +52,9 @@ Json AllowedEnds::Normal(Json value) const {
   return value;
 }
 
-bool AllowedEnds::Allows(const Json& key, const Json& value) const {
-  const std::vector<RegisterAccess>& accesses = keys_.at(key);
-  const int64_t number = NumberOrAbsent(value);
-  if (type_ == "register") {
-    return !FindReplacement(accesses, number, NumberOrAbsent(nullptr), order_);
-  }
-  int64_t least = 0, most = 0;
-  for (const RegisterAccess& add : accesses) {
-    most += add.value;
-    if (add.ret == INT64_MAX) continue;
-    least += add.value;
-    if (type_ == "set" && !std::binary_search(value.begin(), value.end(), add.value)) return false;
-  }
-  return type_ == "set" || (least <= number && number <= most);
+bool AllowedEnds::Allows(const EndTable& table, const Json& key, const Json& value) const {
+  if (type_ != "register") return !table.Misses(MakeOp("read", nullptr, key), value);
+  return !FindReplacement(keys_.at(key), NumberOrAbsent(value), NumberOrAbsent(nullptr), order_);
 }
 
 Op AllowedEnds::NeutralWrite() {

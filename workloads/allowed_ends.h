@@ -1,5 +1,6 @@
-// What the clients have done to registers, a set or a counter, as far as it limits the final
-// values. Nodes can agree while a write is still on its way, so agreement is not enough.
+// Says which final values the clients' operations allow. Nodes can agree while a write is still on
+// its way, so agreement is not enough. The table of the run's end decides that for a set or a
+// counter. For a register it matters what each replica has returned, which the table lacks.
 #pragma once
 
 #include <map>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "harness/history/event.h"
+#include "harness/run/final/end_table.h"
 #include "harness/run/generator.h"
 #include "workloads/types/replaced_value.h"
 
@@ -24,7 +26,7 @@ class AllowedEnds {
   /// The form in which answers are compared.
   Json Normal(Json value) const;
   /// Whether the key may end with this normal value.
-  bool Allows(const Json& key, const Json& value) const;
+  bool Allows(const EndTable& table, const Json& key, const Json& value) const;
 
   /// A new write that changes no normal value, whether it takes effect or not.
   Op NeutralWrite();

@@ -21,7 +21,7 @@ asio::awaitable<void> ChooseReplicas(const LastPhase& phase, const ServiceSurvey
     const bool may_be_down = !target.MustRecover(*node) && !node->Running();
     required.push_back(!leader_only && !may_be_down && !phase.recovery.hopeless(*node));
   }
-  phase.workload.convergence->SetNodes(required);
+  phase.workload.convergence->Prepare(required, phase.table);
 }
 
 asio::awaitable<void> ReadOverdueKeys(const LastPhase& phase) {

@@ -16,8 +16,8 @@ class ConvergenceReads {
   virtual ~ConvergenceReads() = default;
 
   /// Call it before the first stage, with an entry for each node. The reads wait for a node that
-  /// is not `required` only while it answers.
-  virtual void SetNodes(const std::vector<bool>& required) = 0;
+  /// is not `required` only while it answers. The `table` must outlive the stages.
+  virtual void Prepare(const std::vector<bool>& required, const EndTable& table) = 0;
   /// The node that the thread reads from now; -1: its own. A thread visits nodes without a client.
   virtual int32_t NodeOf(int32_t thread) const = 0;
 
