@@ -70,6 +70,7 @@ TEST(KeyEnd, ARegisterMissesAWriteExactlyIfNoOrderLeavesItsValue) {
     EXPECT_EQ(RowMisses(changes, shown, LaterWrites::kByTime), !possible) << i;
     // A weaker promise blames no more.
     EXPECT_FALSE(possible && RowMisses(changes, shown, LaterWrites::kThatSawIt)) << i;
+    EXPECT_FALSE(possible && RowMisses(changes, shown, LaterWrites::kInSession)) << i;
   }
 }
 

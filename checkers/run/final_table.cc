@@ -19,7 +19,8 @@ FinalTable::FinalTable(const History& history, const FinalReplicas& replicas,
       const auto key = keys_.find(access.key);
       if (key == keys_.end()) return;
       KeyEnd& must = key->second.must;
-      if (access.use != KeyUse::kRead) return must.Take(ChangeOf(access, op.call, ret, i));
+      if (access.use != KeyUse::kRead)
+        return must.Take(ChangeOf(access, op.call, ret, i, op.process));
       if (!access.value.list()) must.Saw(TokenOf(access.value), ret);
     });
     if (!decoded_) keys_.clear();

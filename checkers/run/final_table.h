@@ -47,6 +47,9 @@ class FinalTable {
   /// All last reads agree on a list that lacks an acknowledged element, or on a value that an
   /// acknowledged cas or transaction has read and replaced.
   std::optional<CheckResult> LostLastWrites() const;
+  /// The first register whose last read on each node shows a replaced value: the `initial` one, one
+  /// that a cas has replaced, or one that its own session has overwritten. Values must be unique.
+  std::optional<Anomaly> ReplacedValue(ValueId initial) const;
   /// Replicas that end without a write that another one shows, or with another value. The result is
   /// unknown if their last reads came too early, and the store may lag.
   std::optional<CheckResult> Divergence() const;

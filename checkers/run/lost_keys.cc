@@ -5,6 +5,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/history_end.h"
 #include "checkers/run/final_table.h"
+#include "checkers/words.h"
 #include "harness/history/settled_reads.h"
 
 namespace cleave {
@@ -67,6 +68,31 @@ std::optional<CheckResult> FinalTable::LostLastWrites() const {
   };
   return ClaimOfLoss(history_, replicas_, rules_.form, MissingEverywhere(rules_.later, present),
                      LossForm::kStateWithout);
+}
+
+std::optional<Anomaly> FinalTable::ReplacedValue(ValueId initial) const {
+  const auto ops = history_.operations();
+  for (const auto& entry : keys_) {
+    const FinalKey& key = entry.second;
+    const auto missed = [&](const ReplicaEnd& end) {
+      KeySight sight(end.value, ops[end.read].call);
+      if (end.value.id() == initial) sight.value = kNullToken;
+      return key.must.MissedBy(sight, LaterWrites::kInSession);
+    };
+    const auto keeps = [&](const ReplicaEnd& end) { return end.last_asked && missed(end).empty(); };
+    const uint32_t read = key.ends.front().read;
+    // LostKeys and LostLastWrites report the losses of transactions.
+    if (ops[read].function != kRead || std::ranges::any_of(key.ends, keeps)) continue;
+    const uint32_t write = missed(key.ends.front()).front().operation;
+    const Operation &lost = ops[write], &seen = ops[read];
+    const std::string explanation =
+        "The store lost " + ProcessOf(history_, lost) + history_.Describe(write) +
+        ", which it had acknowledged" + AtEvent(lost.ret) +
+        ". Once it had recovered, the last reads of the key showed an older value, e.g. " +
+        ProcessOf(history_, seen) + history_.Describe(read) + AtEvent(seen.ret) + ".";
+    return Anomaly{"lost-write", explanation, {write, read}, lost.key, {}};
+  }
+  return std::nullopt;
 }
 
 }  // namespace cleave

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/fewest_that.h"
-#include "checkers/sessions/lost_writes.h"
+#include "checkers/run/final_table.h"
 #include "checkers/sessions/session_guarantees.h"
 #include "checkers/transactions/registers/isolation_words.h"
 
@@ -184,7 +184,7 @@ class ConsistencyJudge {
         deadline_(options.timeout),
         registers_(history, &deadline_, options.initial),
         unusable_(registers_.Ambiguity()),
-        lost_(FindLostWrite(history, registers_.initial)) {
+        lost_(FinalTable(history, {}, {}).ReplacedValue(registers_.initial)) {
     if (!unusable_.empty()) return;
     if (!CheckObservations(registers_, options, &observed_)) {
       observed_.anomaly_count = 1;  // as for all levels: the first is enough
@@ -233,9 +233,9 @@ class ConsistencyJudge {
   const Clock::time_point until_;
   Deadline deadline_;
   const RegisterHistory registers_;
-  std::string unusable_;  // why no level can be judged; ""
-  const std::optional<Anomaly> lost_;
-  CheckResult observed_;  // reads that no level allows
+  std::string unusable_;               // why no level can be judged; ""
+  const std::optional<Anomaly> lost_;  // The levels do not say how late a read may be.
+  CheckResult observed_;               // reads that no level allows
   IsolationHistory history_;
 };
 

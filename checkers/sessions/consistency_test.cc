@@ -52,6 +52,10 @@ TEST(Consistency, AWriteThatNoFinalReadShowsIsLostWhateverIsPromised) {
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p0: w2 ok", "p1: r=1"), "none");
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p1: w2 ok", "p2: r=1"), "sequential");  // in any order
   EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p1: c1>2 ok", "p2: r=1"), "none");
+  // The reads after the wait for agreement replace the earlier ones.
+  const std::string settled = " | nemesis: info settled {} | ";
+  EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p0: w2 ok", "p1: r=1" + settled + "p2: r=2"), "sequential");
+  EXPECT_EQ(HeldAtTheEnd("p0: w1 ok | p0: w2 ok", "p1: r=2" + settled + "p2: r=1"), "none");
   const CheckResult result = CheckConsistency(
       Level::kSequential,
       ParseNotation(R"(p0: w1 ok | nemesis: info phase {"phase":"final"} | p1: r=nil)"), {});

@@ -314,6 +314,13 @@ int64_t RunningTest::RecoveryLimit() const {
   return asked > 0 ? std::max(asked, kRecoveryPerStart * start_time_) : 0;
 }
 
+/// The run must wait for each write whose absence a checker may call a loss.
+LaterWrites RunningTest::AwaitedWrites() const {
+  if (setup_.fresh_reads) return LaterWrites::kByTime;
+  return OnlyConverges(setup_.options.consistency) ? LaterWrites::kThatSawIt
+                                                   : LaterWrites::kInSession;
+}
+
 asio::awaitable<void> RunningTest::Heal() {
   Enter(kHeal);
   healed_at_ = runner_.Now();

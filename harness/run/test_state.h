@@ -79,6 +79,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   asio::awaitable<void> AfterFaults();
   asio::awaitable<void> AtRest(const LastPhase& last, RunPart::Rest rest);
   int64_t RecoveryLimit() const;
+  LaterWrites AwaitedWrites() const;
   asio::awaitable<void> Heal();
   asio::awaitable<void> AfterHeal();
   asio::awaitable<void> ReadAndWrite(const RecoveryPhase& phase);
@@ -114,8 +115,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   CrashWatch crashes_;
   FinalAnswers answers_{view_.survey()};
   FinalCalls calls_;
-  EndTable table_{DataFormOf(setup_.workload),
-                  setup_.fresh_reads ? LaterWrites::kByTime : LaterWrites::kThatSawIt};
+  EndTable table_{DataFormOf(setup_.workload), AwaitedWrites()};
   UsedLocks locks_{setup_.workload};
   std::optional<WriteCheck> writes_;
   Journal journal_;
@@ -126,7 +126,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   StartNotice start_notice_;
   TestOutcome outcome_;
   std::string named_leader_;  // the last one that the history has
-  std::string violation_;  // the first one, whichever check has found it
+  std::string violation_;     // the first one, whichever check has found it
   bool prepared_ = false, hurry_ = false, cut_short_ = false, nemesis_works_ = false, held_ = false;
   bool stopping_ = false;
   int64_t start_time_ = 0;  // nanoseconds until all nodes were ready

@@ -50,10 +50,14 @@ std::vector<KeyChange> KeyEnd::MissedValues(const KeySight& sight, LaterWrites l
   std::vector<KeyChange> missed;
   if (sources == 0 && !absent) return missed;  // The checkers name a value that nobody wrote.
   const bool unique = sources == (absent ? 0 : 1);
+  const auto source = std::ranges::find(changes_, sight.value, &KeyChange::value);
   for (const KeyChange& change : changes_) {
     if (change.ret >= sight.call || change.value == sight.value) continue;
     const bool saw_it = unique && (absent || change.over == sight.value);
-    if (saw_it || (later == LaterWrites::kByTime && stored < change.call)) missed.push_back(change);
+    const bool in_session = later == LaterWrites::kInSession && unique && !absent &&
+                            source->process == change.process && source->ret <= change.call;
+    if (saw_it || in_session || (later == LaterWrites::kByTime && stored < change.call))
+      missed.push_back(change);
   }
   return missed;
 }

@@ -18,14 +18,16 @@ struct KeyChange {
   int64_t call = 0, ret = kUnknownMoment;
   uint32_t operation = 0;  // for the owner
   KeyUse use = KeyUse::kReplace;
+  int32_t process = 0;
 
   bool acknowledged() const { return ret != kUnknownMoment; }
 };
 
 template <class View>
-KeyChange ChangeOf(const KeyAccess<View>& access, int64_t call, int64_t ret, uint32_t operation) {
+KeyChange ChangeOf(const KeyAccess<View>& access, int64_t call, int64_t ret, uint32_t operation,
+                   int32_t process) {
   const int64_t value = access.use == KeyUse::kCount ? access.amount : TokenOf(access.value);
-  return {value, access.over, call, ret, operation, access.use};
+  return {value, access.over, call, ret, operation, access.use, process};
 }
 
 /// What one read shows of one key.
@@ -47,6 +49,7 @@ struct KeySight {
 /// Which writes of a register come after the one whose value a read shows.
 enum class LaterWrites : uint8_t {
   kThatSawIt,  // Only those that have read and replaced the value. Each write replaces the absence.
+  kInSession,  // Also the later ones of the process that wrote the value.
   kByTime,     // Also those that began after the value had been acknowledged or read.
 };
 

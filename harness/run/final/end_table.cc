@@ -72,7 +72,8 @@ void EndTable::Take(const Op& op, const Event& done, int64_t called) {
     if (access.use != KeyUse::kRead) {
       changes = true;
       ++changes_;
-      return Row(access.key).Take(ChangeOf(access, called, ok ? done.time : kUnknownMoment, 0));
+      const int64_t ret = ok ? done.time : kUnknownMoment;
+      return Row(access.key).Take(ChangeOf(access, called, ret, 0, done.process));
     }
     has_read_ = true;
     const auto key = access.value.list() ? keys_.end() : keys_.find(access.key);

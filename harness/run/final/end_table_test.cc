@@ -57,24 +57,25 @@ TEST_F(EndTableTest, SetsAndListsMustHaveEveryAcknowledgedElement) {
 
 class SettlingTest : public TestTest {
  protected:
-  /// The first `misses_` reads find nothing.
+  /// The first `misses_` reads find `old_`.
   class LateClient : public Client {
    public:
-    explicit LateClient(int* misses) : misses_(*misses) {}
+    LateClient(int* misses, Json old) : misses_(*misses), old_(std::move(old)) {}
     asio::awaitable<Completion> Invoke(const Invocation& op) override {
-      if (op.f == "read" && misses_-- > 0) co_return Succeeded(nullptr);
+      if (op.f == "read" && misses_-- > 0) co_return Succeeded(old_);
       co_return Succeeded(7);
     }
 
    private:
     int& misses_;
+    const Json old_;
   };
 
   SettlingTest() {
     setup_.fresh_reads = setup_.workload.repeatable_reads = true;
     setup_.workload.interface = "register";
     setup_.workload.generator = gen::Repeat(MakeOp("write", 7));
-    target_.open = [this](Node&) { return std::make_unique<LateClient>(&misses_); };
+    target_.open = [this](Node&) { return std::make_unique<LateClient>(&misses_, old_); };
   }
   Json LastValueOf(const char* f) {
     Json value;
@@ -85,6 +86,7 @@ class SettlingTest : public TestTest {
   }
 
   int misses_ = 0;
+  Json old_;
 };
 
 TEST_F(SettlingTest, NoReadIsRepeatedIfNoWriteIsMissing) {
@@ -96,6 +98,18 @@ TEST_F(SettlingTest, AReadIsRepeatedOnEveryNodeOnceTheWriteShows) {
   misses_ = 4;
   Run();
   EXPECT_EQ(Count("read", "ok"), 6);
+  EXPECT_EQ(Count("settled", "info"), 1);
+  EXPECT_EQ(LastValueOf("read"), 7);
+}
+
+TEST_F(SettlingTest, AStoreThatMayLagGetsTimeToShowTheLaterWriteOfASession) {
+  setup_.fresh_reads = false;
+  setup_.workload.generator =
+      gen::OnThreads([](int32_t thread) { return thread == 0; },
+                     gen::Sequence({gen::Once(MakeOp("write", 6)), gen::Once(MakeOp("write", 7))}));
+  old_ = 6;
+  misses_ = 3;
+  Run();
   EXPECT_EQ(Count("settled", "info"), 1);
   EXPECT_EQ(LastValueOf("read"), 7);
 }
