@@ -66,6 +66,9 @@ void FinalSweep::Begin() {
     reader.gave_up = false;
     reader.failing_since = -1;
   }
+  // A refusal that passed for an answer here may have been throttling, so its node is asked anew.
+  const auto done = [](const Reader& reader) { return reader.groups.empty(); };
+  if (how_.by_refusal && std::ranges::all_of(readers_, done)) readers_.clear();
   if (!readers_.empty()) return;
   const int64_t old =
       std::max<int64_t>(0, groups() - std::max(how_.live, kNewestKeys / how_.width));

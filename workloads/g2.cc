@@ -32,7 +32,7 @@ Workload MakeG2(const WorkloadOptions& options) {
   workload.write_again = [](int64_t n) {
     return std::vector{MakeOp("insert", Json::array({n + 1, nullptr}), KeyName(n))};
   };
-  workload.write_used_keys = [](int64_t) { return std::vector<Op>(); };  // A key takes one insert.
+  WriteUsedKeys(again, &workload);
   workload.checkers = {"g2", "stats", "availability", "vacuous"};
   return workload;
 }

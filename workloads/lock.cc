@@ -13,6 +13,8 @@ namespace cleave {
 namespace {
 
 constexpr int kThreadsPerLock = 3;
+/// A client that has lost its lock refuses every release.
+constexpr int kMostRepeatedReleases = 10;
 constexpr int64_t kShortHolding = 200 * kMillisecond;
 constexpr int64_t kLongHolding = 6 * kSecond;
 /// Enough time for the two other threads of the group to hold the lock first.
@@ -35,6 +37,10 @@ class LockTurns : public Generator {
                       const GeneratorPtr& self) const override {
     if (event.type == EventType::kInvoke) return self;
     auto next = std::make_shared<LockTurns>(*this);
+    // A release that has failed did not happen, so the checker counts the lock as held.
+    const bool refused = event.op->f == "release" && event.type == EventType::kFail;
+    next->refusals_ = refused ? refusals_ + 1 : 0;
+    if (refused && refusals_ < kMostRepeatedReleases) return next;
     next->holds_ = event.op->f == "acquire" && event.type == EventType::kOk;
     if (!next->holds_) return next;
     const std::string turn = std::to_string(event.thread) + " " + std::to_string(turns_);
@@ -51,6 +57,7 @@ class LockTurns : public Generator {
   bool holds_ = false;
   int64_t until_ = 0;  // while it holds the lock: when to release it
   int64_t turns_ = 0;
+  int refusals_ = 0;  // of its release, in a row
 };
 
 Workload LockWorkload(const WorkloadOptions& options, const char* end) {

@@ -381,7 +381,7 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   }
   // In a store that only converges, an earlier write may win by its timestamp.
   KeptWrites kept(
-      last, answers_.Readers(setup_.target),
+      last, setup_.options, &queue_, answers_.Readers(setup_.target),
       OnlyConverges(setup_.options.consistency) ? LaterWrites::kThatSawIt : LaterWrites::kByTime,
       settled ? "" : "the final reads had not settled");
   const WritesAtEnd all = {*writes_, locks_, kept};
@@ -404,7 +404,7 @@ asio::awaitable<bool> RunningTest::Settle(const LastPhase& last) {
   const std::vector<OpenRead> open = co_await SettleFinalReads(last, last.nodes);
   if (hurry_) co_return false;
   // The judge cannot decode the functions of a user's client.
-  const bool unjudged = table_.form() == DataForm::kOpaque;
+  const bool unjudged = table_.form() == DataForm::kOpaque || !workload.client_file.empty();
   if (!std::ranges::all_of(open, &OpenRead::answered)) {
     outcome_.recovery.LeaveOut({CheckEnding::kUnfinished,
                                 "whether a write that a final read missed is lost",

@@ -57,6 +57,7 @@ void RunningTest::Publish(const Event& event) {
   if (event.process != kNemesis) {
     table_.Take(event, AtEnd());
     locks_.Take(event);
+    queue_.Take(event);
   }
   if (Phase() == kMain) clock_.Progress(event.time);
   for (const auto& part : parts_) part->Take(event, Phase());

@@ -118,6 +118,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   EndTable table_{DataFormOf(setup_.workload), AwaitedWrites()};
   UsedLocks locks_{setup_.workload};
   std::optional<WriteCheck> writes_;
+  QueuedElements queue_{setup_.workload};
   Journal journal_;
   Runner runner_;
   asio::signal_set signals_;

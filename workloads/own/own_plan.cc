@@ -93,7 +93,7 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
   }
   if (!beside) SetReadFunctions(file.reads, !own_functions);
   workload.form = file.HasRequests() ? DataForm::kNone
-                  : own_functions    ? DataForm::kOpaque
+                  : own_functions    ? workload.form.value_or(DataForm::kOpaque)
                                      : type.form;
   workload.target_reads_fresh =
       !own_functions && file.HasOwnCheck() &&

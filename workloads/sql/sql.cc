@@ -4,8 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "harness/history/convergence.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
+#include "workloads/sql/awaited_tags.h"
 #include "workloads/sql/random_tables.h"
 #include "workloads/sql/script_file.h"
 
@@ -14,7 +16,7 @@ namespace predicates {
 namespace {
 
 constexpr int kUsualCells = 32, kMostCellsOfTable = 200;
-constexpr int64_t kTimeForTable = 10 * kSecond;
+constexpr int64_t kTimeForTable = 10 * kSecond, kBetweenDumps = kSecond / 2;
 /// Milliseconds. InnoDB gives up a wait for a lock after a second.
 constexpr int kPatienceOfScripts = 150;
 
@@ -27,6 +29,7 @@ struct TableSource {
   // What the last ok create has answered.
   Features lacking = 0;
   Json newest = {{"table", 0}, {"cells", 0}};
+  AwaitedTags awaited;
 };
 
 Op SlowSqlOp(const char* f, Json value, int64_t timeout = kTimeForTable) {
@@ -45,6 +48,7 @@ class TableAfterTable : public Generator {
     if (!table_) return {};
     const bool plays = ops_ != nullptr && next_ < ops_->size();
     if (!plays && open_ > 0) return gen::Pending(self);
+    if (context.time < due_) return gen::Pending(self, due_);
     Step step = gen::Ask(gen::Once(plays             ? (*ops_)[next_]
                                    : ops_ == nullptr ? Create()
                                                      : SlowSqlOp("dump", ToJson(*table_))),
@@ -66,7 +70,11 @@ class TableAfterTable : public Generator {
     const bool ok = event.type == EventType::kOk;
     if (event.op->f == "create") after->drop_ = 0;
     if (event.op->f == "create" && ok) after->Play();
-    if (event.op->f == (ok ? "dump" : "create")) after->BeginTable();
+    if (event.op->f == "dump" && source_->awaited.Lags()) {
+      after->due_ = event.time + kBetweenDumps;
+    } else if (event.op->f == (ok ? "dump" : "create")) {
+      after->BeginTable();
+    }
     return after;
   }
 
@@ -102,17 +110,43 @@ class TableAfterTable : public Generator {
   std::shared_ptr<const std::vector<Op>> ops_;  // nullptr until the table exists
   size_t next_ = 0;
   int open_ = 0, newest_ = 0, drop_ = 0;
+  int64_t due_ = 0;  // of the next dump
+};
+
+/// Repeats the dump of the newest table while the store lags.
+class DumpsOfLaggingTable : public Generator {
+ public:
+  explicit DumpsOfLaggingTable(std::shared_ptr<TableSource> source, int64_t due = 0)
+      : source_(std::move(source)), due_(due) {}
+
+  Step Next(const Context& context, const GeneratorPtr& self) const override {
+    Step blocked;
+    if (gen::Blocked(context, self, &blocked)) return blocked;
+    return gen::Emit(context, SlowSqlOp("dump", source_->newest), self, due_);
+  }
+
+  GeneratorPtr Update(const Context&, const GeneratorEvent& event,
+                      const GeneratorPtr& self) const override {
+    if (event.type == EventType::kInvoke) return self;
+    if (event.type != EventType::kOk || !source_->awaited.Lags()) return nullptr;
+    return std::make_shared<DumpsOfLaggingTable>(source_, event.time + kBetweenDumps);
+  }
+
+ private:
+  std::shared_ptr<TableSource> source_;
+  int64_t due_;
 };
 
 /// Changes all rows of one cell of a table. The cell changes with `n`, because a session that was
-/// cut off may still hold the locks of another one.
+/// cut off may still hold the locks of another one. So does the tag, which shows the update later.
 Op UpdateOfCell(const Json& table, int64_t n) {
+  constexpr int kNumbers = 5'000;  // the upper half of those that a transaction may have
   const int cells = table.value("cells", 0);
   const int cell = cells > 0 ? static_cast<int>(n % cells) : table.value("cell", 0);
   const Statement update{Verb::kUpdate, {kId, cell * kCellWidth, (cell + 1) * kCellWidth - 1}};
   return MakeOp("sql", ToJson(Transaction{.table = table.value("table", 0),
                                           .cell = cell,
-                                          .number = 1,
+                                          .number = kNumbers + static_cast<int>(n % kNumbers),
                                           .statements = {update, {Verb::kCommit}}}));
 }
 
@@ -126,8 +160,8 @@ Workload WorkloadOfTables(const std::shared_ptr<TableSource>& source) {
     source->lacking |= FeaturesNamed(result.value("lacks", ""));
     source->newest = result;
   };
-  const auto dump = [source](int64_t, Random&) { return SlowSqlOp("dump", source->newest); };
-  workload.final_generator = gen::EachThread(gen::Limit(1, gen::Fn(0, dump)));
+  workload.on_event = [source](const Event& event) { source->awaited.Take(event); };
+  workload.final_generator = gen::EachThread(std::make_shared<DumpsOfLaggingTable>(source));
   workload.write_again = [source](int64_t n) {
     return std::vector{UpdateOfCell(source->newest, n)};
   };
@@ -166,7 +200,11 @@ Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoi
     Random random = Random::For(options.seed, "transactions " + std::to_string(table.number));
     return DrawTransactions(table, options, random);
   };
-  return WorkloadOfTables(source);
+  const int64_t lag = options.reads_may_lag ? std::max(kLongestLag, options.recovery_time) : 0;
+  source->awaited = predicates::AwaitedTags(lag);
+  Workload workload = WorkloadOfTables(source);
+  workload.final_time += lag;
+  return workload;
 }
 
 Workload SqlOfScripts(std::vector<predicates::Script> scripts) {

@@ -50,10 +50,13 @@ class SabotagedTests {
     return tests;
   }
 
-  std::vector<SabotagedTest> Sample(size_t count) {
-    const std::vector<Point> points = AllPoints();
+  std::vector<SabotagedTest> Sample(size_t count,
+                                    const std::function<bool(const SabotagedTest&)>& wanted) {
     std::vector<SabotagedTest> tests;
-    for (size_t i = 0; i < count; ++i) tests.push_back(TestAt(points[i]));
+    for (const Point& point : AllPoints()) {
+      if (tests.size() == count) break;
+      if (SabotagedTest test = TestAt(point); wanted(test)) tests.push_back(std::move(test));
+    }
     return tests;
   }
 
@@ -81,11 +84,13 @@ class Items(Workload):
     std::string type;
     std::array<std::vector<std::string>, kModelKinds> models = {};
     std::vector<std::string> lagging = {};  // the models that allow any lag
+    bool several_calls = false;
   };
 
   void Add(const WorkloadSource& source) {
     const Workload workload = source.make({});
     Candidate& one = candidates_.emplace_back(Candidate{source, workload.interface});
+    one.several_calls = workload.calls != nullptr;
     for (const std::string& model : PromisesOf(workload.checkers.front())) {
       const bool converges = OnlyConverges(model), fresh = ForbidsStaleReads({model});
       if (converges && workload.file) continue;
@@ -118,6 +123,10 @@ class Items(Workload):
         return one.type != "rows" && !narrow && point[kWhere] == Sabotage::kAllNodes &&
                point[kWhen] == 0;
       case Sabotage::kEndsWithFault: return point[kWhen] == Sabotage::kFromFirstFault;
+      case Sabotage::kThrottles:
+        // An operation of several calls could never succeed.
+        if (one.several_calls) return false;
+        return !narrow && point[kWhere] != Sabotage::kOneGroup;
       default: return true;
     }
   }
@@ -154,6 +163,7 @@ class Items(Workload):
                           .model = "",
                           .groups = point[kGroups] == 1,
                           .seed = random_.Below(1'000'000)};
+    test.how.period = 2 + static_cast<int>(test.seed % 4);
     const bool lags = test.how.what == Sabotage::kLags && point[kModel] == kStale;
     test.model = AnyOf(lags ? one.lagging : one.models[point[kModel]]);
     if (point[kFunction] == 0) return test;

@@ -50,6 +50,7 @@ class SabotagedRun {
   asio::awaitable<TestOutcome> Play() { return RunTest(setup_); }
 
   const SabotagedTest& test() const { return test_; }
+  const std::filesystem::path& path() const { return directory_.path(); }
   const Saboteur& store() const { return *store_; }
   const Workload& workload() const { return setup_.workload; }
   RecordedRun Recorded() const {
@@ -100,7 +101,11 @@ class SabotagedRun {
   class Connection : public Client {
    public:
     Connection(SabotagedRun* run, std::string node) : run_(*run), node_(std::move(node)) {}
+    ~Connection() override {
+      if (process_) run_.store_->EndSession(*process_);
+    }
     asio::awaitable<Completion> Invoke(const Invocation& op) override {
+      process_ = op.process;
       asio::steady_timer timer(co_await asio::this_coro::executor, std::chrono::milliseconds(1));
       co_await timer.async_wait(asio::use_awaitable);
       // The calls of one operation have one deadline.
@@ -112,6 +117,7 @@ class SabotagedRun {
     SabotagedRun& run_;
     const std::string node_;
     int64_t deadline_ = 0;
+    std::optional<int32_t> process_;
   };
 
   /// A node starts a second time only in the audit.

@@ -22,6 +22,7 @@ struct Sabotage {
     kLags,
     kFollowersRefuse,
     kEndsWithFault,  // It refuses and hangs until the fault is healed.
+    kThrottles,      // It refuses requests in a fixed rhythm.
     kWhats
   };
   enum Where : uint8_t { kAllNodes, kOneNode, kOneGroup, kWheres };
@@ -32,6 +33,7 @@ struct Sabotage {
   When when = kFromStart;
   std::string function = {};  // "": every function
   bool some_keys = false;
+  int period = 3;  // of kThrottles, in requests
 
   bool Lasts() const { return what < kLags; }
 };
@@ -46,7 +48,8 @@ class Saboteur {
 
   /// The run has come to this moment.
   void Reach(Sabotage::When moment) {
-    if (moment == Sabotage::kAfterLastFault) healed_ = true;
+    if (moment == Sabotage::kAfterLastFault && !std::exchange(healed_, true))
+      misdeeds_in_faults_ = misdeeds_;
     if (moment != how_.when || std::exchange(begun_, true)) return;
     if (how_.what != Sabotage::kForgets) copy_ = store_;
     if (how_.what == Sabotage::kForgets) forgotten_ = std::exchange(holders_, {});
@@ -54,12 +57,17 @@ class Saboteur {
   bool begun() const { return begun_; }
   /// How many requests it has refused or answered wrongly, or has not applied.
   int64_t misdeeds() const { return misdeeds_; }
+  int64_t misdeeds_after_faults() const { return misdeeds_ - misdeeds_in_faults_; }
 
   Completion Serve(const Invocation& op, const std::string& node) {
     using enum Sabotage::What;
     const bool hit = begun_ && InScope(op, node);
     if (how_.what == kFollowersRefuse && node != (healed_ ? "n2" : "n1"))
       return Trouble(op, Refused("not-leader"));
+    if (hit && how_.what == kThrottles && ++throttled_ % how_.period == 0) {
+      ++misdeeds_;
+      return Trouble(op, Refused("temporarily-unavailable", "too many requests"));
+    }
     const bool passing = how_.what == kEndsWithFault && !healed_;
     if (hit && (how_.what == kRefuses || how_.what == kHangs || passing)) {
       const bool hangs = ++misdeeds_ % 2 == 0 ? how_.what != kRefuses : how_.what == kHangs;
@@ -67,6 +75,13 @@ class Saboteur {
     }
     if (type_ == "lock") return OnLock(op, hit);
     return ChangesData(op.f, op.value) && !IsRead(op.f, op.value) ? Write(op, hit) : Read(op, hit);
+  }
+
+  /// A lock ends with the session of its holder.
+  void EndSession(int32_t process) {
+    for (auto* locks : {&holders_, &forgotten_}) {
+      std::erase_if(*locks, [process](const auto& held) { return held.second == process; });
+    }
   }
 
   static std::string FunctionOf(const Invocation& op) {
@@ -112,6 +127,7 @@ class Saboteur {
     }
     if (begun_ && how_.what == kLags) delayed_.emplace_back(Clock::now() + kLag, op);
     if (!begun_ || how_.what != kForgets) return done;
+    if (!hit && done.outcome != Outcome::kOk) return done;  // It must not repair the copy.
     return Choose(std::move(done), copy_.Apply(type_, op), hit);
   }
 
@@ -120,6 +136,11 @@ class Saboteur {
     for (; !delayed_.empty() && delayed_.front().first <= Clock::now(); delayed_.pop_front()) {
       copy_.Apply(type_, delayed_.front().second);
     }
+    const auto creates_table = [&op](const auto& late) {
+      return late.second.f == "create" && late.second.value.at("table") == op.value.at("table");
+    };
+    if (hit && type_ == "sql" && std::ranges::any_of(delayed_, creates_table))
+      return Refused("abort", "there is no such table");
     Completion done = store_.Apply(type_, op);
     if (!begun_ || (how_.what != kStops && how_.what != kForgets && how_.what != kLags))
       return done;
@@ -131,11 +152,9 @@ class Saboteur {
     return hit ? std::move(of_copy) : std::move(right);
   }
 
-  /// A client that cannot release its lock loses its session, and with it the lock.
+  /// A release that fails has not happened, but a commit ends the holding in any case.
   Completion Trouble(const Invocation& op, Completion done) {
-    if (type_ == "lock" && op.f != "acquire") {
-      std::erase_if(holders_, [&op](const auto& held) { return held.second == op.process; });
-    }
+    if (op.f == "commit" || done.outcome == Outcome::kInfo) EndSession(op.process);
     return done;
   }
 
@@ -153,13 +172,14 @@ class Saboteur {
     misdeeds_ += keeps && holders_.contains(key);
     forgotten_.erase(key);
     if (!keeps) holders_.erase(key);
+    if (holders_.contains(key)) holders_[key] = kNemesis;  // No session frees it.
     return Succeeded(nullptr);
   }
 
   const std::string type_;
   const Sabotage how_;
   bool begun_ = false, healed_ = false;
-  int64_t misdeeds_ = 0;
+  int64_t misdeeds_ = 0, misdeeds_in_faults_ = 0, throttled_ = 0;
   SmallStore store_, copy_;  // The reads of a replica that stops, forgets or lags show the copy.
   std::deque<std::pair<Clock::time_point, Invocation>> delayed_;
   std::map<std::string, int32_t> holders_, forgotten_;

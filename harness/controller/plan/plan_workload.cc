@@ -108,6 +108,16 @@ std::map<std::string, std::string> FlagsOfWorkload(const TargetInfo& target,
   return flags;
 }
 
+/// A built-in check fixes what the functions of a user's client mean: the same as in its built-in
+/// workload. Cleave can then read its keys, if a key that nobody has written is absent.
+bool HasClientOfKeys(const WorkloadFile& file) {
+  const auto has_keys = [&file](const WorkloadInfo& info) {
+    const Workload workload = info.make({});
+    return workload.checkers.front() == file.check && DataFormOf(workload) == DataForm::kKeys;
+  };
+  return file.has_client && file.initial.empty() && std::ranges::any_of(Workloads(), has_keys);
+}
+
 }  // namespace
 
 WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& target,
@@ -122,7 +132,11 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
       source.word = file->path;
     }
     source.require = [=](const TestOptions& asked) { RequireOwnWorkload(*file, *target, asked); };
-    make = std::bind_front(WorkloadOfFile, file, target);
+    make = [file, target](const WorkloadOptions& options) {
+      Workload workload = WorkloadOfFile(file, target, options);
+      if (HasClientOfKeys(*file)) workload.form = DataForm::kKeys;
+      return workload;
+    };
   } else {
     make = [target, &info = RequireWorkload(*target, word)](const WorkloadOptions& options) {
       return MakeWorkload(info, *target, options);

@@ -47,8 +47,6 @@ KeyEnd& EndTable::Row(int64_t key) {
 }
 
 void EndTable::Take(const Event& event, bool final) {
-  if (form_ == DataForm::kQueue && event.type == EventType::kInfo && event.f != "enqueue")
-    unknown_take_ = event.time;
   const bool idle = HasOwnFinalReads(form_) ? !last_writes_ : form_ == DataForm::kOpaque && !final;
   if (idle || form_ == DataForm::kNone) return;
   if (event.type == EventType::kInvoke) {
@@ -65,7 +63,7 @@ void EndTable::Take(const Event& event, bool final) {
 
 void EndTable::Take(const Op& op, const Event& done, int64_t called) {
   if (done.type == EventType::kFail || form_ == DataForm::kNone) return;
-  if (form_ == DataForm::kQueue) return TakeOfQueue(op, done);
+  if (form_ == DataForm::kQueue) return;  // See QueuedElements.
   const bool ok = done.type == EventType::kOk;
   bool changes = false;
   const auto take = [&](const LiveAccess& access) {
@@ -88,17 +86,6 @@ void EndTable::Take(const Op& op, const Event& done, int64_t called) {
   if (!ok || !changes) return;
   for (Op& read : ReadsOfWrite(form_, op, done.value)) {
     reads_of_writes_.emplace(NameOfCall(read.f, read.key, read.value), read);
-  }
-}
-
-void EndTable::TakeOfQueue(const Op& op, const Event& done) {
-  const bool puts = op.f == "enqueue";
-  if (done.type == EventType::kInfo) {
-    if (!puts) unknown_take_ = done.time;
-  } else if (puts) {
-    queued_.push_back(op.value);
-  } else {
-    for (const Json& element : done.value) std::erase(queued_, element);
   }
 }
 
@@ -158,7 +145,6 @@ void EndTable::BeginLastWrites(int64_t now, LaterWrites later) {
   last_writes_ = now;
   later_ = later;
   reads_of_writes_.clear();
-  queued_.clear();
 }
 
 void EndTable::Rest(const Op& read, const Json& answer) {

@@ -41,10 +41,6 @@ class EndTable {
   /// The reads that show the writes which were acknowledged since the last call, each once.
   std::vector<Op> TakeReadsOfWrites();
   bool has_read() const { return has_read_; }
-  /// The elements of a queue that the last writes have put in, and that nobody has taken out.
-  const std::vector<Json>& queued() const { return queued_; }
-  /// When a dequeue or a drain last ended without an answer; 0 if none has.
-  int64_t unknown_take() const { return unknown_take_; }
 
  private:
   struct FinalRead {
@@ -55,7 +51,6 @@ class EndTable {
 
   KeyEnd& Row(int64_t key);
   void TakeFinalRead(const Op& op, const Event& done);
-  void TakeOfQueue(const Op& op, const Event& done);
   void ForgetOldChanges(int64_t now);
 
   DataForm form_;
@@ -64,10 +59,9 @@ class EndTable {
   std::unordered_map<int64_t, KeyEnd> keys_;
   std::map<std::string, FinalRead> final_reads_;
   std::map<std::string, Op> reads_of_writes_;
-  std::vector<Json> queued_;
   std::optional<int64_t> last_writes_;  // when they began
   size_t changes_ = 0;                  // since old ones were last forgotten
-  int64_t first_miss_ = 0, forgotten_until_ = 0, unknown_take_ = 0;
+  int64_t first_miss_ = 0, forgotten_until_ = 0;
   bool has_read_ = false;
 };
 

@@ -86,7 +86,12 @@ std::set<const Node*> FinalAnswers::Readers(const Target& target) const {
 /// show that a call is for every node. If there is only one, the node must share some call with it.
 size_t FinalAnswers::HolesOf(const Node* node, const Target& target) const {
   const Reads& own = final_.at(node);
-  if (own.holes.empty() || !target.MustRecover(*node) || !survey_.AnswersSideBySide()) return 0;
+  if (own.holes.empty() || !target.MustRecover(*node)) return 0;
+  // Reads may be too rare to show that the other nodes are equals. Then their writes show it.
+  const bool only_refuser = std::ranges::none_of(final_, [&](const auto& other) {
+    return other.first != node && survey_.HasRefusedReads(*other.first);
+  });
+  if (!survey_.AnswersSideBySide() && !(only_refuser && survey_.WritesSideBySide())) return 0;
   std::vector<const Reads*> equals;
   for (const auto& [other, reads] : final_) {
     if (reads.holes.empty() && reads.answered > 0) equals.push_back(&reads);

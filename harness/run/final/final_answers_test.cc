@@ -51,6 +51,18 @@ TEST_F(FinalAnswersTest, ANodeThatServedBesideTheOthersMustAnswer) {
   EXPECT_THAT(recovery.missing, testing::ElementsAre(testing::Key("n2")));
 }
 
+TEST_F(FinalAnswersTest, ANodeThatNeverReadsIsNoPassEvenIfReadsAreRare) {
+  setup_.nemesis_generator = nullptr;
+  const auto read_on = [](int32_t thread) {
+    return gen::OnThreads([thread](int32_t one) { return one == thread; },
+                          gen::Once(MakeOp("read")));
+  };
+  setup_.workload.generator = gen::Phases({read_on(0), read_on(1), setup_.workload.generator});
+  const Recovery recovery =
+      RunWith([](const std::string& node, bool reads) { return !reads || node != "n2"; });
+  EXPECT_THAT(recovery.unchecked, testing::Contains(testing::HasSubstr("the data of n2")));
+}
+
 TEST_F(FinalAnswersTest, AFormerLeaderNeedNotAnswerIfOnlyLeadersDo) {
   const Recovery recovery =
       RunWith([](const std::string& node, bool final) { return node == (final ? "n2" : "n1"); });

@@ -47,7 +47,7 @@ asio::awaitable<bool> KeyProbes::SendTogether(std::vector<KeyProbe> probes, Reco
       for (size_t i = first; i < std::min(sent.size(), first + at_once); ++i) {
         writes.push_back({sent[i].first->node, sent[i].second[call]});
       }
-      writes = co_await phase_.WriteAll(writes);
+      writes = co_await kept_.requests().SendAll(writes);
       for (size_t i = 0; i < writes.size(); ++i) {
         const auto& [probe, calls] = sent[first + i];
         if (!AnsweredWrite(EventOf(writes[i].op, &writes[i].done))) {
@@ -63,11 +63,13 @@ asio::awaitable<bool> KeyProbes::SendTogether(std::vector<KeyProbe> probes, Reco
 }
 
 /// One node is asked after the other, because writes at the same time may abort each other.
-asio::awaitable<bool> KeyProbes::Takes(Node& node, KeyProbe* probe) {
+asio::awaitable<bool> KeyProbes::Takes(Node& node, KeyProbe* probe, int attempt) {
   std::vector<Op> calls = probe->calls();
+  // A client whose release was refused still holds the lock, which would hide the next refusal.
+  if (calls.front().f == "acquire") phase_.clients.Close();
   for (Op& op : calls) {
     op.timeout = std::min(phase_.recovery.limit, kPatienceWithWrites);
-    const Completion done = co_await phase_.Write(node, op);
+    const Completion done = co_await kept_.requests().Send(node, op, attempt);
     const Event event = EventOf(op, &done);
     if (!AnsweredWrite(event)) {
       probe->refused =
@@ -96,14 +98,14 @@ asio::awaitable<void> KeyProbes::Run(std::vector<KeyProbe> probes, Recovery* rec
   while (!failed_.empty() && !*phase_.recovery.give_up) {
     KeyProbe& probe = failed_.front();
     const bool late = phase_.runner.Now() - begin >= phase_.recovery.Limit();
-    const bool own = co_await Takes(*probe.node, &probe);
     // Each shard may have one leader, so it takes two others to show that every node should serve.
     const bool equal = survey_.WritesSideBySide() && !target.ClientsFollowLeader() &&
                        target.MustRecover(*probe.node);
+    const bool own = co_await Takes(*probe.node, &probe, probe.attempts + (equal ? 1 : 0));
     int others = 0;
     for (Node* node : phase_.nodes) {
       if (own || node == probe.node || others == (equal ? 2 : 1)) continue;
-      const bool takes = co_await Takes(*node, &probe);
+      const bool takes = co_await Takes(*node, &probe, probe.attempts);
       others += takes;
     }
     if (own || others == 1) {

@@ -33,7 +33,7 @@ class KeyProbes {
  private:
   /// Returns false if a write was not kept.
   asio::awaitable<bool> SendTogether(std::vector<KeyProbe> probes, Recovery* recovery);
-  asio::awaitable<bool> Takes(Node& node, KeyProbe* probe);
+  asio::awaitable<bool> Takes(Node& node, KeyProbe* probe, int attempt);
   void Blame(const KeyProbe& probe, bool others_take_it, Recovery* recovery) const;
 
   const LastPhase& phase_;

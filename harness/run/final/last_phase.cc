@@ -111,27 +111,6 @@ asio::awaitable<void> LastPhase::BeforeNextRound(const std::set<const Node*>& ow
   }
 }
 
-asio::awaitable<NodeRequests> LastPhase::WriteAll(NodeRequests writes) const {
-  if (writes.size() > 1 && !places.WithoutThread().empty()) {
-    for (NodeRequest& one : writes) one.done = co_await Write(*one.node, one.op);
-    co_return writes;
-  }
-  const int64_t called = runner.Now();
-  writes = co_await clients.AskAll(writes);
-  for (const auto& [node, op, done] : writes) {
-    Event event = EventOf(op, &done);
-    event.time = runner.Now();
-    table.Take(op, event, called);
-  }
-  co_return writes;
-}
-
-asio::awaitable<Completion> LastPhase::Write(Node& node, Op op) const {
-  NodeRequests one(1, NodeRequest{&node, std::move(op)});
-  one = co_await WriteAll(one);
-  co_return one.front().done;
-}
-
 void LastPhase::ExcuseFailure(Recovery* found) const {
   found->waited = std::max(found->waited, recovery.Limit());
   const auto must = [this](const Node* node) { return recovery.target.MustRecover(*node); };

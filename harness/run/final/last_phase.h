@@ -31,10 +31,6 @@ struct LastPhase {
 
   /// Pauses between two rounds, and starts those of the nodes whose servers have ended.
   asio::awaitable<void> BeforeNextRound(const std::set<const Node*>& owing) const;
-  /// These two send requests that the history lacks, and give them to the table. The first sends
-  /// them together, unless the run has fewer clients than nodes.
-  asio::awaitable<NodeRequests> WriteAll(NodeRequests writes) const;
-  asio::awaitable<Completion> Write(Node& node, Op op) const;
   /// The whole recovery time has passed in vain. Adds why the store may not be to blame.
   void ExcuseFailure(Recovery* found) const;
 };

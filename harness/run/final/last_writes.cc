@@ -64,6 +64,7 @@ asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions&
   WriteCheck& writes = last.functions;
   const auto goes_on = [&] { return IsWell(*recovery) && !*phase.recovery.give_up; };
   std::string why_not = workload.why_no_writes;
+  std::optional<std::string> unread;  // why the writes were not read back
   try {
     co_await last.kept.Begin();
     co_await writes.Run(phase, &last.kept, recovery);
@@ -79,8 +80,19 @@ asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions&
       KeyProbes keys(phase, writes.survey(), &last.kept, options.running);
       co_await keys.Run(std::move(probes), recovery);
     }
-    if (why_not.empty() && goes_on()) co_await last.locks.Run(phase, recovery);
+    if (why_not.empty() && goes_on())
+      co_await last.locks.Run(phase, last.kept.requests(), recovery);
     if (why_not.empty() && goes_on()) co_await last.kept.ReadBack(recovery);
+    if (why_not.empty() && goes_on()) {
+      Node& node = **std::ranges::find_if(
+          phase.nodes, [&writes](const Node* one) { return writes.writable().contains(one); });
+      co_await last.kept.PassThroughQueue(node, writes.TakeNumbers(1), recovery);
+    }
+    if (why_not.empty() && goes_on() && last.locks.active()) {
+      const int threads = options.concurrency;
+      const bool met = co_await last.locks.Contest(phase, threads, writes.TakeNumbers(threads));
+      unread = met ? "" : "no second client got an answer while a lock was held";
+    }
   } catch (const WorkloadError& mistake) {
     // The history is whole. The file may just not expect to go on after its final operations.
     phase.recovery.warn(mistake.what());
@@ -95,8 +107,9 @@ asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions&
     recovery->LeaveOut(
         {CheckEnding::kDoesNotApply, "calls of " + Join(others), "the last writes lack them"});
   }
-  if (const std::string unread = last.kept.WhyNot(); !unread.empty())
-    recovery->LeaveOut({CheckEnding::kDoesNotApply, "whether the last writes were kept", unread});
+  if (!unread) unread = last.kept.WhyNot();
+  if (!unread->empty() && goes_on())
+    recovery->LeaveOut({CheckEnding::kDoesNotApply, "whether the last writes were kept", *unread});
 }
 
 /// A client may have asked another node than its own, so a probe that still fails leaves a doubt.

@@ -3,6 +3,7 @@
 
 #include <bit>
 
+#include "harness/base/random.h"
 #include "harness/history/convergence.h"
 #include "harness/history/settled_reads.h"
 #include "harness/run/clients/answers.h"
@@ -32,12 +33,15 @@ void ReviewRead(const EndTable& table, const AgreementWait& wait,
     read->differs |= !read->digests.empty() && read->digests.begin()->second != digest;
     read->digests[one->node] = digest;
     all_changed = all_changed && before.contains(one->node) && before.at(one->node) != digest;
-    if (read->lacks != nullptr || !table.Misses(one->op, answer)) continue;
+    const bool shows = read->shows ? read->shows(answer) : !table.Misses(one->op, answer);
+    if (shows) read->shown.insert(one->node);
+    if (shows || read->lacks != nullptr) continue;
     read->lacks = one->node;
     read->answer = std::move(answer);
   }
   for (const Node* node : wait.nodes) {
-    if (wait.owing.contains(node) && !read->digests.contains(node)) read->silent = node;
+    if (read->digests.contains(node) || read->shown.contains(node)) continue;
+    if (wait.owing.contains(node)) read->silent = node;
   }
   read->answered = !answers.empty();
   read->restless_rounds = all_changed ? read->restless_rounds + 1 : 0;
@@ -87,6 +91,8 @@ asio::awaitable<std::vector<OpenRead>> AwaitAgreement(const LastPhase& phase,
     if (!over) {
       const auto sampled = static_cast<ptrdiff_t>(std::min(reads.size(), kReadsOfSample));
       std::vector<OpenRead> sample(reads.begin(), reads.begin() + sampled);
+      // A store that throttles in a fixed rhythm must not refuse the same read in each round.
+      Random(round).Shuffle(aside.nodes);
       sample = co_await ReadAgain(phase, aside, sample);
       const auto unanswered = [](const OpenRead& read) { return !read.answered || read.silent; };
       // A client may cling to its old connection, but a new one may be slow to start.

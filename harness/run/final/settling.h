@@ -9,11 +9,14 @@ namespace cleave {
 /// A read that has not settled.
 struct OpenRead {
   Op op;
+  /// Whether an answer has the writes. If it is empty, the table decides.
+  std::function<bool(const Json& answer)> shows = nullptr;
   const Node* lacks = nullptr;   // a node whose answer has missed a write
   Json answer = {};              // of that node
   const Node* silent = nullptr;  // a node that owes an answer, and gave none
   bool answered = false, differs = false;
   std::map<const Node*, int64_t> digests = {};
+  std::set<const Node*> shown = {};  // the nodes that have had the writes in some round
   int restless_rounds = 0;  // in a row, in which the answer of every node has changed
 };
 

@@ -15,6 +15,10 @@ namespace {
 constexpr int kFewestIdleRounds = 2;
 constexpr int kNewKeysOfNode = 2, kNewKeysAfterFailure = 8;
 
+int64_t TimeoutOfAttempt(const LastPhase& phase, int attempt) {
+  return attempt == 0 ? 0 : std::min(phase.recovery.limit, kPatienceWithWrites);
+}
+
 }  // namespace
 
 std::string KindOfCall(const std::string& f, const Json& value) {
@@ -34,6 +38,8 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
 WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
     : workload_(workload), survey_(survey), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
+  // Only the final reads call it, on any one node. It may wait for seconds until no more comes.
+  if (std::ranges::count(workload.functions, "drain") > 0) left_out_.insert("drain");
   for (const Op& op : workload.write_again(0)) calls_.push_back({KindOfCall(op.f, op.value), op.f});
 }
 
@@ -121,11 +127,11 @@ bool WriteCheck::Unsettled(const Target& target) const {
   });
 }
 
-asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) {
+asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout, KeptWrites* kept) {
   bool failed = false;
   const std::function<void(const Event&)> take = [&](const Event& event) {
     if (workload_.on_event) workload_.on_event(event);
-    phase.table.Take(event, true);
+    kept->requests().Take(event);
     const auto call = std::ranges::find(calls_, KindOfWrite(event), &Call::kind);
     if (call == calls_.end()) return;
     failed |= !Note(*call, event, &phase.places.NodeOf(event));
@@ -139,7 +145,7 @@ asio::awaitable<void> WriteCheck::GoOn(const LastPhase& phase, int64_t timeout) 
   turn_ += failed;  // Perhaps only another node takes writes now.
 }
 
-asio::awaitable<bool> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int64_t timeout,
+asio::awaitable<bool> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int attempt,
                                         KeptWrites* kept, Recovery* recovery) {
   std::map<Node*, std::vector<Op>> ops;
   for (Node* node : phase.nodes) {
@@ -154,10 +160,10 @@ asio::awaitable<bool> WriteCheck::Round(const LastPhase& phase, Nodes nodes, int
     }
     NodeRequests writes;
     for (auto& [node, own] : ops) {
-      own[i].timeout = timeout;
+      own[i].timeout = TimeoutOfAttempt(phase, attempt);
       writes.push_back({node, own[i]});
     }
-    writes = co_await phase.WriteAll(writes);
+    writes = co_await kept->requests().SendAll(writes, attempt);
     for (const auto& [node, op, done] : writes) {
       if (!Note(call, EventOf(op, &done), node)) ops.erase(node);
     }
@@ -198,13 +204,13 @@ std::vector<KeyProbe> WriteCheck::ProbesOfNewKeys(const LastPhase& phase) {
   return probes;
 }
 
-asio::awaitable<bool> WriteCheck::Serves(const LastPhase& phase, Node& node, int64_t number,
+asio::awaitable<bool> WriteCheck::Serves(LastRequests& requests, Node& node, int64_t number,
                                          size_t call) {
-  const std::vector<Op> ops = phase.workload.write_again(number);
+  const std::vector<Op> ops = workload_.write_again(number);
   bool served = false;
   for (size_t i = 0; i < ops.size(); ++i) {
     if (!calls_[i].worked) continue;
-    const Completion done = co_await phase.Write(node, ops[i]);
+    const Completion done = co_await requests.Send(node, ops[i]);
     if (i == call) served = AnsweredWrite(EventOf(ops[i], &done));
   }
   co_return served;
@@ -212,7 +218,7 @@ asio::awaitable<bool> WriteCheck::Serves(const LastPhase& phase, Node& node, int
 
 /// Two nodes may take writes because each leads a shard, while a third leads none. So they are
 /// equals only if both take the same request.
-asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase) {
+asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase, LastRequests& requests) {
   for (size_t i = 0; i < calls_.size(); ++i) {
     Call& call = calls_[i];
     if (call.passed.size() < 2 || !survey_.WritesSideBySide()) continue;
@@ -226,7 +232,7 @@ asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase) {
         if (!call.passed.contains(other) || equals == 2) continue;
         // A workload that goes on chooses its own keys, so its equals are those that refuse none.
         bool serves = !call.errors.contains(other);
-        if (!workload_.go_on) serves = co_await Serves(phase, *other, number, i);
+        if (!workload_.go_on) serves = co_await Serves(requests, *other, number, i);
         equals += serves;
       }
       if (equals == 2) call.odd.insert(node);
@@ -237,7 +243,7 @@ asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase) {
 asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, KeptWrites* kept,
                                       Recovery* recovery) {
   const Target& target = phase.recovery.target;
-  const int64_t begin = phase.runner.Now(), limit = phase.recovery.limit;
+  const int64_t begin = phase.runner.Now();
   number_ = std::max(number_, phase.runner.counts().invoked + 1);
   asked_.insert(phase.nodes.begin(), phase.nodes.end());
   writable_.clear();
@@ -252,7 +258,7 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, KeptWrites* kept,
   // If only one thread of a workload writes, it takes a round for each node to try them all.
   const int fewest = kFewestIdleRounds + (workload_.go_on ? static_cast<int>(asked_.size()) : 0);
   for (unsigned round = 0; !*phase.recovery.give_up; ++round) {
-    if (compares && !target.ClientsFollowLeader()) co_await FindOddNodes(phase);
+    if (compares && !target.ClientsFollowLeader()) co_await FindOddNodes(phase, kept->requests());
     Nodes owing;
     for (size_t i = 0; i < calls_.size(); ++i) owing.merge(Owing(i, target));
     const bool curious = workload_.go_on && idle < fewest && Unsettled(target);
@@ -268,11 +274,12 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, KeptWrites* kept,
     const bool renew = round == 0 ? !phase.workload.final_generator : std::has_single_bit(round);
     if (renew && !owing.empty()) phase.clients.Close();
     if (round > 0 && !owing.empty()) waited = phase.runner.Now() - begin;
-    const int64_t before = passes_, timeout = round == 0 ? 0 : std::min(limit, kPatienceWithWrites);
+    const int64_t before = passes_;
+    const auto attempt = static_cast<int>(round);
     if (workload_.go_on) {
-      co_await GoOn(phase, timeout);
+      co_await GoOn(phase, TimeoutOfAttempt(phase, attempt), kept);
     } else {
-      const bool all_kept = co_await Round(phase, owing, timeout, kept, recovery);
+      const bool all_kept = co_await Round(phase, owing, attempt, kept, recovery);
       if (!all_kept) co_return;
     }
     idle = passes_ == before ? idle + 1 : 0;

@@ -1,5 +1,6 @@
 // Asks whether the store takes writes again, through every node that took them before. The writes
-// follow the final reads and stay out of the history, so no checker has to know them.
+// follow the final reads. They stay out of the history, unless only a checker can tell whether the
+// store has kept them: see WriteProof.
 #pragma once
 
 #include <map>
@@ -66,13 +67,13 @@ class WriteCheck {
   bool ServedAsEqual(const Call& call, const Node* node) const;
   Nodes Owing(size_t call, const Target& target) const;
   bool Unsettled(const Target& target) const;
-  asio::awaitable<void> GoOn(const LastPhase& phase, int64_t timeout);
+  asio::awaitable<void> GoOn(const LastPhase& phase, int64_t timeout, KeptWrites* kept);
   /// Returns false if a write was not kept.
-  asio::awaitable<bool> Round(const LastPhase& phase, Nodes nodes, int64_t timeout,
-                              KeptWrites* kept, Recovery* recovery);
-  asio::awaitable<void> FindOddNodes(const LastPhase& phase);
+  asio::awaitable<bool> Round(const LastPhase& phase, Nodes nodes, int attempt, KeptWrites* kept,
+                              Recovery* recovery);
+  asio::awaitable<void> FindOddNodes(const LastPhase& phase, LastRequests& requests);
   /// Makes all calls with this number, and returns whether the node has served one of them.
-  asio::awaitable<bool> Serves(const LastPhase& phase, Node& node, int64_t number, size_t call);
+  asio::awaitable<bool> Serves(LastRequests& requests, Node& node, int64_t number, size_t call);
   void Blame(const LastPhase& phase, Recovery* recovery) const;
 
   const Workload& workload_;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/run/final/recovery.h"
 #include "harness/run/final/service_survey.h"
 #include "harness/run/memory_test.h"
 
@@ -98,6 +99,44 @@ TEST_F(WriteCheckTest, AStoreThatTakesWritesLateHasTheWholeRecoveryTime) {
       RunWith([&](const std::string&, bool again) { return !again || --refusals < 0; }).missing,
       IsEmpty());
 }
+
+/// The store serves `served` of every `period` last writes, counted for all nodes or for each.
+class RhythmTest : public WriteCheckTest,
+                   public testing::WithParamInterface<std::tuple<std::pair<int, int>, bool, bool>> {
+};
+
+TEST_P(RhythmTest, AStoreThatThrottlesHasRecovered) {
+  const auto& [rhythm, for_each_node, only_leader] = GetParam();
+  const auto [served, period] = rhythm;
+  setup_.workload.write_again = [](int64_t n) {
+    const std::string key = "k" + std::to_string(n);
+    return std::vector{MakeOp("write", 1, key), MakeOp("cas", Json::array({1, 2}), key),
+                       MakeOp("add", 3, key)};
+  };
+  setup_.workload.generator = gen::Fn(1, [](int64_t n, Random&) {
+    constexpr const char* kFunctions[] = {"write", "cas", "add", "write"};
+    return MakeOp(kFunctions[n % 4]);
+  });
+  setup_.workload.functions = {"read", "write", "cas", "add"};
+  std::map<std::string, int> counts;
+  int refusals = 0;
+  const Recovery recovery = RunWith([&](const std::string& node, bool again) {
+    const bool throttled = again && counts[for_each_node ? node : ""]++ % period >= served;
+    refusals += throttled;
+    return !throttled && (!only_leader || node == "n3");
+  });
+  EXPECT_GT(refusals, 0);
+  EXPECT_THAT(recovery.missing, IsEmpty());
+  EXPECT_EQ(recovery.unwritable, "");
+  EXPECT_FALSE(HasUnfinished(recovery));
+}
+
+INSTANTIATE_TEST_SUITE_P(WriteCheckTest, RhythmTest,
+                         testing::Values(std::tuple{std::pair{2, 3}, true, false},
+                                         std::tuple{std::pair{2, 3}, false, false},
+                                         std::tuple{std::pair{2, 3}, false, true},
+                                         std::tuple{std::pair{1, 2}, true, false},
+                                         std::tuple{std::pair{1, 3}, false, false}));
 
 TEST_F(WriteCheckTest, AClientThatClingsToAFormerLeaderIsReplaced) {
   clients_cling_ = true;

@@ -251,6 +251,28 @@ class Runs(Case):
                            "--time-limit", "2s", "--recovery-time", "3s")
         self.assertNotIn("without a fault", said)
 
+    def test_the_last_writes_of_a_client_are_read_back_if_the_check_is_built_in(self) -> None:
+        self.write("w.py", PYTHON + textwrap.dedent(f"""
+            from pathlib import Path
+            data, read = Path("{self.folder}/data"), Path("{self.folder}/read")
+            class Client:
+                def __init__(self, store): pass
+                def add(self, key, value):
+                    if read.exists(): return
+                    with data.open("a") as file: file.write(f"{{value}} ")
+                def read(self, key, value):
+                    read.touch()
+                    return [int(word) for word in data.read_text().split()]
+            class W(Workload):
+                keyed, check = False, "set"
+                def ops(self, t):
+                    while True: yield op("add", t.unique())
+                def final(self, t): yield op("read")
+            """))
+        said = self.cleave(1, *RAFT, "-w", "w.py", "--ops", 20, "--no-audit",
+                           "--recovery-time", "1s")
+        self.assertIn("acknowledged a write that n1 never showed", said)
+
     def test_threads_share_a_key_wait_at_barriers_and_see_outcomes(self):
         self.write("w.py", PYTHON + CLIENT + textwrap.dedent("""
             class W(Workload):
