@@ -19,7 +19,7 @@ class SmallStore {
     if (type == "append" || type == "wr") return Transact(op.value);
     if (type == "log" && op.f == "txn") return TransactOnLogs(op.value);
     if (type == "log" && op.f == "subscribe") return Succeeded(nullptr);
-    if (type == "lock") return Succeeded(nullptr);  // each client has a lock of its own
+    if (type == "lock") return OnLock(op, cell);
     if (type == "g2") return std::exchange(cell, 1).is_null() ? Succeeded({}) : Refused("too-late");
     if (type == "ids") return Succeeded(++stamp_);
     if (type == "mvcc") return mvcc_.Apply(op);
@@ -52,6 +52,11 @@ class SmallStore {
     if (op.f == "read") return Succeeded(cell);
     if (op.f == "cas" && cell != op.value[0]) return Refused("mismatch");
     cell = op.f == "cas" ? op.value[1] : op.value;  // null, in a delete
+    return Succeeded(nullptr);
+  }
+  static Completion OnLock(const Invocation& op, Json& holder) {
+    if (op.f == "acquire" && !holder.is_null() && holder != op.process) return Refused("conflict");
+    holder = op.f == "acquire" ? Json(op.process) : Json();
     return Succeeded(nullptr);
   }
   static Completion OnBank(const Invocation& op, Json& accounts) {
