@@ -86,10 +86,15 @@ asio::awaitable<bool> KeyProbes::Takes(Node& node, KeyProbe* probe, int attempt)
 asio::awaitable<void> KeyProbes::Run(std::vector<KeyProbe> probes, Recovery* recovery) {
   const Target& target = phase_.recovery.target;
   const int64_t begin = phase_.runner.Now();
-  // A lock must be released by the client that has taken it, so such calls go one by one.
+  // A lock must be released by the client that has taken it, so each node gets one such call at a
+  // time.
   const bool alone = DataTypeNamed(phase_.workload.interface).clients_keep_state;
-  for (size_t first = 0; first < probes.size(); first += alone ? 1 : probes.size()) {
-    std::vector<KeyProbe> part = alone ? std::vector<KeyProbe>(1, probes[first]) : probes;
+  for (size_t next = 0; next < probes.size();) {
+    std::vector<KeyProbe> part;
+    for (; next < probes.size(); ++next) {
+      if (alone && std::ranges::count(part, probes[next].node, &KeyProbe::node) > 0) break;
+      part.push_back(probes[next]);
+    }
     const bool all_kept = co_await SendTogether(std::move(part), recovery);
     if (!all_kept) co_return;
     if (phase_.runner.Now() - begin >= kTimeForProbes) break;
