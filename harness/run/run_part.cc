@@ -55,21 +55,8 @@ std::shared_ptr<RunPart> PartOf(PartCallbacks callbacks) {
   return std::make_shared<CallbackPart>(std::move(callbacks));
 }
 
-RunParts PartsOf(const TestSetup& setup) {
-  RunParts parts = {PartOf({.before_clients = setup.before_clients,
-                            .take = setup.observe,
-                            .after_faults = setup.after_faults,
-                            .warnings = setup.client_warnings,
-                            .at_time_limit = setup.overtime,
-                            .lost = setup.lost,
-                            .hurry = setup.hurry,
-                            .release = setup.release})};
-  parts.insert(parts.end(), setup.parts.begin(), setup.parts.end());
-  return parts;
-}
-
 ClientOpener WrappedClients(const TestSetup& setup) {
-  ClientOpener open = setup.open ? setup.open : std::bind_front(&Target::Open, &setup.target);
+  ClientOpener open = std::bind_front(&Target::Open, &setup.target);
   for (const auto& part : setup.parts) open = part->WrapClients(std::move(open));
   return open;
 }

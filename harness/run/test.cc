@@ -55,7 +55,7 @@ StoreView& ViewOf(TestSetup& setup) {
 
 RunningTest::RunningTest(TestSetup& setup, asio::any_io_executor executor)
     : setup_(setup),
-      parts_(PartsOf(setup)),
+      parts_(setup.parts),
       clock_(setup),
       view_(ViewOf(setup)),
       crashes_(

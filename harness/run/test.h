@@ -48,24 +48,12 @@ struct TestSetup {
     std::function<EarlyViolation()> found = nullptr;  // what `take` has returned; may be empty
   };
   Online online = {};
-  /// These callbacks, `lost`, `hurry`, `release` and `overtime` are for callers outside Cleave.
-  /// Each may be empty, and means what the method of RunPart does. `open` replaces Target::Open.
-  std::function<void(const Event& event)> observe = nullptr;  // Take
-  ClientOpener open = nullptr;
-  std::function<asio::awaitable<void>()> before_clients = nullptr;
-  std::function<std::vector<std::string>()> client_warnings = nullptr;
-  std::function<asio::awaitable<void>()> after_faults = nullptr;
   Json machines = Json::object();  // see TestRecord
-  std::function<std::string()> lost = nullptr;
-  std::function<void()> hurry = nullptr;
   std::string excuse = {};  // why the store is not to blame if it does not recover
-  std::function<asio::awaitable<void>(std::vector<std::string>*)> release = nullptr;
   std::shared_ptr<SpareClients> spare = nullptr;  // a part must give it the events
-  std::function<GeneratorPtr(int64_t now)> overtime = nullptr;  // AtTimeLimit
   FailureScene* scene = nullptr;  // one of `parts`; nullptr: the test never holds
   /// RunTest sets this. It records an event in the history that is no operation and no fault.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
-  /// A feature adds a part here, and leaves the callbacks above to the caller.
   RunParts parts = {};
   /// Set in a run of a search. The main phase ends at this time at the latest, and a run that has
   /// failed waits only briefly for the store.
@@ -81,8 +69,6 @@ struct TestSetup {
   bool faults_from_start = false;  // they do not wait for the first ok operation
 };
 
-/// The caller's callbacks as one part, and then `parts`.
-RunParts PartsOf(const TestSetup& setup);
 /// The clients and the faults of the main phase, after each part has wrapped them in its turn.
 ClientOpener WrappedClients(const TestSetup& setup);
 GeneratorPtr WrappedFaults(const TestSetup& setup);

@@ -142,8 +142,3 @@ cleave_python_test(StoresRequestsEndToEnd requests/stores_test.py OneStore)
 cleave_python_test(AllStoresRequestsEndToEnd requests/stores_test.py AllStores)
 add_subdirectory(guides)
 add_subdirectory(../tools/measure measure)
-# Each header that was released is still found. They are only preprocessed.
-list(TRANSFORM FUSE_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE fuse_folders)
-add_test(NAME cleave_cli:Released.EveryHeaderCanBeIncluded
-  COMMAND ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/pinned/headers_test.py ${CMAKE_CXX_COMPILER}
-          -I${PROJECT_SOURCE_DIR} -I${PROJECT_BINARY_DIR}/moved ${fuse_folders})

@@ -8,10 +8,11 @@ optimised=$base/optimised
 package_packages="
 dpkg-dev:finds what the .deb depends on
 patchelf:makes the tarball relocatable"
+bench_packages="
+libbenchmark-dev:benchmarks"
 test_packages="
 libgtest-dev:tests
 libgmock-dev:tests
-libbenchmark-dev:benchmarks, whose helpers a test includes
 openssl:certificates for the tests
 etcd-server:a real store in the tests
 etcd-client:sets its passwords

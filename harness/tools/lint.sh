@@ -13,7 +13,7 @@ npm:installs it"
 lint() {
   local tidy=clang-tidy-22  # it is twice as fast, but some systems lack it
   "$packages" offered $tidy 2>/dev/null || tidy=clang-tidy-19
-  need_build "$test_packages$lint_packages
+  need_build "$test_packages$bench_packages$lint_packages
 $tidy:lints C++"
   make_targets "$base/lint" "-DCLEAVE_UNITY=OFF" cleave_generated
   python3 harness/tools/lint/lint.py "$base/lint" "$@" || exit 1

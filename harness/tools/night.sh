@@ -21,7 +21,7 @@ night_fuzzers() {
   local targets
   # shellcheck source=/dev/null
   source harness/tools/fuzz.sh
-  need "$fuzz_packages"
+  need "$fuzz_packages$bench_packages"
   make_targets "$build" "-DCLEAVE_BENCHMARKS=ON" benchmarks
   mapfile -t targets < <(fuzz_targets)
   run_fuzz_targets "$base/fuzz" 60 "${targets[@]}"

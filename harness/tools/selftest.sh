@@ -273,7 +273,8 @@ selftest() {
     if [ -n "$long" ] || [ "${CLEAVE_OPTIMISE:-}" = 1 ] || is_optimised; then level=hot; fi
     choose_compiler "$build"
     # This configures, and builds nothing yet.
-    make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_OPTIMISE=$level" build.ninja
+    make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=OFF -DCLEAVE_OPTIMISE=$level" \
+      build.ninja
     read -ra programs <<<"$(test_programs "$build")"
     build_release $level "${programs[@]}"
     echo "cleave: built after $((SECONDS - start)) s"
