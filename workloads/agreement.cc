@@ -7,7 +7,7 @@
 #include "workloads/agreement.h"
 
 #include "harness/history/convergence.h"
-#include "harness/run/final/convergence_reads.h"
+#include "harness/run/convergence_stages.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/allowed_ends.h"
 #include "workloads/built_in.h"

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/history/event.h"
-#include "harness/run/final/convergence_reads.h"
+#include "harness/run/convergence_stages.h"
 #include "workloads/simulated_test.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/run/final/final_answers.h"
+#include "harness/run/clients/answers.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/recent_keys.h"
 

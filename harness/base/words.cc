@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 
 namespace cleave {
 namespace {
@@ -58,6 +59,17 @@ std::string Join(const std::vector<std::string>& words, std::string_view separat
   std::string text;
   for (const std::string& word : words) text += (text.empty() ? "" : std::string(separator)) + word;
   return text;
+}
+
+bool HasWholeWord(const std::string& text, const std::string& word) {
+  const auto letter = [&text](size_t at) {
+    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  };
+  if (word.empty()) return false;
+  for (size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1)) {
+    if (!letter(at - 1) && !letter(at + word.size())) return true;
+  }
+  return false;
 }
 
 }  // namespace cleave

@@ -19,4 +19,7 @@ std::string UnknownWord(std::string_view what, std::string_view word,
 /// "a, b, c".
 std::string Join(const std::vector<std::string>& words, std::string_view separator = ", ");
 
+/// Whether the word is in the text, and is no part of a longer one.
+bool HasWholeWord(const std::string& text, const std::string& word);
+
 }  // namespace cleave

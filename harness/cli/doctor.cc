@@ -11,6 +11,7 @@
 #include "harness/controller/doctor/file_survey.h"
 #include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/doctor/rehearsal.h"
+#include "harness/controller/doctor/rehearsal_stage.h"
 #include "harness/controller/doctor/rehearse_durability.h"
 #include "harness/controller/doctor/remote_doctor.h"
 #include "harness/controller/plan/plan_files.h"

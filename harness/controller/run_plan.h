@@ -9,8 +9,6 @@
 namespace cleave {
 
 /// The exit code when the environment failed, which says nothing about the store.
-inline constexpr int kEnvironment = 255;
-
 struct PlanOutcome {
   /// The exit code of the verdict, or kEnvironment if no violation was found before it failed.
   int exit_code = 0;

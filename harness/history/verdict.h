@@ -24,6 +24,8 @@ const char* VerdictName(Verdict verdict);
 /// The exit code of a command that ends with this verdict: 0 valid, 1 invalid, 2 unknown or
 /// vacuous.
 int ExitCode(Verdict verdict);
+/// The exit code of a command that the machine has kept from reaching a verdict.
+inline constexpr int kEnvironment = 255;
 
 /// A named violation with the few operations that prove it.
 struct Anomaly {

@@ -11,6 +11,7 @@
 #include "harness/base/suggest.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/doctor/rehearsal.h"
+#include "harness/controller/doctor/rehearsal_stage.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/screen/wrapped.h"
 #include "harness/init/data_paths.h"

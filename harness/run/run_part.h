@@ -55,7 +55,9 @@ class RunPart {
   virtual GeneratorPtr AtTimeLimit(int64_t /*now*/) { return nullptr; }
   /// The faults are healed, or the run is about to hold. It may be called more than once.
   virtual asio::awaitable<void> AfterFaults() { co_return; }
-  /// The nodes have had their time to recover, and the final reads come next.
+  /// The nodes have had their time to recover.
+  virtual void AfterRecovery(bool /*all_ready*/) {}
+  /// The final reads come next.
   virtual asio::awaitable<void> BeforeFinalReads(const LastPhase&) { co_return; }
   /// The store has recovered, and no client works.
   virtual asio::awaitable<void> AtRest(const LastPhase&, Rest, TestOutcome*) { co_return; }

@@ -360,8 +360,9 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const Workload& workload = setup_.workload;
   Recovery& recovery = outcome_.recovery;
   const std::map<std::string, std::string> unready = recovery.missing;
-  const LastPhase last{phase,  workload,           runner_,        *setup_.clients, places_, calls_,
-                       table_, setup_.fresh_reads, unready.empty()};
+  const LastPhase last{phase,   workload, runner_, *setup_.clients,
+                       places_, calls_,   table_,  setup_.fresh_reads};
+  for (const auto& part : parts_) part->AfterRecovery(unready.empty());
   for (const auto& part : parts_) co_await part->BeforeFinalReads(last);
   co_await ChooseReplicas(last, view_.survey());
   // The last fault may have ended before its failover was seen, and the final reads can take long.

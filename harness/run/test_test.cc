@@ -11,8 +11,8 @@
 
 #include "harness/history/reader.h"
 #include "harness/history/run_course.h"
-#include "harness/run/memory_test.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,6 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/run/audit/run_memory.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/record/anomaly_context.h"
 #include "harness/verdict/run_checks.h"

@@ -14,6 +14,7 @@
 #include "harness/history/service.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/record/results.h"
+#include "harness/run/request/loss_limit.h"
 #include "harness/verdict/judge_run.h"
 #include "nemesis/registry.h"
 #include "targets/common/tuning/timers.h"
@@ -261,16 +262,6 @@ bool OnlyLosesElements(const CheckResult& result) {
 }
 
 }  // namespace
-
-LossLimit ParseLossLimit(const std::string& text) {
-  constexpr size_t kMostDigits = 15;
-  if (text.size() <= kMostDigits && text.find_first_not_of("0123456789") == std::string::npos) {
-    return {.writes = std::stoll(text)};
-  }
-  const bool time = std::isdigit(static_cast<unsigned char>(text[0])) && std::isalpha(text.back());
-  if (time) return {.time = ParseDuration(text)};
-  throw UsageError("--max-rpo must be a number of writes (100) or a time (5s), not '" + text + "'");
-}
 
 std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
   const std::vector<CheckResult>& earlier = facts.earlier.results;

@@ -8,13 +8,6 @@
 
 namespace cleave {
 
-/// The value of --max-rpo. One of the two is negative.
-struct LossLimit {
-  int64_t writes = -1, time = -1;
-};
-/// "100" is a number of writes, and "5s" a time. Throws UsageError.
-LossLimit ParseLossLimit(const std::string& text);
-
 std::optional<CheckResult> JudgeFailovers(const RunFacts& facts);
 /// With --max-rpo, lost writes within that limit no longer make the first result invalid.
 void AcceptBoundedLosses(const RunFacts& facts, const CheckResult& failovers, Judgement* earlier);

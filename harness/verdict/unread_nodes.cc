@@ -8,7 +8,6 @@
 #include "harness/history/checks.h"
 #include "harness/history/run_course.h"
 #include "harness/history/service.h"
-#include "harness/run/audit/late_writes.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

@@ -8,7 +8,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
-#include "targets/common/access/unused_parts.h"
+#include "targets/common/access/url_parts.h"
 #include "targets/mariadb/login.h"
 
 namespace cleave {

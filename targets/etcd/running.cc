@@ -5,7 +5,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "targets/common/access/login_words.h"
-#include "targets/common/access/unused_parts.h"
+#include "targets/common/access/url_parts.h"
 #include "targets/common/running_store.h"
 #include "targets/etcd/clients.h"
 #include "targets/etcd/etcd_target.h"

@@ -4,7 +4,7 @@
 
 #include "harness/base/environment.h"
 #include "targets/common/access/login_words.h"
-#include "targets/common/access/unused_parts.h"
+#include "targets/common/access/url_parts.h"
 #include "targets/common/running_store.h"
 #include "targets/common/served_by.h"
 #include "targets/redis/clients.h"

@@ -5,7 +5,6 @@
 #include "harness/base/words.h"
 #include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/first_fault.h"
-#include "harness/run/final/last_phase.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/workload_error.h"
@@ -184,10 +183,7 @@ class RecoveryOfOwnClients : public RunPart {
  public:
   explicit RecoveryOfOwnClients(std::shared_ptr<OwnClients> clients)
       : clients_(std::move(clients)) {}
-  asio::awaitable<void> BeforeFinalReads(const LastPhase& phase) override {
-    clients_->recovered = phase.all_ready;
-    co_return;
-  }
+  void AfterRecovery(bool all_ready) override { clients_->recovered = all_ready; }
 
  private:
   const std::shared_ptr<OwnClients> clients_;

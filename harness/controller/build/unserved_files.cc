@@ -7,7 +7,7 @@
 #include "harness/controller/build/file_hash.h"
 #include "harness/controller/build/kept_files.h"
 #include "harness/run/logins/secrets.h"
-#include "harness/suite/results/reach.h"
+#include "harness/run/record/test_record.h"
 
 namespace cleave {
 

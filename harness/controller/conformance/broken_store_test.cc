@@ -12,7 +12,7 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/conformance/small_store_test.h"
 #include "harness/controller/plan/plan_workload.h"
-#include "harness/controller/results/run_results.h"
+#include "harness/controller/screen/summary.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/memory_test.h"
 #include "targets/registry.h"

@@ -6,7 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/conformance/saboteur_cases_test.h"
-#include "harness/controller/results/run_results.h"
+#include "harness/controller/screen/summary.h"
 #include "harness/history/checks.h"
 
 namespace cleave {

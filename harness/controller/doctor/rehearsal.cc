@@ -162,27 +162,6 @@ RehearsedStore::Clock::time_point RehearsedStore::EndOfElection() const {
   return Clock::now() + std::max(kUsualLimit, first_service ? 2 * *first_service : own);
 }
 
-int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work) {
-  std::string name = std::filesystem::temp_directory_path() / "cleave-doctor-XXXXXX";
-  if (mkdtemp(name.data()) == nullptr) Checked(-1, name);
-  const std::filesystem::path folder = std::filesystem::canonical(name);
-  const auto enter = InPrivateNamespaces() ? RunInChild : EnterPrivateNamespaces;
-  const int code = enter([&] {
-    try {
-      std::signal(SIGPIPE, [](int) {});
-      return work(folder);
-    } catch (const std::exception& error) {
-      std::cerr << "cleave: " << Redact(error.what()) << "\n";
-      return kEnvironment;
-    }
-  });
-  std::error_code ignored;
-  if (code == 0 || RelayedInterrupt() != 0 || is_empty(folder, ignored))
-    remove_all(folder, ignored);
-  if (exists(folder, ignored)) std::cout << "The servers' logs are in " << folder.string() << "\n";
-  return code;
-}
-
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                    const RehearsalStep& instead, const RehearsalOptions& options) {
   Rehearsal result;

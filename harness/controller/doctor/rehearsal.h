@@ -39,10 +39,6 @@ struct Rehearsal {
 struct RehearsedStore;
 using RehearsalStep = std::function<asio::awaitable<void>(const RehearsedStore& stage)>;
 
-/// Calls `work` in private namespaces, with an empty folder. Returns its exit code. The folder is
-/// kept, and named, only if that is not 0. Call it before any thread starts.
-int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work);
-
 struct RehearsalOptions {
   bool disks = false;  // the nodes get disks that can fail, which needs FUSE
   std::optional<PrivateFiles> files = std::nullopt;  // in place of the target's
@@ -50,7 +46,7 @@ struct RehearsalOptions {
   std::function<void(const RehearsedStore& stage)> at_end = nullptr;
 };
 
-/// Call it on that stage. The plan's target must come from a target file that has "start". The
+/// Call it within OnRehearsalStage. The plan's target must come from a target file that has "start". The
 /// nodes get their folders below `folder`. `instead` replaces all steps after the start.
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                    const RehearsalStep& instead = nullptr, const RehearsalOptions& options = {});

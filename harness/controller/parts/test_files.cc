@@ -13,8 +13,8 @@
 #include "harness/controller/parts/parts.h"
 #include "harness/run/logins/secrets.h"
 #include "harness/run/record/record_part.h"
+#include "harness/run/record/test_record.h"
 #include "harness/run/request/test_request.h"
-#include "harness/suite/results/reach.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

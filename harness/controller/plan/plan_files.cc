@@ -1,7 +1,6 @@
 // A target that asks for views starts nothing in a cluster without them: see child_mounts.h.
 #include "harness/controller/plan/plan_files.h"
 
-#include "harness/controller/run_plan.h"
 #include "targets/common/user/running.h"
 
 namespace cleave {

@@ -3,6 +3,7 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/controller/results/run_results.h"
+#include "harness/controller/screen/summary.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

@@ -26,7 +26,4 @@ Judgement JudgeAndSummarize(const RecordedRun& run, const Judges& judges);
 std::vector<std::string> WriteReports(const RecordedRun& run, const Json& results);
 std::vector<std::string> WriteResults(const RecordedRun& run, const Judgement& judgement);
 
-/// A summary for a terminal: the verdict, each checker's reason, and an anomaly of each name.
-std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies = 3);
-
 }  // namespace cleave

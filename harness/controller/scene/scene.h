@@ -1,7 +1,7 @@
 // What the scene of a failure needs before a run. parts/scene.cc keeps it meanwhile.
 #pragma once
 
-#include "harness/controller/scene/hold.h"
+#include "harness/run/test_options.h"
 
 namespace cleave {
 

@@ -14,7 +14,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/screen_size.h"
 #include "harness/base/words.h"
-#include "harness/controller/results/run_results.h"
+#include "harness/controller/screen/summary.h"
 #include "harness/controller/screen/wrapped.h"
 
 namespace cleave {

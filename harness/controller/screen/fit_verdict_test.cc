@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "harness/controller/results/run_results.h"
+#include "harness/controller/screen/summary.h"
 #include "harness/history/notation.h"
 
 namespace cleave {

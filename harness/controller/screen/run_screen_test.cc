@@ -4,6 +4,7 @@
 #include "harness/base/temporary_directory_test.h"
 #include "harness/controller/results/run_results.h"
 #include "harness/controller/screen/fit_verdict.h"
+#include "harness/controller/screen/summary.h"
 #include "harness/history/notation.h"
 #include "harness/verdict/untried.h"
 #include "reports/banner.h"

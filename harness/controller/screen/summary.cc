@@ -7,7 +7,6 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
-#include "harness/controller/results/run_results.h"
 #include "harness/controller/screen/brief_failure.h"
 #include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"

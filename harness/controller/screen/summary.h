@@ -37,4 +37,7 @@ std::string WhoAndWhen(const History& history, uint32_t operation);
 /// "VALID"
 std::string WordOfVerdict(Verdict verdict);
 
+/// A summary for a terminal: the verdict, each checker's reason, and an anomaly of each name.
+std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies = 3);
+
 }  // namespace cleave

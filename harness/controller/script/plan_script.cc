@@ -15,7 +15,7 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/controller/build/build_layers.h"
 #include "harness/controller/build/file_hash.h"
-#include "harness/controller/doctor/rehearsal.h"
+#include "harness/controller/doctor/rehearsal_stage.h"
 #include "harness/controller/script/launchers.h"
 #include "harness/controller/script/record_script.h"
 #include "harness/run/logins/secrets.h"

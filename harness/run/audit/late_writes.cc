@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/words.h"
+
 namespace cleave {
 namespace {
 
@@ -127,17 +129,6 @@ bool WritesExplain(const TouchingWrites& writes, const CopyDifference& change) {
 
 std::string WordOfKey(const Json& key) {
   return key.is_null() ? "" : key.is_string() ? key.get<std::string>() : DumpJson(key);
-}
-
-bool HasWholeWord(const std::string& text, const std::string& word) {
-  const auto letter = [&text](size_t at) {
-    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
-  };
-  if (word.empty()) return false;
-  for (size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1)) {
-    if (!letter(at - 1) && !letter(at + word.size())) return true;
-  }
-  return false;
 }
 
 void LateWrites::Take(const Event& event) {

@@ -34,7 +34,4 @@ class LateWrites {
 /// A key as a dump has it; "" for null.
 std::string WordOfKey(const Json& key);
 
-/// Whether the word is in the text, and is no part of a longer one.
-bool HasWholeWord(const std::string& text, const std::string& word);
-
 }  // namespace cleave

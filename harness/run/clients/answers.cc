@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/base/words.h"
 #include "harness/history/service.h"
 #include "harness/run/logins/secrets.h"
 #include "workloads/types/data_types.h"
@@ -154,6 +155,14 @@ std::string ExceptionText(const std::exception_ptr& error) {
   } catch (...) {
     return "an exception that is not a std::exception";
   }
+}
+
+std::string ErrorInOneLine(const Json& error) {
+  std::vector<std::string> parts;
+  for (const Json& part : error)
+    parts.push_back(part.is_string() ? part.get<std::string>() : DumpJson(part));
+  const std::string text = Join(parts, ": ");
+  return text.substr(0, std::min<size_t>(text.find('\n'), 300));
 }
 
 }  // namespace cleave

@@ -49,4 +49,7 @@ bool IsNonsense(const Completion& completion);
 /// The text of an exception.
 std::string ExceptionText(const std::exception_ptr& error);
 
+/// "abort: the queue is dead".
+std::string ErrorInOneLine(const Json& error);
+
 }  // namespace cleave

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "harness/history/convergence.h"
-#include "harness/run/final/convergence_reads.h"
+#include "harness/run/convergence_stages.h"
 #include "harness/run/target.h"
 
 namespace cleave {

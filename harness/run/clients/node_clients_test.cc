@@ -2,8 +2,8 @@
 #include "harness/run/clients/node_clients.h"
 
 #include "harness/history/reader.h"
-#include "harness/run/memory_test.h"
 #include "harness/run/sleep.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

@@ -2,7 +2,7 @@
 #include "harness/run/final/end_table.h"
 
 #include "harness/run/clients/answers.h"
-#include "harness/run/memory_test.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

@@ -10,14 +10,6 @@
 
 namespace cleave {
 
-std::string ErrorInOneLine(const Json& error) {
-  std::vector<std::string> parts;
-  for (const Json& part : error)
-    parts.push_back(part.is_string() ? part.get<std::string>() : DumpJson(part));
-  const std::string text = Join(parts, ": ");
-  return text.substr(0, std::min<size_t>(text.find('\n'), 300));
-}
-
 void FinalAnswers::Take(const Event& event, const Node& asked, bool final) {
   if (event.type == EventType::kInvoke) {
     // The polls of one log differ in their offsets.

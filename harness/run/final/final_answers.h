@@ -12,9 +12,6 @@
 
 namespace cleave {
 
-/// "abort: the queue is dead".
-std::string ErrorInOneLine(const Json& error);
-
 class FinalAnswers {
  public:
   explicit FinalAnswers(const ServiceSurvey& survey) : survey_(survey) {}

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/run/memory_test.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

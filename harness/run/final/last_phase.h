@@ -25,7 +25,6 @@ struct LastPhase {
   const FinalCalls& calls;
   EndTable& table;
   bool fresh_reads = false;  // see TestSetup
-  bool all_ready = false;    // The probes of all nodes have passed after the last fault.
   const std::vector<Node*>& nodes = clients.nodes();
   mutable bool restarted = false;  // The audit sets it once all nodes are back from its restart.
 

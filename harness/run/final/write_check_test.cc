@@ -4,7 +4,7 @@
 
 #include "harness/run/final/recovery.h"
 #include "harness/run/final/service_survey.h"
-#include "harness/run/memory_test.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

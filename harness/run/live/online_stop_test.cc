@@ -1,7 +1,7 @@
 // Tests runs that are judged while they go on.
 #include <gtest/gtest.h>
 
-#include "harness/run/memory_test.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/run/memory_test.h"
+#include "harness/run/whole_run_test.h"
 
 namespace cleave {
 namespace {

@@ -83,4 +83,7 @@ TestRecord NewTestRecord(const TestOptions& options);
 Json ToJson(const TestRecord& record);
 std::optional<TestRecord> TestRecordFromJson(const Json& json);
 
+/// Stands in "test_files" for the client's code, and for the target file's keys that judge.
+inline constexpr char kClientFiles[] = "client";
+
 }  // namespace cleave

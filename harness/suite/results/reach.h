@@ -42,9 +42,6 @@ struct RunCondition {
   auto operator<=>(const RunCondition&) const = default;
 };
 
-/// Stands in "test_files" for the client's code, and for the target file's keys that judge.
-inline constexpr char kClientFiles[] = "client";
-
 struct RunReach {
   std::set<RunCondition> conditions = {};
   /// The options of the load, the faults and the verdict that differ from their defaults.
