@@ -1,4 +1,4 @@
-// Reads the marks that harness/run/final/convergence_reads.h leaves in a history.
+// Reads the marks that harness/controller/phases/final/convergence_reads.h leaves in a history.
 #include "checkers/history_end.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // Holds the first fault back until the store has acknowledged a write. An earlier fault would meet
 // no data that it could damage. Then it waits until each node has been asked for some writes, which
-// shows whether only a leader serves: see harness/run/final/service_survey.h.
+// shows whether only a leader serves: see harness/run/live/service_survey.h.
 #pragma once
 
 #include <map>

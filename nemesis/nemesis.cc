@@ -2,8 +2,8 @@
 #include "nemesis/nemesis.h"
 
 #include "harness/base/write_file.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/clients/answers.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"

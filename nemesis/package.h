@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/test_record.h"
 #include "harness/run/fault.h"
 #include "harness/run/generator.h"
 #include "harness/run/nodes/roles.h"
-#include "harness/run/record/test_record.h"
 
 namespace cleave {
 

@@ -1,4 +1,6 @@
 # Embeds the page's style and script into the library.
+add_subdirectory(screen)
+
 set(assets ${CMAKE_CURRENT_SOURCE_DIR}/assets)
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/reports_assets.inc)
 add_custom_command(OUTPUT ${embedded}

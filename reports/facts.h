@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "harness/history/faults/fault_spans.h"
-#include "harness/run/record/cited_operations.h"
-#include "harness/run/record/history_clock.h"
-#include "harness/run/record/results.h"
-#include "harness/run/record/struck_faults.h"
+#include "harness/record/cited_operations.h"
+#include "harness/record/history_clock.h"
+#include "harness/record/results.h"
+#include "harness/record/struck_faults.h"
 #include "harness/run/section.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/record/results.h"
+#include "harness/record/results.h"
 
 namespace cleave {
 

@@ -1,5 +1,5 @@
 // Where the time of a run went.
-#include "harness/run/record/run_pace.h"
+#include "harness/record/run_pace.h"
 
 #include <gtest/gtest.h>
 

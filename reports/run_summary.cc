@@ -10,7 +10,7 @@
 #include "harness/history/convergence.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/run_effort.h"
+#include "harness/record/run_effort.h"
 #include "reports/facts.h"
 #include "reports/timeline/violation.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/record/summary_record.h"
+#include "harness/record/summary_record.h"
 #include "harness/run/section.h"
 
 namespace cleave {

@@ -1,4 +1,4 @@
-// The summaries of results that need no real judge. harness/controller/screen has those of runs.
+// The summaries of results that need no real judge. reports/screen has those of runs.
 #include "reports/run_summary.h"
 
 #include <gmock/gmock.h>

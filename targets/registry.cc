@@ -7,7 +7,7 @@
 #include <mutex>
 #include <vector>
 
-#include "targets/common/described_targets.h"
+#include "targets/described_targets.h"
 #include "targets/embedded/client/embedded_target.h"
 #include "targets/etcd/etcd_target.h"
 #include "targets/mariadb/mariadb_target.h"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/history/event.h"
-#include "harness/run/final/end_table.h"
 #include "harness/run/generator.h"
+#include "harness/run/live/end_table.h"
 #include "workloads/types/replaced_value.h"
 
 namespace cleave {

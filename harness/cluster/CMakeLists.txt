@@ -1,4 +1,5 @@
 add_subdirectory(disk)
+add_subdirectory(remote)
 
 cleave_library(cleave_cluster cleave_pch_asio
   GLOB *.cc calls/*.cc clock/*.cc network/*.cc points/*.cc probe/*.cc processes/*.cc view/*.cc

@@ -17,7 +17,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
-#include "harness/run/record/test_record.h"
+#include "harness/record/test_record.h"
 #include "harness/run/spawn.h"
 #include "harness/run/target.h"
 #endif

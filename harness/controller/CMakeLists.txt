@@ -1,4 +1,4 @@
+add_subdirectory(phases)
 cleave_library(cleave_controller cleave_pch_asio
-  GLOB *.cc build/*.cc conformance/*.cc doctor/*.cc parts/*.cc plan/*.cc results/*.cc running/*.cc
-    scene/*.cc screen/*.cc script/*.cc
-  LINK cleave_verdict cleave_reports cleave_remote cleave_suite)
+  GLOB *.cc conformance/*.cc parts/*.cc results/*.cc scene/*.cc
+  LINK cleave_phases cleave_project cleave_screen cleave_suite)

@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "harness/controller/plan/plan.h"
 #include "harness/history/verdict.h"
+#include "harness/plan/plan.h"
 
 namespace cleave {
 

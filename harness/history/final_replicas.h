@@ -1,5 +1,5 @@
 // Whose data each final read shows. A follower may pass a read on, so that need not be the node
-// which got it. harness/run/record/replica_marks.h makes this from the marks of a run.
+// which got it. harness/record/replica_marks.h makes this from the marks of a run.
 #pragma once
 
 #include <algorithm>

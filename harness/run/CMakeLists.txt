@@ -5,11 +5,9 @@ set(tasks faults/file_damage.cc nodes/command.cc nodes/disk_room.cc nodes/durabl
 cleave_library(cleave_node_tasks cleave_pch_asio GLOB ${tasks}
   LINK cleave_base Boost::boost Threads::Threads)
 cleave_library(cleave_run cleave_pch_asio
-  GLOB *.cc clients/*.cc faults/*.cc final/*.cc generators/*.cc live/*.cc load/*.cc logins/*.cc
-    audit/*.cc
-    nodes/*.cc record/*.cc request/*.cc
+  GLOB *.cc clients/*.cc faults/*.cc generators/*.cc live/*.cc load/*.cc nodes/*.cc
   EXCLUDE ${tasks} FOR_TESTS simulate.cc
-  LINK cleave_node_tasks cleave_types)
+  LINK cleave_node_tasks cleave_record)
 if(CLEAVE_TESTS)
   target_link_libraries(cleave_run_test PRIVATE util)
 endif()

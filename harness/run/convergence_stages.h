@@ -6,8 +6,8 @@
 
 #include <vector>
 
-#include "harness/run/final/end_table.h"
 #include "harness/run/generator.h"
+#include "harness/run/live/end_table.h"
 
 namespace cleave {
 

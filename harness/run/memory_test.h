@@ -7,9 +7,9 @@
 #include <set>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/record/test_record.h"
 #include "harness/run/asio.h"
 #include "harness/run/nodes/named_cluster.h"
-#include "harness/run/record/test_record.h"
 #include "harness/run/target.h"
 #include "harness/run/test.h"
 

@@ -9,7 +9,7 @@
 
 #include "harness/base/json.h"
 #include "harness/history/history.h"
-#include "harness/run/record/test_record.h"
+#include "harness/record/test_record.h"
 
 namespace cleave {
 

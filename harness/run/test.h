@@ -9,15 +9,15 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/request/test_options.h"
+#include "harness/record/run_directory.h"
+#include "harness/record/test_record.h"
 #include "harness/run/cluster.h"
 #include "harness/run/faults/nemesis_driver.h"
 #include "harness/run/live/failure_scene.h"
-#include "harness/run/record/run_directory.h"
-#include "harness/run/record/test_record.h"
 #include "harness/run/run_part.h"
 #include "harness/run/runner.h"
 #include "harness/run/target.h"
-#include "harness/run/test_options.h"
 #include "harness/run/workload.h"
 
 namespace cleave {

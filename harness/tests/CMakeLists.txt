@@ -1,4 +1,4 @@
-# The C++ tests here are a part of cleave_cli_test: see ../cli/CMakeLists.txt.
+# The C++ tests here are a part of cleave_cli_test: see ../commands/cli/CMakeLists.txt.
 
 # The system's Python comes first, because its packages have jsonschema.
 find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)

@@ -9,9 +9,9 @@
 
 #include "harness/base/manual_pages_test.h"
 #include "harness/base/readme_text_test.h"
-#include "harness/cli/test_arguments.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/controller/plan/plan.h"
+#include "harness/commands/cli/test_arguments.h"
+#include "harness/plan/plan.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -1,5 +1,5 @@
 // Help and listings fit 100 columns, and lose no word by it.
-#include "harness/controller/screen/wrapped.h"
+#include "reports/screen/wrapped.h"
 
 #include <gtest/gtest.h>
 

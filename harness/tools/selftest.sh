@@ -253,9 +253,9 @@ build_with_gcc() {
 
 selftest() {
   # The example is a program of its own, and ctest always asks for it.
-  local start=$SECONDS programs threads=(cleave_run_test cleave_history_example)
+  local start=$SECONDS programs threads=(cleave_{run,phases}_test cleave_history_example)
   # These read foreign input, run coroutines and make system calls, with a quarter of the object code.
-  local core_tests=(cleave_{history,run,cluster,nemesis}_test cleave_history_example)
+  local core_tests=(cleave_{history,record,run,phases,cluster,nemesis}_test cleave_history_example)
   local tiers=(quick) level=nothing long command_line="selftest $*" resumable=''
   # Many tests wait for servers, so it takes four at once to keep two cores busy.
   local jobs=4

@@ -7,8 +7,8 @@
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/run_course.h"
-#include "harness/run/record/cited_operations.h"
-#include "harness/run/record/struck_faults.h"
+#include "harness/record/cited_operations.h"
+#include "harness/record/struck_faults.h"
 #include "harness/verdict/other_keys.h"
 #include "harness/verdict/write_fate.h"
 

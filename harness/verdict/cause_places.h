@@ -7,7 +7,7 @@
 
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict.h"
-#include "harness/run/record/anomaly_context.h"
+#include "harness/record/anomaly_context.h"
 
 namespace cleave {
 

@@ -9,7 +9,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/run/nodes/crash_words.h"
+#include "harness/record/crash_words.h"
 
 namespace cleave {
 namespace {

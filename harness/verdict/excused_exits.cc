@@ -10,7 +10,7 @@
 #include "harness/base/text.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/nodes/crash_words.h"
+#include "harness/record/crash_words.h"
 #include "harness/verdict/crash_name.h"
 #include "nemesis/registry.h"
 

@@ -14,9 +14,9 @@
 #include "harness/history/history.h"
 #include "harness/history/reader.h"
 #include "harness/history/verdict.h"
-#include "harness/run/record/run_effort.h"
-#include "harness/run/record/summary_record.h"
-#include "harness/run/record/test_record.h"
+#include "harness/record/run_effort.h"
+#include "harness/record/summary_record.h"
+#include "harness/record/test_record.h"
 
 namespace cleave {
 
@@ -43,7 +43,7 @@ struct Judgement {
   Json health = nullptr;    // of a run: see checkers/health/health.h
   std::optional<RunEffort> effort = {};
   std::optional<RunSummary> summary = {};  // of a run: the controller adds it
-  Json left_out = nullptr;                 // of a run: see harness/run/record/omissions.h
+  Json left_out = nullptr;                 // of a run: see harness/record/omissions.h
 };
 
 /// Whether a read must show every write that was acknowledged before it.

@@ -7,7 +7,7 @@
 #include "harness/history/run_course.h"
 #include "harness/history/store_shape.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/run_effort.h"
+#include "harness/record/run_effort.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

@@ -3,8 +3,8 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/record/anomaly_context.h"
 #include "harness/run/clients/answers.h"
-#include "harness/run/record/anomaly_context.h"
 #include "harness/verdict/run_checks.h"
 #include "workloads/own/workload_file.h"
 
@@ -12,7 +12,7 @@ namespace cleave {
 namespace {
 
 constexpr size_t kLastOperationsShown = 3, kMostOperationsSearched = 1'000'000;
-constexpr size_t kCluesThatAreNames = 2;  // see CluesOf in harness/run/audit/audit_record.cc
+constexpr size_t kCluesThatAreNames = 2;  // see CluesOf in harness/controller/phases/audit/audit_record.cc
 
 std::vector<std::string> TextsOfAudit(const Json& json, const char* list) {
   std::vector<std::string> texts;

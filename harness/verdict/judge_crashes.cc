@@ -7,9 +7,9 @@
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/nodes/crash_words.h"
+#include "harness/record/anomaly_context.h"
+#include "harness/record/crash_words.h"
 #include "harness/run/nodes/server_exit.h"
-#include "harness/run/record/anomaly_context.h"
 #include "harness/verdict/crash_name.h"
 #include "harness/verdict/run_checks.h"
 

@@ -5,7 +5,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
-#include "harness/run/record/replica_marks.h"
+#include "harness/record/replica_marks.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

@@ -8,8 +8,8 @@
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/crash_words.h"
 #include "harness/run/faults/membership_action.h"
-#include "harness/run/nodes/crash_words.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

@@ -14,8 +14,8 @@
 #include "harness/history/checks.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/cited_operations.h"
-#include "targets/common/user/requests/meaning.h"
+#include "harness/record/cited_operations.h"
+#include "targets/described/requests/meaning.h"
 
 namespace cleave {
 namespace {

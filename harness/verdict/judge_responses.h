@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/record/responses.h"
+#include "harness/record/responses.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

@@ -1,5 +1,5 @@
 // Judges what the target of a described store has recorded about its servers: see
-// targets/common/user/leader_probe.h for the event "term", and user_target.cc for "unclean-stop".
+// targets/described/leader_probe.h for the event "term", and user_target.cc for "unclean-stop".
 #include <set>
 
 #include "harness/base/json_at.h"

@@ -7,7 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/severity.h"
+#include "harness/record/severity.h"
 #include "harness/verdict/failover_record.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequence_player.h"

@@ -8,7 +8,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/cluster/calls/unmodelled.h"
-#include "harness/run/request/run_place.h"
+#include "harness/record/request/run_place.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

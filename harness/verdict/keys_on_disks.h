@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "harness/run/record/followed_keys.h"
+#include "harness/record/followed_keys.h"
 #include "harness/verdict/judge.h"
 
 namespace cleave {

@@ -10,7 +10,7 @@
 #include "harness/history/checks.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/history/run_course.h"
-#include "harness/run/record/anomaly_context.h"
+#include "harness/record/anomaly_context.h"
 #include "harness/verdict/cause_places.h"
 #include "harness/verdict/standstills.h"
 #include "workloads/own/api/requests.h"

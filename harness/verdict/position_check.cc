@@ -7,7 +7,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
-#include "targets/common/facts/fact_numbers.h"
+#include "targets/described/facts/fact_numbers.h"
 
 namespace cleave {
 namespace {

@@ -13,7 +13,7 @@
 #include <string>
 
 #include "harness/verdict/run_checks.h"
-#include "targets/common/facts/fact_reader.h"
+#include "targets/described/facts/fact_reader.h"
 
 namespace cleave {
 

@@ -14,8 +14,8 @@
 #include <string>
 
 #include "harness/verdict/run_checks.h"
-#include "targets/common/facts/state_rules.h"
-#include "targets/common/facts/term_recorder.h"
+#include "targets/described/facts/state_rules.h"
+#include "targets/described/facts/term_recorder.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/history/checks.h"
-#include "harness/run/record/severity.h"
+#include "harness/record/severity.h"
 #include "harness/verdict/judge_failovers.h"
 #include "harness/verdict/judge_groups.h"
 #include "harness/verdict/judge_repair.h"

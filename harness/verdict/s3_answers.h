@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/history/history.h"
-#include "harness/run/test_options.h"
+#include "harness/record/request/test_options.h"
 #include "targets/s3/s3_run.h"
 
 namespace cleave {

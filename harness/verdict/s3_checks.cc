@@ -7,8 +7,8 @@
 #include "checkers/register/linearizable.h"
 #include "checkers/shapes/forms.h"
 #include "harness/history/anomalies.h"
-#include "harness/run/record/refused_requests.h"
-#include "harness/run/record/s3_promises.h"
+#include "harness/record/refused_requests.h"
+#include "harness/record/s3_promises.h"
 #include "harness/verdict/s3_evidence.h"
 
 namespace cleave {

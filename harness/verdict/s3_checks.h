@@ -1,11 +1,11 @@
 // Judges a run on a bucket for every promise that it can show. Each promise has a check of its own,
-// so that a breach of one is not put to another: see harness/run/record/s3_promises.h.
+// so that a breach of one is not put to another: see harness/record/s3_promises.h.
 #pragma once
 
 #include <vector>
 
 #include "checkers/checker.h"
-#include "harness/run/test_options.h"
+#include "harness/record/request/test_options.h"
 
 namespace cleave {
 

@@ -9,7 +9,7 @@
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/refused_requests.h"
+#include "harness/record/refused_requests.h"
 
 namespace cleave {
 namespace {

@@ -11,7 +11,7 @@
 #include "checkers/shapes/forms.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/refused_requests.h"
+#include "harness/record/refused_requests.h"
 #include "harness/verdict/s3_answers.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include "harness/history/history.h"
 #include "harness/history/verdict.h"
-#include "harness/run/test_options.h"
+#include "harness/record/request/test_options.h"
 
 namespace cleave {
 

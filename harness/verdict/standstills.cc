@@ -7,8 +7,8 @@
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/standstill.h"
-#include "harness/run/record/struck_faults.h"
+#include "harness/record/standstill.h"
+#include "harness/record/struck_faults.h"
 
 namespace cleave {
 namespace {

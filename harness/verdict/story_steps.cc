@@ -5,7 +5,7 @@
 #include <span>
 
 #include "harness/history/verdict_words.h"
-#include "harness/run/record/summary_record.h"
+#include "harness/record/summary_record.h"
 
 namespace cleave {
 namespace {

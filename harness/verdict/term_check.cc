@@ -7,7 +7,7 @@
 #include "harness/history/verdict_words.h"
 #include "nemesis/faults.h"
 #include "nemesis/registry.h"
-#include "targets/common/facts/fact_reader.h"
+#include "targets/described/facts/fact_reader.h"
 
 namespace cleave {
 namespace {

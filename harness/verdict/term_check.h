@@ -1,6 +1,6 @@
 // The invariants of terms: each has one leader, and they do not go back. The run checks each event
 // of the nemesis as it comes, and the judge checks the same events again from the history. For the
-// event "term", see targets/common/facts/term_recorder.h.
+// event "term", see targets/described/facts/term_recorder.h.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/verdict/run_checks.h"
-#include "targets/common/facts/term_recorder.h"
+#include "targets/described/facts/term_recorder.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/record/omissions.h"
+#include "harness/record/omissions.h"
 #include "harness/verdict/run_checks.h"
 
 namespace cleave {

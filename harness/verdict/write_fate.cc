@@ -7,7 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
-#include "harness/run/record/struck_faults.h"
+#include "harness/record/struck_faults.h"
 #include "harness/verdict/other_keys.h"
 
 namespace cleave {

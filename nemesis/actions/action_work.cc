@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "harness/base/text.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/faults/finish_within.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
 #include "nemesis/actions/moves.h"
 #include "nemesis/choice.h"

@@ -1,7 +1,7 @@
 // command: a fault made of the user's commands. It took effect if the proof failed before the
 // injection and succeeded after it. It has healed when the proof fails again.
 #include "harness/base/words.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/command/command_guard.h"
 #include "nemesis/faults.h"

@@ -16,7 +16,7 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/text.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
 
 namespace cleave {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "harness/record/run_effort.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/replica_probe.h"
-#include "harness/run/record/run_effort.h"
 #include "harness/run/spawn.h"
 #include "nemesis/registry.h"
 

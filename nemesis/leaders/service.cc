@@ -1,8 +1,8 @@
 // Waits until the connected nodes of a storm serve. Many stores stop a replica that has noticed
 // damage, while its process lives on. Healing or a restart would hide that, so the cut stays.
+#include "harness/record/severity.h"
 #include "harness/run/live/store_view.h"
 #include "harness/run/nodes/nodes.h"
-#include "harness/run/record/severity.h"
 #include "harness/run/run_part.h"
 #include "nemesis/choice.h"
 #include "nemesis/leaders/script.h"

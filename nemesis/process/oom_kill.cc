@@ -3,8 +3,8 @@
 // must then recover by itself. A server that ended is started again when the fault is healed.
 #include <algorithm>
 
+#include "harness/record/logins/secrets.h"
 #include "harness/run/asio.h"
-#include "harness/run/logins/secrets.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/settle.h"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/base/random.h"
+#include "harness/record/request/test_options.h"
 #include "harness/run/target.h"
-#include "harness/run/test_options.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequences.h"
 

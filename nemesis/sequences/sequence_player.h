@@ -19,9 +19,9 @@
 
 #include "harness/history/event.h"
 #include "harness/history/store_shape.h"
+#include "harness/record/request/test_options.h"
 #include "harness/run/generator.h"
 #include "harness/run/target.h"
-#include "harness/run/test_options.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "harness/base/random.h"
-#include "harness/run/test_options.h"
+#include "harness/record/request/test_options.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/base/json.h"
-#include "harness/run/record/test_record.h"
+#include "harness/record/test_record.h"
 #include "reports/run_figures.h"
 
 namespace cleave {

@@ -3,7 +3,7 @@
 
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
-#include "harness/run/record/data_folder.h"
+#include "harness/record/data_folder.h"
 #include "reports/html.h"
 
 namespace cleave {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "harness/history/checks.h"
-#include "harness/run/record/responses.h"
-#include "harness/run/record/severity.h"
+#include "harness/record/responses.h"
+#include "harness/record/severity.h"
 #include "reports/drawing/diagram.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"

@@ -1,7 +1,7 @@
 // The table of a run's failovers, from results.json.
 #pragma once
 
-#include "harness/run/record/results.h"
+#include "harness/record/results.h"
 #include "reports/html.h"
 
 namespace cleave {

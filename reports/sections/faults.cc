@@ -1,7 +1,7 @@
 // The section "Faults" is one table of all injected faults and what they did. The section "Schedule
 // and saved data" has what repeats them.
 #include "harness/base/words.h"
-#include "harness/run/record/data_folder.h"
+#include "harness/record/data_folder.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"

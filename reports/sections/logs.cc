@@ -2,7 +2,7 @@
 #include <fstream>
 
 #include "harness/run/nodes/private_files.h"
-#include "harness/run/record/published_logs.h"
+#include "harness/run/nodes/published_logs.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"

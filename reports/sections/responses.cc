@@ -1,5 +1,5 @@
 // Each kind of response to the requests of a target file, and what Cleave has made of it.
-#include "harness/run/record/responses.h"
+#include "harness/record/responses.h"
 
 #include <utility>
 

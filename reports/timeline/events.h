@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/run/record/history_clock.h"
+#include "harness/record/history_clock.h"
 #include "reports/timeline/timed_lines.h"
 #include "reports/timeline/violation.h"
 

@@ -8,8 +8,8 @@
 #include <map>
 
 #include "harness/history/run_course.h"
-#include "harness/run/record/log_times.h"
-#include "harness/run/record/older_runs.h"
+#include "harness/record/log_times.h"
+#include "harness/record/older_runs.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/timeline/events.h"

@@ -6,7 +6,7 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/history/notation.h"
-#include "harness/run/record/log_times.h"
+#include "harness/record/log_times.h"
 
 namespace cleave {
 namespace {

@@ -7,7 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "harness/history/run_course.h"
-#include "harness/run/record/severity.h"
+#include "harness/record/severity.h"
 #include "reports/drawing/graph.h"
 #include "reports/facts.h"
 #include "reports/html.h"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "harness/history/faults/fault_spans.h"
-#include "harness/run/record/cited_operations.h"
-#include "harness/run/record/results.h"
+#include "harness/record/cited_operations.h"
+#include "harness/record/results.h"
 #include "harness/run/section.h"
 
 namespace cleave {

@@ -1,8 +1,8 @@
 // Target::Access for a store that needs no login.
 #pragma once
 
+#include "harness/record/logins/store_url.h"
 #include "harness/run/cluster.h"
-#include "harness/run/logins/store_url.h"
 
 namespace cleave {
 

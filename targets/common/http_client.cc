@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/run/logins/store_url.h"
+#include "harness/record/logins/store_url.h"
 #include "targets/common/store_socket.h"
 
 namespace cleave {

@@ -8,7 +8,7 @@
 #include <cstring>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/run/logins/store_url.h"
+#include "harness/record/logins/store_url.h"
 #include "targets/common/socket_wait.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 
 #include <utility>
 
-#include "targets/common/sql/client.h"
+#include "targets/sql/client.h"
 
 namespace cleave {
 namespace {

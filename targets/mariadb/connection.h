@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "harness/run/asio.h"
-#include "targets/common/sql/abandoned_sessions.h"
-#include "targets/common/sql/connection.h"
+#include "targets/sql/abandoned_sessions.h"
+#include "targets/sql/connection.h"
 
 struct st_mysql;
 

@@ -9,9 +9,6 @@
 #include "harness/run/spawn.h"
 #include "targets/common/node_programs.h"
 #include "targets/common/programs.h"
-#include "targets/common/sql/client.h"
-#include "targets/common/sql/maintenance.h"
-#include "targets/common/sql/predicates/offer.h"
 #include "targets/common/transactions.h"
 #include "targets/common/tuning/tuning.h"
 #include "targets/mariadb/clients.h"
@@ -20,6 +17,9 @@
 #include "targets/mariadb/mariadb_target.h"
 #include "targets/mariadb/server.h"
 #include "targets/releases/releases.h"
+#include "targets/sql/client.h"
+#include "targets/sql/maintenance.h"
+#include "targets/sql/predicates/offer.h"
 
 namespace cleave {
 namespace {

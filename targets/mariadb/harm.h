@@ -1,8 +1,8 @@
 // What a running MariaDB or MySQL would lose when it ends. Everything here only reads.
 #pragma once
 
-#include "targets/common/running/store_harm.h"
-#include "targets/common/sql/connection.h"
+#include "targets/connect/store_harm.h"
+#include "targets/sql/connection.h"
 
 namespace cleave {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "harness/run/logins/store_url.h"
+#include "harness/record/logins/store_url.h"
 
 namespace cleave {
 

@@ -3,13 +3,13 @@
 #include "targets/mariadb/mariadb_target.h"
 
 #include "targets/common/programs.h"
-#include "targets/common/sql/client.h"
-#include "targets/common/sql/maintenance.h"
-#include "targets/common/sql/predicates/offer.h"
 #include "targets/common/tuning/tuning.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/server.h"
 #include "targets/releases/releases.h"
+#include "targets/sql/client.h"
+#include "targets/sql/maintenance.h"
+#include "targets/sql/predicates/offer.h"
 
 namespace cleave {
 namespace {

@@ -3,9 +3,9 @@
 // https://mariadb.com/kb/en/replication-filters
 #include "targets/mariadb/neighbours.h"
 
-#include "targets/common/sql/client.h"
-#include "targets/common/sql/questions.h"
 #include "targets/mariadb/login_pace.h"
+#include "targets/sql/client.h"
+#include "targets/sql/questions.h"
 
 namespace cleave {
 namespace {

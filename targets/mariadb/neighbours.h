@@ -5,8 +5,8 @@
 #include <string>
 
 #include "harness/run/target.h"
-#include "targets/common/running/findings.h"
-#include "targets/common/sql/connection.h"
+#include "targets/connect/findings.h"
+#include "targets/sql/connection.h"
 
 namespace cleave {
 

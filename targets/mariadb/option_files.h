@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/logins/store_url.h"
+#include "harness/record/logins/store_url.h"
 
 namespace cleave {
 

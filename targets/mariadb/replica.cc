@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "targets/common/sql/questions.h"
 #include "targets/mariadb/neighbours.h"
+#include "targets/sql/questions.h"
 
 namespace cleave {
 namespace {

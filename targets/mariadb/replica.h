@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/base/safety_answer.h"
-#include "targets/common/running/findings.h"
-#include "targets/common/sql/connection.h"
+#include "targets/connect/findings.h"
+#include "targets/sql/connection.h"
 
 namespace cleave {
 

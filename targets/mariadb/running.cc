@@ -1,12 +1,12 @@
 // A running MariaDB, MySQL or Galera cluster.
-#include "targets/common/access/login_words.h"
-#include "targets/common/sql/running.h"
+#include "targets/connect/login_words.h"
+#include "targets/sql/running.h"
 
 #include <strings.h>
 
 #include <utility>
 
-#include "targets/common/running/time_limits.h"
+#include "targets/connect/time_limits.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/harm.h"
 #include "targets/mariadb/login.h"

@@ -2,13 +2,13 @@
 #include "targets/mariadb/server.h"
 
 #include "harness/base/random.h"
-#include "harness/run/logins/store_url.h"
+#include "harness/record/logins/store_url.h"
 #include "harness/run/nodes/free_port.h"
 #include "harness/run/nodes/on_node.h"
 #include "targets/common/data_directory.h"
 #include "targets/common/node_programs.h"
 #include "targets/common/programs.h"
-#include "targets/common/sql/client.h"
+#include "targets/sql/client.h"
 
 namespace cleave {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
-#include "targets/common/user/description_reader.h"
-#include "targets/common/user/placeholders.h"
+#include "targets/described/description_reader.h"
+#include "targets/described/placeholders.h"
 
 namespace cleave {
 namespace {

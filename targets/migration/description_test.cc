@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/base/temporary_directory_test.h"
-#include "targets/common/user/description.h"
+#include "targets/described/description.h"
 
 namespace cleave {
 namespace {

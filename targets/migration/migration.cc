@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "harness/base/words.h"
-#include "targets/common/described_targets.h"
-#include "targets/common/user/description.h"
-#include "targets/common/user/user_target.h"
+#include "targets/described/description.h"
+#include "targets/described/user_target.h"
+#include "targets/described_targets.h"
 
 namespace cleave {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "targets/common/cache.h"
 #include "targets/common/programs.h"
-#include "targets/common/user/described_environment.h"
+#include "targets/described/described_environment.h"
 #include "targets/migration/migration.h"
 #include "targets/migration/procedure.h"
 

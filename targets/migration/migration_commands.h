@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "targets/common/user/client.h"
-#include "targets/common/user/described_commands.h"
+#include "targets/described/client.h"
+#include "targets/described/described_commands.h"
 #include "targets/migration/description.h"
 #include "targets/migration/store_side.h"
 

@@ -5,8 +5,8 @@
 #include "targets/postgres/clients.h"
 
 #include "targets/common/served_by.h"
-#include "targets/common/sql/client.h"
 #include "targets/postgres/primary.h"
+#include "targets/sql/client.h"
 
 namespace cleave {
 namespace {

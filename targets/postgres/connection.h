@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "harness/run/asio.h"
-#include "targets/common/access/login_words.h"
-#include "targets/common/sql/abandoned_sessions.h"
-#include "targets/common/sql/connection.h"
+#include "targets/connect/login_words.h"
+#include "targets/sql/abandoned_sessions.h"
+#include "targets/sql/connection.h"
 
 struct pg_conn;
 

@@ -1,7 +1,7 @@
 // See harm.h.
 #include "targets/postgres/harm.h"
 
-#include "targets/common/sql/questions.h"
+#include "targets/sql/questions.h"
 
 namespace cleave {
 namespace {

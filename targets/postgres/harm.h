@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "targets/common/running/store_harm.h"
-#include "targets/common/sql/connection.h"
+#include "targets/connect/store_harm.h"
+#include "targets/sql/connection.h"
 
 namespace cleave {
 

@@ -7,9 +7,9 @@
 #include <optional>
 
 #include "harness/base/words.h"
-#include "targets/common/sql/questions.h"
-#include "targets/common/sql/scope.h"
 #include "targets/postgres/standbys.h"
+#include "targets/sql/questions.h"
+#include "targets/sql/scope.h"
 
 namespace cleave {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "targets/common/running/findings.h"
-#include "targets/common/sql/connection.h"
+#include "targets/connect/findings.h"
+#include "targets/sql/connection.h"
 
 namespace cleave {
 

@@ -1,8 +1,8 @@
 // A running PostgreSQL. libpq gets the URL, and reads its own variables and files.
-#include "targets/common/sql/running.h"
+#include "targets/sql/running.h"
 
 #include "harness/base/environment.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
 #include "targets/postgres/access.h"
 #include "targets/postgres/clients.h"
 #include "targets/postgres/harm.h"

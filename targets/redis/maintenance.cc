@@ -1,6 +1,6 @@
 // The actions of Redis and Valkey, from the guides "Persistence" and "High availability". Each
 // command only begins its work, so the server is asked until it is done.
-#include "targets/common/running/time_limits.h"
+#include "targets/connect/time_limits.h"
 #include "targets/redis/redis_target.h"
 #include "targets/redis/sentinel.h"
 

@@ -3,10 +3,10 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
-#include "targets/common/access/login_words.h"
-#include "targets/common/access/url_parts.h"
-#include "targets/common/running_store.h"
 #include "targets/common/served_by.h"
+#include "targets/connect/login_words.h"
+#include "targets/connect/running_store.h"
+#include "targets/connect/url_parts.h"
 #include "targets/redis/clients.h"
 #include "targets/redis/redis_target.h"
 

@@ -6,8 +6,8 @@
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "targets/common/programs.h"
-#include "targets/common/user/description_reader.h"
-#include "targets/common/user/placeholders.h"
+#include "targets/described/description_reader.h"
+#include "targets/described/placeholders.h"
 #include "targets/registry.h"
 #include "targets/releases/releases.h"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/base/json_at.h"
-#include "harness/run/test_options.h"
+#include "harness/record/request/test_options.h"
 
 namespace cleave {
 

@@ -9,8 +9,8 @@
 #include "harness/base/environment.h"
 #include "harness/run/nodes/command.h"
 #include "targets/common/cache.h"
-#include "targets/common/install.h"
-#include "targets/common/user/user_target.h"
+#include "targets/described/user_target.h"
+#include "targets/install.h"
 #include "targets/testing/target_test_fixture.h"
 
 namespace cleave {

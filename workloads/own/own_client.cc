@@ -8,8 +8,8 @@
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/workload_error.h"
-#include "targets/common/user/client.h"
-#include "targets/common/user/errors.h"
+#include "targets/described/client.h"
+#include "targets/described/errors.h"
 
 namespace cleave {
 namespace {

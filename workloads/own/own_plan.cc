@@ -6,7 +6,7 @@
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/run/clients/answers.h"
-#include "targets/common/user/own_workloads.h"
+#include "targets/described/own_workloads.h"
 #include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/operations.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "harness/base/text.h"
-#include "harness/run/logins/secrets.h"
-#include "targets/common/user/description_reader.h"
+#include "harness/record/logins/secrets.h"
+#include "targets/described/description_reader.h"
 
 namespace cleave {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/cluster/disk/unsynced_file.h"
-#include "harness/run/record/followed_keys.h"
+#include "harness/record/followed_keys.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "harness/cluster/disk/disk_test_fixture.h"
-#include "harness/run/record/followed_keys.h"
+#include "harness/record/followed_keys.h"
 
 namespace cleave {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "checkers/promise.h"
 #include "harness/controller/conformance/saboteur_store_test.h"
-#include "harness/controller/plan/plan_workload.h"
+#include "harness/controller/phases/audit/audit.h"
 #include "harness/history/convergence.h"
-#include "harness/run/audit/audit.h"
+#include "harness/plan/plan_workload.h"
 #include "harness/run/generators/generator_parts.h"
 #include "harness/run/memory_test.h"
 #include "harness/run/nodes/group_teller.h"

@@ -6,8 +6,8 @@
 
 #include "harness/base/words.h"
 #include "harness/controller/conformance/saboteur_cases_test.h"
-#include "harness/controller/screen/summary.h"
 #include "harness/history/checks.h"
+#include "reports/screen/summary.h"
 
 namespace cleave {
 namespace {

@@ -1,9 +1,9 @@
 // Gives the audit at the end of a run the target's commands.
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/plan/plan_audit.h"
-#include "harness/run/audit/audit.h"
+#include "harness/controller/phases/audit/audit.h"
+#include "harness/plan/plan_audit.h"
 #include "nemesis/registry.h"
-#include "targets/common/audit/audit_file.h"
+#include "targets/described/audit/audit_file.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/workload_file.h"
 

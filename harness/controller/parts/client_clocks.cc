@@ -3,7 +3,7 @@
 
 #include "harness/cluster/clock/node_clock.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/plan/plan_clocks.h"
+#include "harness/plan/plan_clocks.h"
 
 namespace cleave {
 namespace {

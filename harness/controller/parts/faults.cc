@@ -2,11 +2,11 @@
 #include <algorithm>
 
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/plan/repeat_command.h"
-#include "harness/controller/running/remote_plan.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/plan/repeat_command.h"
+#include "harness/plan/running/remote_plan.h"
+#include "harness/record/request/run_place.h"
 #include "harness/run/clients/answers.h"
-#include "harness/run/request/run_place.h"
 #include "nemesis/actions/moves.h"
 #include "nemesis/calm.h"
 #include "nemesis/choice.h"

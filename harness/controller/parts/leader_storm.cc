@@ -2,7 +2,7 @@
 // Other faults keep their own rhythm beside it, except while it must know what a majority can do.
 #include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/plan/plan_storm.h"
+#include "harness/plan/plan_storm.h"
 #include "harness/run/generators/generator_parts.h"
 #include "nemesis/leaders/stage.h"
 #include "nemesis/points/point_fault.h"

@@ -1,6 +1,6 @@
 // Records the machines of --cluster, notices a lost one, and releases them at the end.
+#include "harness/cluster/remote/remote_cluster.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/remote/remote_cluster.h"
 
 namespace cleave {
 

@@ -1,12 +1,12 @@
 // Writes the faults that a run would have injected on another machine into test.json, as
 // "missing_faults". A fault that was named by itself is no such fault, because it refuses the run.
-#include "harness/controller/doctor/mechanisms.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/running/remote_plan.h"
-#include "harness/run/logins/secrets.h"
-#include "harness/run/record/omissions.h"
-#include "harness/run/record/record_part.h"
-#include "harness/run/request/run_place.h"
+#include "harness/controller/parts/record_part.h"
+#include "harness/plan/mechanisms.h"
+#include "harness/plan/running/remote_plan.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/record/omissions.h"
+#include "harness/record/request/run_place.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 

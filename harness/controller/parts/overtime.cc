@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "harness/controller/parts/parts.h"
-#include "harness/controller/plan/repeat_command.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/plan/repeat_command.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "nemesis/points/point_fault.h"

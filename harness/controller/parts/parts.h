@@ -1,7 +1,7 @@
 // A run is built from one list of parts. A new part is a file in this folder, and a row in kParts.
 #pragma once
 
-#include "harness/controller/plan/plan.h"
+#include "harness/plan/plan.h"
 #include "harness/run/test.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/disk/snapshot_signs.h"

@@ -1,14 +1,14 @@
 // Runs the target's "repair" on each replica, between the last healing and the final reads. It
 // compares the replicas before and afterwards, by their dumps or else by reads.
 #include "harness/controller/parts/parts.h"
-#include "harness/run/audit/replicas.h"
-#include "harness/run/final/last_phase.h"
+#include "harness/controller/phases/audit/replicas.h"
+#include "harness/controller/phases/final/last_phase.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/live/replica_nodes.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/sleep.h"
 #include "harness/verdict/judge_repair.h"
-#include "targets/common/audit/audit_file.h"
-#include "targets/common/user/running.h"
+#include "targets/described/audit/audit_file.h"
+#include "targets/described/running.h"
 #include "targets/releases/releases.h"
 
 namespace cleave {

@@ -5,16 +5,16 @@
 
 #include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/live/replica_nodes.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/server_logs.h"
 #include "harness/run/spawn.h"
 #include "harness/verdict/position_check.h"
 #include "harness/verdict/rule_check.h"
 #include "harness/verdict/term_check.h"
-#include "targets/common/facts/fact_leaders.h"
-#include "targets/common/facts/fact_pace.h"
+#include "targets/described/facts/fact_leaders.h"
+#include "targets/described/facts/fact_pace.h"
 
 namespace cleave {
 namespace {

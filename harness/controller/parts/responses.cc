@@ -3,8 +3,8 @@
 
 #include "harness/base/write_file.h"
 #include "harness/controller/parts/parts.h"
-#include "targets/common/user/requests/response_account.h"
-#include "targets/common/user/running.h"
+#include "targets/described/requests/response_account.h"
+#include "targets/described/running.h"
 
 namespace cleave {
 namespace {

@@ -1,7 +1,7 @@
 // Plays sequences of faults, which ask the store for their nodes.
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/parts/sequence_requests.h"
-#include "harness/controller/plan/play_sequences.h"
+#include "harness/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/live/store_view.h"
 #include "harness/run/spawn.h"

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "harness/controller/parts/parts.h"
-#include "harness/run/record/standstill.h"
-#include "harness/run/request/run_place.h"
+#include "harness/record/request/run_place.h"
+#include "harness/record/standstill.h"
 #include "nemesis/package.h"
 
 namespace cleave {

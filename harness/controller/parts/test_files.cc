@@ -7,14 +7,14 @@
 // A suite needs them to tell a fixed store from a weakened test, and to refuse a stale resume.
 #include "harness/base/folders.h"
 #include "harness/base/system_files.h"
-#include "harness/controller/build/code_files.h"
-#include "harness/controller/build/file_hash.h"
-#include "harness/controller/build/key_sides.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/run/logins/secrets.h"
-#include "harness/run/record/record_part.h"
-#include "harness/run/record/test_record.h"
-#include "harness/run/request/test_request.h"
+#include "harness/controller/parts/record_part.h"
+#include "harness/project/build/code_files.h"
+#include "harness/project/build/file_hash.h"
+#include "harness/project/build/key_sides.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/record/request/test_request.h"
+#include "harness/record/test_record.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {

@@ -3,8 +3,8 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/controller/results/run_results.h"
-#include "harness/controller/screen/summary.h"
 #include "harness/history/notation.h"
+#include "reports/screen/summary.h"
 
 namespace cleave {
 namespace {

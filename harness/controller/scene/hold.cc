@@ -15,11 +15,11 @@
 #include "harness/base/text.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_node.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/record/request/run_place.h"
 #include "harness/run/nodes/nodes.h"
-#include "harness/run/request/run_place.h"
 #include "reports/facts.h"
-#include "targets/common/user/placeholders.h"
+#include "targets/described/placeholders.h"
 
 namespace cleave {
 namespace {

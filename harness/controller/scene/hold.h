@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/controller/plan/plan.h"
+#include "harness/plan/plan.h"
 
 namespace cleave {
 

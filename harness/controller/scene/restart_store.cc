@@ -12,15 +12,15 @@
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/view/view_mounts.h"
-#include "harness/controller/build/build_layers.h"
 #include "harness/controller/run_plan.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/controller/scene/saved_data.h"
-#include "harness/run/logins/secrets.h"
-#include "harness/run/record/data_folder.h"
-#include "harness/run/record/published_logs.h"
+#include "harness/project/build/build_layers.h"
+#include "harness/record/data_folder.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/run/nodes/published_logs.h"
 #include "harness/run/run_until_done.h"
-#include "targets/common/user/server_start.h"
+#include "targets/described/server_start.h"
 
 namespace cleave {
 namespace {

@@ -1,7 +1,7 @@
 // Starts a store from data that a run has kept, without clients and faults, and holds it.
 #pragma once
 
-#include "harness/controller/plan/plan.h"
+#include "harness/plan/plan.h"
 
 namespace cleave {
 

@@ -6,7 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/service.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {

@@ -8,7 +8,7 @@
 #include <map>
 #include <vector>
 
-#include "harness/run/final/service_survey.h"
+#include "harness/run/live/service_survey.h"
 #include "harness/run/test.h"
 
 namespace cleave {

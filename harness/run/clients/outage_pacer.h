@@ -4,8 +4,8 @@
 // last client only reads. It keeps its connection, and so shows whether reads are down too.
 #pragma once
 
+#include "harness/record/request/test_options.h"
 #include "harness/run/generator.h"
-#include "harness/run/test_options.h"
 
 namespace cleave {
 

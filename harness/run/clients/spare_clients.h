@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/request/test_options.h"
 #include "harness/run/generator.h"
 #include "harness/run/live/service_watch.h"
-#include "harness/run/test_options.h"
 
 namespace cleave {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/record/followed_keys.h"
 #include "harness/run/nodes/group_teller.h"
-#include "harness/run/record/followed_keys.h"
 
 namespace cleave {
 

@@ -8,7 +8,7 @@
 
 #include <unordered_map>
 
-#include "harness/run/final/service_survey.h"
+#include "harness/run/live/service_survey.h"
 #include "harness/run/live/shape_watch.h"
 
 namespace cleave {

@@ -1,8 +1,8 @@
 // Load that is not steady: ballast before the faults, and bursts among them.
 #pragma once
 
+#include "harness/record/request/test_options.h"
 #include "harness/run/generator.h"
-#include "harness/run/test_options.h"
 
 namespace cleave {
 

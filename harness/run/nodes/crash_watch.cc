@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "harness/base/words.h"
+#include "harness/record/crash_words.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/asio.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/faults/membership_rules.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/crash_evidence.h"
-#include "harness/run/nodes/crash_words.h"
 #include "harness/run/nodes/disk_room.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/spawn.h"

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "harness/base/words.h"
-#include "harness/run/record/followed_keys.h"
+#include "harness/record/followed_keys.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "harness/base/words.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
 
 namespace cleave {
 namespace {

@@ -5,12 +5,12 @@
 #include <deque>
 #include <fstream>
 
+#include "harness/record/followed_keys.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/asio.h"
 #include "harness/run/faults/call_traps.h"
-#include "harness/run/logins/secrets.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/nodes/private_files.h"
-#include "harness/run/record/followed_keys.h"
 
 namespace cleave {
 namespace {

@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "harness/base/words.h"
-#include "harness/run/logins/secrets.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/crash_watch.h"
 #include "harness/run/nodes/listeners.h"
 #include "harness/run/nodes/nodes.h"

@@ -2,12 +2,12 @@
 #include <gmock/gmock.h>
 
 #include "harness/base/words.h"
-#include "harness/cli/suites/suite_rows.h"
-#include "harness/cli/test_arguments.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/controller/plan/plan_actions.h"
-#include "harness/explore/trial.h"
-#include "harness/suite/run_files.h"
+#include "harness/commands/cli/suites/suite_rows.h"
+#include "harness/commands/cli/test_arguments.h"
+#include "harness/commands/explore/trial.h"
+#include "harness/commands/suite/run_files.h"
+#include "harness/plan/plan_actions.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

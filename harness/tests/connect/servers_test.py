@@ -1,7 +1,7 @@
 """servers_test.py CLEAVE [CLASS]: what Cleave concludes from the settings of a user's servers.
 
 The servers are those of neighbours.sh, in a network and with process ids of their own. Without
---yes, Cleave only says what it would do. Whole runs over ssh are in harness/remote/lab.
+--yes, Cleave only says what it would do. Whole runs over ssh are in harness/cluster/remote/lab.
 """
 import contextlib
 import fcntl

@@ -9,11 +9,11 @@
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
-#include "harness/cli/suites/suite_rows.h"
-#include "harness/run/record/test_record.h"
-#include "harness/suite/night_directory.h"
-#include "harness/suite/results/finding_ids.h"
-#include "harness/suite/run_files.h"
+#include "harness/commands/cli/suites/suite_rows.h"
+#include "harness/commands/suite/night_directory.h"
+#include "harness/commands/suite/results/finding_ids.h"
+#include "harness/commands/suite/run_files.h"
+#include "harness/record/test_record.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -7,7 +7,7 @@
 
 #include "harness/base/write_file.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/suite/run_files.h"
+#include "harness/commands/suite/run_files.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -5,10 +5,10 @@
 
 #include "harness/base/temporary_directory_test.h"
 #include "harness/base/words.h"
-#include "harness/cli/suites/suite_rows.h"
-#include "harness/cli/test_arguments.h"
-#include "harness/explore/explorer.h"
-#include "harness/explore/memory.h"
+#include "harness/commands/cli/suites/suite_rows.h"
+#include "harness/commands/cli/test_arguments.h"
+#include "harness/commands/explore/explorer.h"
+#include "harness/commands/explore/memory.h"
 
 namespace cleave {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "harness/cluster/machine_test.h"
-#include "harness/run/record/run_directory.h"
+#include "harness/record/run_directory.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -1,5 +1,5 @@
 // `cleave doctor --faults` tries every fault, and the table names only faults that exist.
-#include "harness/controller/doctor/fault_trials.h"
+#include "harness/commands/doctor/fault_trials.h"
 
 #include <gtest/gtest.h>
 

@@ -3,9 +3,9 @@
 
 #include <set>
 
-#include "harness/cli/gallery/finding.h"
-#include "harness/cli/run_gallery.h"
-#include "harness/cli/suites/suite_rows.h"
+#include "harness/commands/cli/gallery/finding.h"
+#include "harness/commands/cli/run_gallery.h"
+#include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/tests/program_test.h"
 #include "targets/registry.h"
 

@@ -7,8 +7,8 @@
 #include <regex>
 
 #include "harness/base/user_json.h"
-#include "harness/cli/suites/suite_rows.h"
 #include "harness/cluster/machine_test.h"
+#include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/tests/program_test.h"
 #include "targets/registry.h"
 

@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/cli/suites/suite_rows.h"
 #include "harness/cluster/machine_test.h"
+#include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

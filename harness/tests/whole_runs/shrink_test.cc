@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "harness/cluster/machine_test.h"
-#include "harness/run/record/run_directory.h"
-#include "harness/suite/run_files.h"
+#include "harness/commands/suite/run_files.h"
+#include "harness/record/run_directory.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -5,8 +5,8 @@
 
 #include "harness/base/random.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/suite/night_directory.h"
-#include "harness/suite/run_files.h"
+#include "harness/commands/suite/night_directory.h"
+#include "harness/commands/suite/run_files.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -2,10 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/cli/suites/suite_rows.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/controller/plan/plan.h"
-#include "harness/run/record/test_record.h"
+#include "harness/commands/cli/suites/suite_rows.h"
+#include "harness/plan/plan.h"
+#include "harness/record/test_record.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 
 #include "harness/base/json.h"
 #include "harness/cluster/machine_test.h"
-#include "harness/run/record/data_folder.h"
+#include "harness/record/data_folder.h"
 #include "harness/tests/program_test.h"
 
 namespace cleave {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/test_options.h"
+#include "harness/record/request/test_options.h"
 
 namespace cleave {
 

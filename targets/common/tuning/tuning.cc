@@ -8,8 +8,8 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "harness/record/data_folder.h"
 #include "harness/run/nodes/private_files.h"
-#include "harness/run/record/data_folder.h"
 
 namespace cleave {
 namespace {

@@ -1,5 +1,5 @@
 // See sql_text.h. A table's name always stands between blanks, commas or brackets, so that
-// targets/common/sql/scope.h finds it.
+// targets/sql/scope.h finds it.
 #include "workloads/types/sql/sql_text.h"
 
 #include <algorithm>

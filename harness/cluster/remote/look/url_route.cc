@@ -1,0 +1,142 @@
+// See url_route.h.
+#include "harness/cluster/remote/look/url_route.h"
+
+#include <algorithm>
+#include <set>
+#include <thread>
+#include <tuple>
+
+#include "harness/run/asio.h"
+
+namespace cleave {
+namespace {
+
+using RouteEnds = std::vector<asio::ip::tcp::endpoint>;
+
+RouteEnds EndsOfHost(const std::string& host, uint16_t port) {
+  asio::io_context io;
+  boost::system::error_code unknown;
+  RouteEnds ends;
+  for (const auto& found : asio::ip::tcp::resolver(io).resolve(host, "", unknown)) {
+    ends.emplace_back(found.endpoint().address(), port);
+  }
+  return ends;
+}
+
+/// The route of the only machine for which `route_on` has one.
+template <class RouteOn>
+UrlRoute OnlyRoute(const RouteEnds& ends, const MachineSights& sights, RouteOn route_on) {
+  std::map<size_t, UrlRoute> routes;
+  for (size_t i = 0; i < sights.size(); ++i) {
+    for (const auto& end : ends) {
+      std::optional<UrlRoute> route = route_on(*sights[i], end.address().to_string());
+      if (!route) continue;
+      route->machine = i;
+      routes.emplace(i, *route);
+    }
+  }
+  return routes.size() == 1 ? routes.begin()->second : UrlRoute();
+}
+
+/// The machine, its port, and the peer.
+using Arrivals = std::set<std::tuple<size_t, uint16_t, std::string>>;
+
+Arrivals ArrivalsOn(const MachineSights& sights) {
+  Arrivals arrivals;
+  for (size_t i = 0; i < sights.size(); ++i) {
+    const std::vector<ListedSocket> sockets = sights[i]->Sockets();
+    std::set<uint16_t> listening;
+    for (const ListedSocket& socket : sockets) {
+      if (socket.listens) listening.insert(socket.port);
+    }
+    for (const ListedSocket& socket : sockets) {
+      if (!socket.established || !listening.contains(socket.port)) continue;
+      arrivals.emplace(i, socket.port, socket.peer);
+    }
+  }
+  return arrivals;
+}
+
+Arrivals ArrivalsExcept(const Arrivals& all, const Arrivals& known) {
+  Arrivals rest;
+  std::ranges::set_difference(all, known, std::inserter(rest, rest.end()));
+  return rest;
+}
+
+/// What arrives when a connection to `ends` is opened, and leaves when it is closed.
+Arrivals NewArrivals(const RouteEnds& ends, const MachineSights& sights) {
+  constexpr int kMostLooks = 5;  // A forward needs some round trips to reach its far end.
+  const auto look_after = [&sights](int look) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(25 << look));
+    return ArrivalsOn(sights);
+  };
+  const Arrivals before = ArrivalsOn(sights);
+  asio::io_context io;
+  asio::ip::tcp::socket socket(io);
+  bool connected = false;
+  asio::async_connect(socket, ends, [&](const auto& error, const auto&) { connected = !error; });
+  io.run_for(std::chrono::seconds(3));
+  Arrivals fresh, lasting, left;
+  for (int look = 0; connected && look < kMostLooks && lasting.empty(); ++look) {
+    const Arrivals now = look_after(look);
+    lasting = ArrivalsExcept(fresh, ArrivalsExcept(fresh, now));
+    fresh = ArrivalsExcept(now, before);
+  }
+  socket.close();
+  for (int look = 0; !lasting.empty() && look < kMostLooks && left.empty(); ++look) {
+    left = ArrivalsExcept(lasting, look_after(look));
+  }
+  return left;
+}
+
+/// Other clients connect too, so only what happens in every round counts.
+UrlRoute TraceRoute(const RouteEnds& ends, const MachineSights& sights) {
+  constexpr size_t kRounds = 3;
+  std::map<size_t, std::set<size_t>> rounds_of_machine;
+  std::map<uint16_t, std::set<size_t>> rounds_of_port;
+  for (size_t round = 0; round < kRounds; ++round) {
+    const Arrivals fresh = NewArrivals(ends, sights);
+    if (fresh.empty()) return {};
+    for (const auto& [machine, port, peer] : fresh) {
+      rounds_of_machine[machine].insert(round);
+      rounds_of_port[port].insert(round);
+    }
+  }
+  const auto sometimes = [](const auto& entry) { return entry.second.size() < kRounds; };
+  std::erase_if(rounds_of_machine, sometimes);
+  std::erase_if(rounds_of_port, sometimes);
+  UrlRoute route;
+  if (rounds_of_machine.size() == 1) route.machine = rounds_of_machine.begin()->first;
+  for (const auto& entry : rounds_of_port) route.ports.push_back(entry.first);
+  return route;
+}
+
+}  // namespace
+
+UrlRoute RouteTo(const std::string& host, uint16_t port, const MachineSights& sights) {
+  using Found = std::optional<UrlRoute>;
+  const RouteEnds ends = EndsOfHost(host, port);
+  const auto direct = [port](bool right, const std::string& address) {
+    const std::vector<uint16_t> ports(port == 0 ? 0 : 1, port);
+    return right ? Found(UrlRoute{.address = address, .ports = ports}) : Found();
+  };
+  const auto declared = [&](const MachineSight& sight, const std::string& address) {
+    return direct(sight.machine().address == address, address);
+  };
+  const auto own = [&](const MachineSight& sight, const std::string& address) {
+    return direct(std::ranges::count(sight.addresses, address) > 0, address);
+  };
+  const auto published = [port](const MachineSight& sight, const std::string& address) {
+    for (const PublishedPort& each : sight.published) {
+      if (each.outer != port || (!each.address.empty() && each.address != address)) continue;
+      return Found(UrlRoute{.ports = {each.inner}});
+    }
+    return Found();
+  };
+  UrlRoute route = OnlyRoute(ends, sights, declared);
+  if (!route.machine) route = OnlyRoute(ends, sights, own);
+  if (!route.machine) route = OnlyRoute(ends, sights, published);
+  return route.machine || port == 0 ? route : TraceRoute(ends, sights);
+}
+
+}  // namespace cleave

@@ -1,0 +1,6 @@
+add_subdirectory(doctor)
+add_subdirectory(shrink)
+add_subdirectory(suite)
+add_subdirectory(explore)
+add_subdirectory(init)
+add_subdirectory(cli)

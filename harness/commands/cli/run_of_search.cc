@@ -1,0 +1,69 @@
+// The choice depends only on the search, so that a comparison finds what `shrink` has made of it.
+#include "harness/commands/cli/run_of_search.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/base/bad_usage.h"
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/commands/suite/night_directory.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+/// All sightings of the findings, the worst finding first, and in it the run that was shrunk.
+std::vector<Sighting> SightingsInOrder(const std::vector<SearchFinding>& findings) {
+  std::vector<Sighting> ordered;
+  for (const SearchFinding& finding : findings) {
+    std::vector<Sighting> all = finding.all;
+    std::ranges::stable_partition(all, [&](const auto& one) { return finding.ShrunkIn(*one.run); });
+    ordered.insert(ordered.end(), all.begin(), all.end());
+  }
+  return ordered;
+}
+
+Sighting SightingNamed(const std::string& wanted, const std::vector<Sighting>& sightings) {
+  std::vector<std::string> names;
+  for (const Sighting& one : sightings) {
+    const SeenAnomaly& seen = *one.anomaly;
+    if (wanted.empty() || seen.name == wanted || seen.kind == wanted) return one;
+    if (std::ranges::count(names, seen.name) == 0) names.push_back(seen.name);
+  }
+  throw UsageError(UnknownWord("anomaly of this search", wanted, names));
+}
+
+}  // namespace
+
+void ChooseRunOfSearch(RerunArguments* arguments) {
+  const std::filesystem::path folder = arguments->run;
+  std::error_code absent;
+  if (exists(folder / "shrink.json", absent) && exists(folder / "run", absent)) {
+    arguments->run = folder / "run";
+    return;
+  }
+  if (!IsNight(folder)) return;
+  const Night night = ReadNight(folder);
+  if (!IsSearch(night)) {
+    throw UsageError(arguments->run + " has the runs of a suite. Name one of those in its runs/");
+  }
+  std::vector<const NightRun*> runs;
+  runs.reserve(night.runs.size());
+  for (const NightRun& run : night.runs) runs.push_back(&run);
+  const std::vector<SearchFinding> findings = FindingsOfSearch(runs);
+  if (findings.empty()) {
+    throw UsageError("the search in " + arguments->run +
+                     " has no finding, or only accepted ones. Name one of the runs in its runs/");
+  }
+  const Sighting chosen = SightingNamed(arguments->anomaly, SightingsInOrder(findings));
+  arguments->run = folder / chosen.run->first.directory;
+  arguments->anomaly = WordForShrink(chosen);
+  if (arguments->quiet) return;
+  const std::string which = findings.size() == 1 ? "the search's finding"
+                                                 : "one of " + CountOf(findings.size(), "finding");
+  std::cerr << "cleave: note: taking " << which << ", "
+            << Printable(chosen.anomaly->kind + ", from " + arguments->run) << "\n";
+}
+
+}  // namespace cleave

@@ -1,0 +1,1 @@
+cleave_library(cleave_doctor cleave_pch_asio LINK cleave_controller)

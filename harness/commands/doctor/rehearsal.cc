@@ -1,0 +1,220 @@
+// See rehearsal.h.
+#include "harness/commands/doctor/rehearsal.h"
+
+#include <algorithm>
+#include <csignal>
+#include <iostream>
+
+#include "harness/base/json_at.h"
+#include "harness/base/words.h"
+#include "harness/cluster/local_cluster.h"
+#include "harness/cluster/processes/private_namespaces.h"
+#include "harness/cluster/processes/relay_signals.h"
+#include "harness/commands/doctor/file_survey.h"
+#include "harness/commands/doctor/rehearsal_steps.h"
+#include "harness/controller/run_plan.h"
+#include "harness/history/verdict_words.h"
+#include "harness/project/build/build_layers.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/run/nodes/listeners.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/start_notice.h"
+#include "harness/run/run_until_done.h"
+
+namespace cleave {
+namespace {
+
+int64_t SteadyNanoseconds() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
+
+/// Returns the time that it took. Throws with a node that is not ready by the file's limit.
+asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, int64_t began) {
+  const int64_t own = stage.plan.target->start_timeout, limit = own > 0 ? own : 120 * kSecond;
+  const bool never = false;
+  StartNotice notice;
+  notice.Begin(stage.cluster, "start", began);
+  for (;;) {
+    const auto waiting =
+        co_await WaitUntilReady(stage.cluster, stage.store, kSecond, &never, false);
+    const int64_t now = SteadyNanoseconds();
+    if (waiting.empty()) co_return Duration(now - began);
+    if (now - began > limit) throw std::runtime_error(DescribeNode(*waiting.front(), stage.store));
+    notice.Waits(waiting);
+    // `init` starts a store many times, and one that is merely slow would fill the screen.
+    if (!notice.IsAlarming(now)) continue;
+    const std::string words = notice.Take(stage.store, now);
+    if (!words.empty()) std::cerr << "cleave: " << words << "\n";
+  }
+}
+
+asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
+  const int64_t began = SteadyNanoseconds();
+  co_await stage.store.Prepare(stage.cluster);
+  const std::function<asio::awaitable<void>(Node&)> start = [&stage](Node& node) {
+    return stage.store.Start(node);
+  };
+  co_await ForEachNode(stage.cluster, start);
+  const std::string took = co_await AwaitAllNodes(stage, began);
+  stage.result.started = true;
+  stage.result.Add(Rehearsal::kFits, "start",
+                   CountOf(stage.cluster.nodes().size(), "node") + " ready after " + took);
+  const Node& first = *stage.serving.front();
+  stage.result.Add(Rehearsal::kFits, "ports", first.name() + " " + ListenersInWords(first));
+}
+
+asio::awaitable<void> RestartInRehearsal(const RehearsedStore& stage, Node& node) {
+  const UserDescription& file = stage.store.file();
+  const std::chrono::milliseconds usual(5000);
+  const auto grace = file.stop_timeout.count() > 0 ? file.stop_timeout : usual;
+  const int64_t began = SteadyNanoseconds();
+  co_await stage.store.Stop(node, grace);
+  if (node.Exit().signal == SIGKILL && file.stop_signal != SIGKILL) {
+    stage.result.Add(Rehearsal::kNote, "stop",
+                     node.name() + R"( had to be killed: see "stop" and "stop_timeout")");
+  }
+  co_await stage.store.Start(node);
+  const std::string took = co_await AwaitAllNodes(stage, began);
+  stage.result.Add(Rehearsal::kFits, "restart", node.name() + " was ready again after " + took);
+}
+
+asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
+  const bool last_leads = stage.result.writers == std::set{stage.serving.back()->name()};
+  Node& node =
+      *stage.serving[stage.serving.size() - (last_leads && stage.serving.size() > 1 ? 2 : 1)];
+  co_await RestartInRehearsal(stage, node);
+  // The node that founds the cluster may have an option that works only once.
+  const UserDescription& file = stage.store.file();
+  Node& founder = *stage.cluster.nodes().front();
+  const bool differs = file.StartOf(0).first.size() != file.starts.back().first.size();
+  if (differs && &founder != &node) co_await RestartInRehearsal(stage, founder);
+  stage.result.restarted = true;
+  if (stage.result.Fits()) co_await RehearseClients(stage);
+}
+
+/// Most READMEs start a server in its own folder.
+constexpr const char* kStartsInData =
+    R"(a server starts in the empty folder {data}. If it needs your files, add )"
+    R"("private_files": true, or write {dir}/ before their names)";
+
+void NoteMisfits(Rehearsal* result) {
+  std::set<std::string> named;
+  for (const ResponseKind& kind : result->kinds) {
+    const std::string& mend = kind.understood.mend;
+    const bool misfit = kind.understood.grade == Understanding::kMisfit;
+    if (kind.field.starts_with("facts")) continue;  // RehearseFacts knows which are owed.
+    // The page of a probe may lack a value while the server starts.
+    if (!kind.of_client && FieldHasGrade(result->kinds, kind.field, Understanding::kOk)) continue;
+    if ((!misfit && mend.empty()) || !named.insert(kind.field + mend).second) continue;
+    result->Add(misfit ? Rehearsal::kProblem : Rehearsal::kNote, kind.field,
+                "`" + Shorten(kind.Quote(), 120) + "`" +
+                    (misfit ? " " + kind.understood.words : "") +
+                    (mend.empty() ? "" : ": " + mend));
+  }
+}
+
+std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
+  const UserDescription& file = stage.store.file();
+  const bool several = stage.serving.size() > 1;
+  const auto lacks_function = [&](const char* name) {
+    return std::ranges::count(file.table, "write", &TableFunction::name) > 0 &&
+           std::ranges::count(file.table, name, &TableFunction::name) == 0;
+  };
+  const bool unsure = std::ranges::any_of(stage.result.kinds, [](const ResponseKind& kind) {
+    return kind.of_client && !kind.of_read && kind.understood.grade == Understanding::kUnexplained;
+  });
+  const std::pair<bool, const char*> rows[] = {
+      {unsure,
+       R"("answers" can call a refusal definite, so that a write that happens anyway shows)"},
+      {several && stage.result.writers.size() == 1 && stage.result.readers.size() == 1 &&
+           !file.json.contains("leader_only"),
+       R"("leader_only": true says that only one node serves)"},
+      {several && !file.json.contains("leader") && file.facts.empty() && file.groups.ask.empty(),
+       R"("leader" names the leader, which Cleave otherwise guesses)"},
+      {several && file.HasLeader() && !file.consensus_terms && file.facts.empty(),
+       R"("consensus_terms": true checks that a term has one leader, if "leader" gives the term)"},
+      {!At(file.json, "audit").contains("dump"),
+       R"("audit" with a "dump" compares the nodes' data)"},
+      {several && file.facts.empty(), R"("facts" checks terms and positions during the run)"},
+      {several && !stage.plan.target->storms.in_search && file.table.empty() &&
+           At(file.json, "leader_only") != true && (file.HasLeader() || !file.facts.empty()),
+       R"("storm" lets a search play storms of elections)"},
+      {lacks_function("cas"), lacks_function("delete")
+                                  ? R"("cas" and "delete" in "client" test more of the store)"
+                                  : R"("cas" in "client" tests more of the store)"}};
+  constexpr size_t kFewKeys = 4;
+  std::vector<std::string> keys;
+  for (const auto& [helps, words] : rows) {
+    if (helps && keys.size() < kFewKeys) keys.emplace_back(words);
+  }
+  return keys;
+}
+
+}  // namespace
+
+NodeClients RehearsedStore::ClientsFor(const std::string& type,
+                                       std::chrono::nanoseconds timeout) const {
+  const auto open = [this, type](Node& node, int32_t) { return store.OpenFor(node, type); };
+  return NodeClients({open, serving, timeout.count()});
+}
+
+RehearsedStore::Clock::time_point RehearsedStore::EndOfElection() const {
+  constexpr Clock::duration kUsualLimit = std::chrono::seconds(15);
+  const Clock::duration own(plan.target->start_timeout);
+  return Clock::now() + std::max(kUsualLimit, first_service ? 2 * *first_service : own);
+}
+
+Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
+                   const RehearsalStep& instead, const RehearsalOptions& options) {
+  Rehearsal result;
+  const std::shared_ptr<const Build> build = BuildOfDryRun(plan);
+  const std::optional<PrivateFiles> files = options.files ? options.files : build->private_files;
+  asio::io_context io(1);
+  std::shared_ptr<Cluster> cluster;
+  try {
+    cluster = MakeClusterOfBuild(io, *build,
+                                 {.nodes = plan.options.nodes,
+                                  .run_directory = folder,
+                                  .disks = options.disks,
+                                  .files = files,
+                                  .starts_in_data = !build->private_files});
+  } catch (const ScriptFailure& error) {
+    result.Add(Rehearsal::kProblem, "script", error.what());
+    return result;
+  }
+  for (const std::string& warning : build->Warnings())
+    result.Add(Rehearsal::kNote, "script", warning);
+  const std::unique_ptr<Target> target = MakeTarget(plan);
+  std::map<std::string, ServerLogs> logs;
+  RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result, logs};
+  const auto roles = RolesOfNodes(plan.target->roles, cluster->nodes().size());
+  for (size_t i = 0; i < cluster->nodes().size(); ++i) {
+    Node& node = *cluster->nodes()[i];
+    if (roles.empty() || roles[i].clients) stage.serving.push_back(&node);
+    logs[node.name()] = ServerLogs(node.log_directory(), stage.store.file().log);
+  }
+
+  std::vector<std::pair<const char*, RehearsalStep>> steps = {{"start", RehearseStart},
+                                                              {"client", RehearseClients},
+                                                              {"probes", RehearseProbes},
+                                                              {"facts", RehearseFacts},
+                                                              {"restart", RehearseRestart}};
+  if (instead) steps = {steps.front(), {"client", instead}};
+  for (const auto& [subject, step] : steps) {
+    try {
+      RunUntilDone(io, step(stage));
+    } catch (const std::runtime_error& error) {
+      result.Add(Rehearsal::kProblem, subject, error.what());
+    }
+    if (!result.started) break;
+  }
+  for (const auto& node : cluster->nodes()) RunUntilDone(io, node->Kill());
+  if (options.at_end) options.at_end(stage);
+
+  result.kinds = stage.store.responses()->Kinds();
+  if (files && !files->survey) NotePrivateFiles(*cluster, &result);
+  if (!files && !result.started) result.Add(Rehearsal::kNote, "start", kStartsInData);
+  if (!instead) NoteMisfits(&result);
+  result.more_keys = KeysThatCheckMore(stage);
+  return result;
+}
+
+}  // namespace cleave

@@ -1,0 +1,405 @@
+// Sends the functions of the clients in an order that leaves one right result for each. A store may
+// lag, so a read gets a moment to show a write, and may show it on any node.
+#include <algorithm>
+
+#include "harness/base/base64.h"
+#include "harness/base/words.h"
+#include "harness/commands/doctor/rehearsal_steps.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/clients/answers.h"
+#include "harness/run/clients/workload_client.h"
+#include "harness/run/sleep.h"
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+namespace {
+
+using RehearsalClock = std::chrono::steady_clock;
+
+constexpr char kAbsentKey[] = "k0";
+constexpr std::chrono::seconds kLongestCall{5}, kLagToAwait{3}, kSteadyRefusal{10};
+constexpr std::chrono::milliseconds kBetweenTries{200};
+
+std::string CompletionInWords(const Completion& done) {
+  if (done.outcome == Outcome::kOk) return "returned " + Shorten(PlainText(done.value), 80);
+  return "ended with " + done.error + (done.text.empty() ? "" : ": " + Shorten(done.text, 200));
+}
+
+/// The rehearsal of one data type.
+class ClientRehearsal {
+ public:
+  ClientRehearsal(const RehearsedStore& stage, const Offer& offer)
+      : stage_(stage), offer_(offer), type_(DataTypeNamed(offer.interface)) {}
+
+  asio::awaitable<void> Run() {
+    if (stage_.result.restarted && !HasKeys()) co_return;
+    const bool writes = co_await AwaitWrites();
+    if (stage_.result.login_refused) co_return;
+    if (stage_.result.restarted) {
+      if (writes) co_await AwaitSpread();
+      co_return;
+    }
+    if (HasKeys()) co_await ReadAbsentKey();
+    if (!writes) co_return;
+    if (HasKeys() || Accumulates()) co_await ReadWrites();
+    if (HasKeys() && Replaces()) co_await Overwrite();
+    if (HasKeys() && fits_) co_await AwaitSpread();
+    if (HasKeys() && Offers("cas") && fits_) co_await CompareAndSet();
+    if (HasKeys() && Offers("create") && fits_) co_await Create();
+    if (HasKeys() && Offers("delete") && fits_) co_await Delete();
+    if (HasKeys()) co_await LeaveTrace();
+    if (!lost_.empty()) BlameForLostWrite();
+    if (!fits_) co_return;
+    std::string words = "writes work on " + Names(stage_.result.writers);
+    if (HasKeys() || Accumulates()) words += ", and reads on " + Names(stage_.result.readers);
+    stage_.result.Add(Rehearsal::kFits, offer_.interface, words);
+  }
+
+ private:
+  using Results = std::map<Node*, Completion>;
+
+  static std::string Names(const std::set<std::string>& nodes) {
+    return Join({nodes.begin(), nodes.end()});
+  }
+  bool Offers(const char* f) const { return std::ranges::count(offer_.functions, f) > 0; }
+  bool HasKeys() const { return type_.keyed && Offers("write") && Offers("read"); }
+  bool Replaces() const { return stage_.plan.target->traits.writes_replace; }
+  bool Accumulates() const { return !type_.keyed && Offers("add") && Offers("read"); }
+  bool OfWorkload() const { return !HasKeys() && !Accumulates() && !Offers("generate"); }
+
+  void Problem(const std::string& words) {
+    fits_ = false;
+    stage_.result.Add(Rehearsal::kProblem, offer_.interface, words);
+  }
+
+  std::unique_ptr<Client> Open(Node& node) {
+    std::unique_ptr<Client> client = stage_.store.OpenFor(node, offer_.interface);
+    if (OfWorkload()) return ClientOfWorkload(stage_.plan.workload, 0, std::move(client));
+    return client;
+  }
+
+  /// Asks the nodes at once.
+  asio::awaitable<Results> CallEach(const std::map<Node*, Op>& ops) {
+    NodeRequests requests;
+    for (Node* node : stage_.serving) {
+      if (ops.contains(node)) requests.push_back({node, ops.at(node)});
+    }
+    requests = co_await clients_.AskAll(requests);
+    Results results;
+    for (auto& [node, op, done] : requests) {
+      if (done.value.is_discarded()) done.value = nullptr;
+      if (done.outcome == Outcome::kOk && !stage_.result.restarted) {
+        (op.f == "read" ? stage_.result.readers : stage_.result.writers).insert(node->name());
+      }
+      results[node] = done;
+    }
+    co_return results;
+  }
+
+  asio::awaitable<Results> ReadEverywhere(const Json& key) {
+    std::map<Node*, Op> reads;
+    for (Node* node : stage_.serving) {
+      if (!silent_.contains(node)) reads[node] = MakeOp("read", nullptr, key);
+    }
+    const Results results = co_await CallEach(reads);
+    for (const auto& [node, done] : results) {
+      if (done.error == "timeout") silent_.insert(node);
+    }
+    co_return results;
+  }
+
+  /// Its number is unlike a version, an index or the key's own number.
+  Op NextWrite() {
+    const int64_t number = ++writes_, value = 7340 + number;
+    if (HasKeys()) return MakeOp("write", value, "k" + std::to_string(number));
+    if (Accumulates()) return MakeOp("add", value);
+    return OfWorkload() ? stage_.plan.workload.write_again(value).front() : MakeOp("generate");
+  }
+
+  /// A store that is ready may still lack a leader, and its refusals may look like successes.
+  /// So it writes in rounds until a read shows a write, and the round after that one counts.
+  asio::awaitable<bool> AwaitWrites() {
+    const auto end = stage_.EndOfElection();
+    Completion last;
+    for (bool serves = false;;) {
+      std::map<Node*, Op> ops;
+      for (Node* node : stage_.serving) ops[node] = NextWrite();
+      const Results results = co_await CallEach(ops);
+      acknowledged_.clear();
+      for (const auto& [node, done] : results) {
+        if (done.outcome == Outcome::kOk) acknowledged_[node] = ops.at(node);
+        if (done.outcome != Outcome::kOk) last = done;
+      }
+      if ((serves && !acknowledged_.empty()) || RehearsalClock::now() > end) break;
+      stage_.result.login_refused = co_await IsLoginRefused();
+      if (stage_.result.login_refused) {
+        Problem("every node refuses the login of every request; the last write " +
+                CompletionInWords(last) + ". Give the requests a login that the store accepts");
+        co_return false;
+      }
+      if (!serves) serves = co_await Serves();
+      if (serves) stage_.NoteService();
+      co_await Sleep(kBetweenTries);
+    }
+    if (acknowledged_.empty()) {
+      const bool hangs = !earlier_.empty() || last.error == "timeout";
+      Problem(std::string("no node takes a write") + (earlier_.empty() ? "" : " any more") +
+              "; the last one " + CompletionInWords(last) +
+              (hangs ? ". The store itself may be at fault, which `cleave test` would show"
+                     : R"(. If its first election takes longer, raise "start_timeout")"));
+    }
+    co_return !acknowledged_.empty();
+  }
+
+  /// A follower may answer a write with 403, but then it serves reads.
+  asio::awaitable<bool> IsLoginRefused() {
+    const ResponseAccount& responses = *stage_.store.responses();
+    if (responses.TimeOfRefusedLogin() < kSteadyRefusal) co_return false;
+    const Json key = HasKeys() ? Json(kAbsentKey) : Json();
+    if (!OfWorkload() && Offers("read")) co_await ReadEverywhere(key);
+    co_return responses.TimeOfRefusedLogin() >= kSteadyRefusal;
+  }
+
+  /// Whether a response has the number of a write, even if the file does not find it there.
+  asio::awaitable<bool> Serves() {
+    if (!HasKeys()) co_return !acknowledged_.empty();
+    earlier_.insert(earlier_.end(), acknowledged_.begin(), acknowledged_.end());
+    // A write of the round before has had the time to show.
+    const size_t recent = std::min(earlier_.size(), 2 * stage_.serving.size());
+    for (const auto& write : std::span(earlier_).last(recent)) {
+      const Op read = MakeOp("read", nullptr, write.second.key);
+      const Completion done = co_await clients_.Ask(*write.first, read);
+      const std::string number = DumpJson(write.second.value);
+      const std::string said = DumpJson(done.value) + done.text;
+      if (said.find(number) != said.npos || said.find(Base64Encode(number)) != said.npos)
+        co_return true;
+    }
+    co_return false;
+  }
+
+  asio::awaitable<void> ReadAbsentKey() {
+    const Json key = kAbsentKey;
+    Results results = co_await ReadEverywhere(key);
+    // The key's shard may still elect its leader.
+    const auto refuses = [](const auto& node) { return node.second.outcome != Outcome::kOk; };
+    const bool knows_absence =
+        std::ranges::any_of(stage_.store.file().table, [](const TableFunction& one) {
+          return std::ranges::count(one.probe.requests().back().answers, "absent",
+                                    &AnswerRule::means) > 0;
+        });
+    const auto end =
+        RehearsalClock::now() + (knows_absence ? kLongestCall : std::chrono::seconds(0));
+    while (std::ranges::all_of(results, refuses) && silent_.empty() &&
+           RehearsalClock::now() < end) {
+      co_await Sleep(kBetweenTries);
+      results = co_await ReadEverywhere(key);
+    }
+    const Completion* telling = nullptr;
+    for (const auto& [node, done] : results) {
+      const bool ok = done.outcome == Outcome::kOk;
+      if (telling == nullptr || (ok && telling->value.is_null())) telling = &done;
+      if (telling->outcome != Outcome::kOk && acknowledged_.contains(node)) telling = &done;
+    }
+    if (telling == nullptr || (telling->outcome == Outcome::kOk && telling->value.is_null()))
+      co_return;
+    const bool written = telling->value.is_number() && telling->value > 0;
+    const char* const doubt =
+        stage_.store.file().private_files
+            ? R"(. Does "data_paths" leave out old data of yours?)"
+            : ". Does the store keep the data of earlier runs outside {data}?";
+    Problem("the read of an absent key " + CompletionInWords(*telling) + (written ? doubt : ""));
+  }
+
+  /// If the store keeps its data outside the node, the next rehearsal finds this key not absent.
+  asio::awaitable<void> LeaveTrace() {
+    std::map<Node*, Op> ops = acknowledged_;
+    if (!Replaces()) ops = {*acknowledged_.begin()};
+    for (auto& [node, write] : ops) write.key = kAbsentKey;
+    co_await CallEach(ops);
+  }
+
+  /// No file could tell a lost write from those that have shown, if they all got the same response.
+  void BlameForLostWrite() {
+    const auto acknowledges = [this](const ResponseKind& kind) {
+      return kind.field == "client." + offer_.interface + ".write" &&
+             kind.understood.grade == Understanding::kOk;
+    };
+    if (shown_ && std::ranges::count_if(stage_.store.responses()->Kinds(), acknowledges) == 1) {
+      stage_.result.Add(Rehearsal::kNote, offer_.interface,
+                        lost_ + ". The store seems to lose writes");
+    } else {
+      Problem(lost_ + (shown_ ? "" : ". Check the URLs, the bodies and the read's \"value\"") +
+              R"(. If its response was a refusal, "expect" must tell that from a success)");
+    }
+  }
+
+  static bool Shows(const Op& write, const Json& read) {
+    if (write.f != "add") return read == write.value;
+    if (read.is_number()) return read >= write.value;
+    return std::find(read.begin(), read.end(), write.value) != read.end();
+  }
+
+  /// `write.value` is what a read of its key should show now.
+  asio::awaitable<void> RequireEffect(Node& writer, const Op& write) {
+    const auto end = RehearsalClock::now() + kLagToAwait;
+    Completion telling = Unanswered("timeout");
+    for (;;) {
+      const Results results = co_await ReadEverywhere(write.key);
+      for (const auto& [node, done] : results) {
+        if (done.outcome == Outcome::kOk && Shows(write, done.value)) {
+          shown_ = true;
+          co_return;
+        }
+        if (done.outcome == Outcome::kOk || telling.outcome != Outcome::kOk) telling = done;
+      }
+      if (!fits_ || RehearsalClock::now() > end) break;
+      co_await Sleep(kBetweenTries);
+    }
+    const std::string words = writer.name() + " acknowledged the " + write.f +
+                              ", but no node then showed " + DumpJson(write.value) + ". A read " +
+                              CompletionInWords(telling);
+    if (write.f == "write" && lost_.empty()) lost_ = words;
+    if (write.f != "write" && fits_) Problem(words);
+    fits_ = false;
+  }
+
+  asio::awaitable<void> ReadWrites() {
+    for (const auto& write : acknowledged_) co_await RequireEffect(*write.first, write.second);
+  }
+
+  /// The request of some stores only creates a key.
+  asio::awaitable<void> Overwrite() {
+    for (auto& [node, write] : acknowledged_) write.value = NextWrite().value;
+    Results results = co_await CallEach(acknowledged_);
+    for (auto& result : results) {
+      // A store may refuse concurrent updates, so each gets further tries alone.
+      constexpr int kFurtherTries = 3;
+      for (int i = 0; i < kFurtherTries && fits_ && result.second.outcome != Outcome::kOk; ++i) {
+        co_await Sleep(kBetweenTries);
+        result.second = co_await clients_.Ask(*result.first, acknowledged_.at(result.first));
+      }
+      if (result.second.outcome == Outcome::kOk) {
+        co_await RequireEffect(*result.first, acknowledged_.at(result.first));
+      } else if (fits_) {
+        const char* const advice =
+            R"(. If the store refuses a key that exists, give the write "replaces": false)";
+        Problem("the second write of a key " + CompletionInWords(result.second) +
+                (stage_.store.file().table.empty() ? "" : advice));
+      }
+    }
+  }
+
+  /// Nodes that have not found each other would look like a store that loses writes.
+  asio::awaitable<void> AwaitSpread() {
+    const Op& write = acknowledged_.begin()->second;
+    std::set<std::string> behind;
+    for (const auto end = RehearsalClock::now() + kLagToAwait; RehearsalClock::now() < end;) {
+      const Results results = co_await ReadEverywhere(write.key);
+      behind.clear();
+      for (const auto& [node, done] : results) {
+        if (done.outcome == Outcome::kOk && done.value != write.value) behind.insert(node->name());
+      }
+      if (behind.empty()) co_return;
+      co_await Sleep(kBetweenTries);
+    }
+    if (std::exchange(stage_.result.apart, true)) co_return;
+    stage_.result.Add(Rehearsal::kNote, stage_.result.restarted ? "restart" : offer_.interface,
+                      "a write on " + acknowledged_.begin()->first->name() + " did not show on " +
+                          Names(behind) + " within " + std::to_string(kLagToAwait.count()) +
+                          " s. Do the nodes form one cluster?");
+  }
+
+  /// Each node changes the key that it has written, or else that of another node.
+  std::map<Node*, Op> Changes(const std::string& f) const {
+    std::map<Node*, Op> ops;
+    for (Node* node : stage_.serving) {
+      const Op& write =
+          acknowledged_.contains(node) ? acknowledged_.at(node) : acknowledged_.begin()->second;
+      if (!silent_.contains(node)) ops[node] = MakeOp(f, write.value, write.key);
+    }
+    return ops;
+  }
+
+  /// Requires that some node takes the change, after which the key has `value`.
+  asio::awaitable<void> RequireChange(const std::map<Node*, Op>& ops, const Json& value) {
+    const Results results = co_await CallEach(ops);
+    bool taken = false;
+    for (const auto& result : results) {
+      if (result.second.outcome != Outcome::kOk) continue;
+      taken = true;
+      const Op effect = MakeOp(ops.at(result.first).f, value, ops.at(result.first).key);
+      co_await RequireEffect(*result.first, effect);
+    }
+    const auto own = results.find(acknowledged_.begin()->first);
+    if (taken || own == results.end()) co_return;
+    Problem("a " + ops.at(own->first).f + " that should succeed " + CompletionInWords(own->second));
+  }
+
+  asio::awaitable<void> CompareAndSet() {
+    const Json wrong = 9001, never = 9002, next = 9003;
+    std::map<Node*, Op> misses = Changes("cas"), hits = misses;
+    for (auto& [node, op] : misses) op.value = Json::array({wrong, never});
+    for (auto& [node, op] : hits) op.value = Json::array({op.value, next});
+    const Results results = co_await CallEach(misses);
+    for (const auto& [node, done] : results) {
+      const bool misread = done.outcome == Outcome::kOk ||
+                           (acknowledged_.contains(node) && done.outcome == Outcome::kInfo);
+      if (!misread) continue;
+      const bool ok = done.outcome == Outcome::kOk;
+      Problem("a cas with a wrong old value " + (ok ? "succeeded" : CompletionInWords(done)));
+      co_return;
+    }
+    co_await RequireChange(hits, next);
+  }
+
+  /// Whether the store refuses a second one is for a test to say.
+  asio::awaitable<void> Create() {
+    const Json value = 9004;
+    std::map<Node*, Op> ops = Changes("cas");
+    for (auto& [node, op] : ops) op = MakeOp("cas", Json::array({nullptr, value}), NextWrite().key);
+    co_await RequireChange(ops, value);
+  }
+
+  asio::awaitable<void> Delete() {
+    const Json absent;
+    std::map<Node*, Op> ops = Changes("delete");
+    for (auto& [node, op] : ops) op.value = nullptr;
+    co_await RequireChange(ops, absent);
+  }
+
+  const RehearsedStore& stage_;
+  const Offer& offer_;
+  const DataType& type_;
+  NodeClients clients_{{.open = [this](Node& node, int32_t) { return Open(node); },
+                        .timeout = std::chrono::nanoseconds(kLongestCall).count()}};
+  std::map<Node*, Op> acknowledged_;           // in the last round
+  std::vector<std::pair<Node*, Op>> earlier_;  // in all rounds
+  std::set<Node*> silent_;                     // a read has timed out there
+  std::string lost_;                           // the first write that has not shown
+  int64_t writes_ = stage_.result.restarted ? 10'000 : 0;
+  bool fits_ = true, shown_ = false;
+};
+
+}  // namespace
+
+asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
+  const UserDescription& file = stage.store.file();
+  const Workload& workload = stage.plan.workload;
+  // A client of its own, or the setup, may be prepared for one data type only.
+  const bool all =
+      !file.table.empty() && DumpJson(file.json).find("{interface}") == std::string::npos;
+  std::vector<std::string> left_out;
+  for (const Offer& offer : file.offers) {
+    const bool usual = offer.interface == workload.interface && workload.write_again;
+    if (!all && !usual) {
+      left_out.push_back(offer.interface);
+      continue;
+    }
+    ClientRehearsal rehearsal(stage, offer);
+    co_await rehearsal.Run();
+  }
+  if (left_out.empty() || stage.result.restarted) co_return;
+  stage.result.Add(Rehearsal::kNote, "not rehearsed", Join(left_out));
+}
+
+}  // namespace cleave

@@ -1,0 +1,34 @@
+// See aims.h.
+#include "harness/commands/explore/aims.h"
+
+#include "nemesis/registry.h"
+
+namespace cleave {
+
+std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight) {
+  constexpr int kRunsPerFurtherSelector = 3;
+  if (space.Fixed("nemesis") || !space.Has("order", kRandomKind)) return "";
+  const std::vector<std::string>& named = space.setup().survives;
+  const bool has_room =
+      tonight.all.begun >= kRunsPerFurtherSelector * tonight.Of(kAimAtNamedFault).begun;
+  for (const auto& [word, weight] : space.Values("shape")) {
+    // Storms come first anyway.
+    if (tonight.Of("shape=" + word).begun > 0 || AnyFaultHas({word}, kForcesElections)) continue;
+    const std::string fault = RequestedFault(word).fault;
+    const bool due = has_room || tonight.Of("fault=" + fault).begun == 0;
+    if (std::ranges::count(named, word) > 0 || (due && std::ranges::count(named, fault) > 0)) {
+      return word;
+    }
+  }
+  return "";
+}
+
+std::vector<std::string> SequencesAfterLateSync(const SearchSpace& space,
+                                                const ChoiceCounts& tonight) {
+  if (tonight.late_syncs == 0 || tonight.Of(kAimAtLateSync).begun > 0) return {};
+  std::vector<std::string> names = PreferencesOfSearch().sequences_of_late_sync;
+  std::erase_if(names, [&](const std::string& name) { return !space.Has("sequence", name); });
+  return names;
+}
+
+}  // namespace cleave

@@ -1,0 +1,19 @@
+// Says which runs a search owes before it goes on with its list: see kAimAtNamedFault.
+#pragma once
+
+#include "harness/commands/explore/turns.h"
+
+namespace cleave {
+
+inline constexpr char kSlowDisks[] = "disk-slow:all";
+
+/// A fault of --survives with a selector that this search has not tried; "" if none is due. One
+/// kind of damage can undo another, so each selector gets its own run.
+std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight);
+
+/// Empty unless a run has seen a late sync, and none has tried to turn that into a loss. A storm on
+/// kSlowDisks takes their place where it can, because it strikes at the very acknowledgement.
+std::vector<std::string> SequencesAfterLateSync(const SearchSpace& space,
+                                                const ChoiceCounts& tonight);
+
+}  // namespace cleave

@@ -1,0 +1,68 @@
+// See kind_needs.h.
+#include "harness/commands/explore/kind_needs.h"
+
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "harness/commands/explore/kinds.h"
+#include "harness/plan/plan_storm.h"
+#include "harness/run/nodes/shard_mover.h"
+#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/storm/storm.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+
+const FaultSequence& SequenceNamed(const std::string& name) {
+  return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);
+}
+
+TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind,
+                                 const std::vector<std::string>& companions) {
+  TestRequest options;
+  if (!space.Fixed("workload")) options.Set(&TestOptions::workload, TestOptions().workload);
+  std::vector<std::string> faults = companions;
+  faults.insert(faults.begin(), StormWord(kind));
+  options.Add(TestOptionNamed("nemesis"), Join(faults, ","));
+  const std::set<std::string> avoided = AvoidedInStorm(space.setup().avoid);
+  if (avoided.empty()) return options;
+  options.Add(TestOptionNamed("storm-without"),
+              Join(std::vector(avoided.begin(), avoided.end()), ","));
+  return options;
+}
+
+bool CanStrikeMoves(const SearchSpace& space) {
+  const auto is_usable_move = [&space](const StoreAction& action) {
+    return IsMove(action) && space.Has("action", action.name);
+  };
+  return std::ranges::any_of(space.base().target->actions, is_usable_move) &&
+         !FaultsFor(SequenceNamed(kMovesSequence), space.limits()).empty();
+}
+
+std::vector<const char*> KindsOfLogs(const SearchSpace& space) {
+  std::vector<const char*> kinds = {kLastReplicaKind, kLateRequestsKind};
+  std::erase_if(kinds, [&](const char* kind) {
+    const std::string& wanted = RunKindNamed(kind).workload;
+    const bool offered = space.base().options.workload == wanted || space.Has("workload", wanted);
+    return !offered || FaultsFor(SequenceNamed(kind), space.limits()).empty();
+  });
+  return kinds;
+}
+
+bool HasMainDataType(const SearchSpace& space, const std::string& kind) {
+  const WorkloadInfo& info = *FindWorkload(RunKindNamed(kind).workload);
+  return info.make({}).interface == space.base().workload.interface;
+}
+
+std::string SequenceOfAimedWrites(const SearchSpace& space) {
+  const Plan& base = space.base();
+  if (base.options.workload != TestOptions().workload) return "";
+  if (!space.Fixed("workload") && !space.Has("workload", base.options.workload)) return "";
+  // Under `convergent`, any write may win.
+  const bool orders_writes = base.options.consistency == "eventual";
+  if (!orders_writes && !base.workload.write_once) return "";
+  const std::string name = orders_writes ? kSlowClockSequence : kMinoritySequence;
+  return FaultsFor(SequenceNamed(name), space.limits()).empty() ? "" : name;
+}
+
+}  // namespace cleave

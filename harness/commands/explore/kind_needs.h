@@ -1,0 +1,27 @@
+// What some kinds of run need of a search's space.
+#pragma once
+
+#include "harness/commands/explore/space.h"
+
+namespace cleave {
+
+/// The sequence must exist.
+const FaultSequence& SequenceNamed(const std::string& name);
+
+/// What a run of kLeadersKind or kSnapshotsKind always has.
+TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind,
+                                 const std::vector<std::string>& companions = {});
+
+/// Whether the search may use a move of the target, and the faults that strike it.
+bool CanStrikeMoves(const SearchSpace& space);
+
+/// The kinds of run for a store with logs, as far as the search has their workloads and faults.
+std::vector<const char*> KindsOfLogs(const SearchSpace& space);
+
+/// Whether the kind's workload uses the same data type as the search's default workload.
+bool HasMainDataType(const SearchSpace& space, const std::string& kind);
+
+/// The sequence that suits the promise of a store without a leader; "" if none can be played.
+std::string SequenceOfAimedWrites(const SearchSpace& space);
+
+}  // namespace cleave

@@ -1,0 +1,99 @@
+// See observe.h.
+#include "harness/commands/explore/observe.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/base/words.h"
+#include "harness/commands/explore/kinds.h"
+#include "harness/commands/suite/run_files.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/record/crash_words.h"
+#include "harness/record/results.h"
+#include "harness/record/run_effort.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/sequences.h"
+#include "nemesis/storm/storm.h"
+#include "reports/html.h"
+#include "reports/run_figures.h"
+
+namespace cleave {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<std::string> LastLinesOf(const fs::path& log) {
+  constexpr uint64_t kMostBytes = uint64_t{256} << 10;
+  const std::string text = ReadFileEnd(log, kMostBytes);
+  return Alternatives(text.size() < kMostBytes ? text : text.substr(text.find('\n') + 1), '\n');
+}
+
+void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
+  constexpr size_t kMostSigns = 1000;
+  std::error_code absent;
+  for (const auto& node : fs::directory_iterator(directory / "nodes", absent)) {
+    for (const auto& file : fs::directory_iterator(node, absent)) {
+      if (file.path().extension() != ".log") continue;
+      for (const std::string& line : LastLinesOf(file)) {
+        const std::string words = LogTemplate(line);
+        if (!words.empty() && signs->size() < kMostSigns) signs->insert("log: " + words);
+      }
+    }
+  }
+}
+
+}  // namespace
+
+void ObserveRun(const fs::path& directory, ExploredRun* run) {
+  const Json results = TryReadResults(directory);
+  const Json& availability = DataOf(results, "availability");
+  const Json& total = At(DataOf(results, "stats"), "total");
+  std::set<std::string> covered, signs;
+  const std::optional<RunEffort> effort = EffortFromJson(At(results, "effort"));
+  // A storm that has found a violation has done its work, whoever was seen to lead.
+  const bool no_election =
+      effort && effort->leader_changes == 0 && TextAt(results, "verdict") != "invalid";
+  for (const Json& fault : ListAt(availability, "faults")) {
+    if (At(fault, "effective") != true) continue;
+    const FaultInfo* const row = FindFault(TextAt(fault, "fault"));
+    if (no_election && row != nullptr && row->Has(kForcesElections)) continue;
+    covered.insert("fault=" + TextAt(fault, "fault"));
+    if (At(fault, "action") == true) covered.insert("action=" + TextAt(fault, "fault"));
+  }
+  std::vector<double> failovers;
+  for (const Json& event : ListAt(results, "sequences")) {
+    if (event.contains("played")) covered.insert("sequence=" + TextAt(event, "played"));
+    if (event.contains(kMoveTurn)) covered.insert(Join({kMoveTurn, TextAt(event, kMoveTurn)}, "="));
+    if (event.contains("failover-ms"))
+      failovers.push_back(static_cast<double>(CountAt(event, "failover-ms")) / 1000);
+  }
+  for (const std::string& choice : run->chosen) {
+    if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
+    if (choice.starts_with("action=")) continue;
+    const std::string value = choice.substr(choice.find('=') + 1);
+    if (no_election && choice.starts_with("order=") && RunKindNamed(value).IsStorm()) continue;
+    const std::string fault = RequestedFault(value).fault;
+    if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
+  }
+  for (const Json& unseen : ListAt(DataOf(results, "snapshots"), "unseen")) {
+    if (unseen == StormWord(kSnapshotsStorm)) covered.erase(std::string("order=") + kSnapshotsKind);
+    if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
+  }
+  if (DataOf(results, "durability").contains("warning")) covered.insert(kSignOfLateSync);
+  if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
+
+  if (!failovers.empty()) {
+    run->failover = MedianOf(failovers);
+    signs.insert("failovers: " + std::to_string(failovers.size()));
+  }
+  run->pace = At(results, "pace");
+  const Json& asked = At(availability, "asked-ms");
+  if (asked.is_number()) run->overhead -= asked.get<double>() / 1000;
+  for (const auto& error : At(total, "errors").items())
+    signs.insert("error: " + Shorten(error.key(), 80));
+  AddLogTemplates(directory, &signs);
+  run->news.assign(signs.begin(), signs.end());
+}
+
+}  // namespace cleave

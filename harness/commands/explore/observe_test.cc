@@ -1,0 +1,38 @@
+// Tests that a search learns from a run's events, and from no sentence of its log.
+#include "harness/commands/explore/observe.h"
+
+#include <gmock/gmock.h>
+
+#include "harness/base/temporary_directory_test.h"
+
+namespace cleave {
+namespace {
+
+TEST(ObserveRun, CoverageAndPaceComeFromEvents) {
+  const TemporaryDirectory directory;
+  directory.Write("harness.log", "played the sequence blackout\nthe failover took 9000 ms\n");
+  directory.Write("results.json", R"({
+      "checkers": [{"checker": "stats", "data": {"total": {"ok": 1}}}],
+      "sequences": [{"played": "crash-all"}, {"failover-ms": 1500},
+                    {"move-turn": "move back"}]})");
+  ExploredRun run;
+  ObserveRun(directory.path(), &run);
+  EXPECT_THAT(run.covered, testing::ElementsAre("move-turn=move back", "sequence=crash-all"));
+  EXPECT_EQ(run.failover, 1.5);
+}
+
+TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
+  for (const int changes : {0, 1}) {
+    const TemporaryDirectory directory;
+    directory.Write("results.json", R"({"checkers": [
+        {"checker": "stats", "data": {"total": {"ok": 1}}},
+        {"checker": "availability", "data": {"faults": [{"fault": "storm", "effective": true}]}}],
+        "effort": {"leader-changes": )" + std::to_string(changes) + "}}");
+    ExploredRun run = {.chosen = {"order=storms", "shape=storm:chase"}};
+    ObserveRun(directory.path(), &run);
+    EXPECT_EQ(std::ssize(run.covered), 3 * changes);
+  }
+}
+
+}  // namespace
+}  // namespace cleave

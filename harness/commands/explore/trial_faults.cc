@@ -1,0 +1,473 @@
+// See trial_faults.h.
+#include "harness/commands/explore/trial_faults.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/base/words.h"
+#include "harness/commands/explore/aims.h"
+#include "harness/commands/explore/kind_needs.h"
+#include "harness/history/convergence.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/plan/plan_actions.h"
+#include "harness/run/nodes/shard_mover.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/composed/composed.h"
+#include "nemesis/points/log_stall_fault.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/storm/storm.h"
+
+namespace cleave {
+namespace {
+
+constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see sequences.h
+constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
+constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
+
+const FaultInfo& FaultOfWord(const std::string& word) { return *ResolveFault(word); }
+
+class FaultChooser {
+ public:
+  explicit FaultChooser(const TrialSoFar& trial)
+      : trial_(trial), space_(trial.space), turns_(trial.turns), random_(trial.random) {}
+
+  TrialFaults Choose() {
+    const std::string& kind = turns_.kind().name;
+    if (turns_.kind().SendsOwnRequests()) return ChooseLeaderStorm();
+    const bool calm = kind == kCalmKind || kind == kRequestsKind;
+    std::string rhythm;
+    if (!calm && !turns_.kind().IsStorm()) {
+      rhythm = turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms);
+    }
+    beat_ = trial_.failover > 0 ? std::max(kShortestBeat, trial_.failover) : kFirstBeat;
+    // Without failovers, only the target can say how long its nodes take to notice a fault.
+    if (const TargetInfo& target = *space_.base().target; target.traits.leader.none) {
+      beat_ = std::max(beat_, static_cast<double>(target.nemesis_interval) / 1e9 / 10);
+    }
+    beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
+    // Without a leader, a fault must last until conflicts have piled up.
+    if (OnlyConverges(space_.base().options.consistency)) {
+      beat_ = std::max(beat_, kind == kWrittenKind ? kFirstBeat : 1);
+    }
+    run_.seconds = trial_.seconds;
+    if (kind == kWrittenKind) AddWritten();
+    if (kind == kRandomKind) AddRandom();
+    if (kind == kComposedKind) AddComposed();
+    if (kind == kPointsKind) AddPoints();
+    if (kind == kMaintenanceKind) AddMaintenance();
+    if (kind == kMovesKind) AddMoves();
+    if (kind == kAimedWritesKind) AddAimedWrites();
+    if (kind == kLastReplicaKind || kind == kLateRequestsKind) AddSequenceOfLogs(kind);
+    if (kind == kRecoveryKind) AddRecovery();
+    if (kind == kLargeValuesKind) AddRestarts();
+    if (kind == kStormKind) AddStorm();
+    if (kind == kMixedStormKind) AddMixedStorm();
+    if (calm && random_.Chance(0.4)) AddCalmActions();
+    // A sequence may restart all nodes, so it gets longer than a storm.
+    const TestOptions& base = space_.base().options;
+    const bool plays = kind == kWrittenKind || kind == kComposedKind || !base.sequences.empty();
+    if (plays && !OnlyConverges(base.consistency))
+      ShortenRecovery(static_cast<double>(base.recovery_time) / 2e9);
+    const std::vector<bool>& stalls = turns_.kind().stalls;
+    const bool has_stalls = std::ranges::any_of(
+        faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
+    if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls && turns_.aim().empty()) {
+      MayAdd(1, {kLogStalls});
+    }
+    std::erase_if(faults_, [this, all = faults_](const std::string& word) {
+      return ClashesWithMembership(*space_.base().target, all, word);
+    });
+    Set("nemesis", faults_.empty() ? "none" : Join(faults_, ","));
+    return run_;
+  }
+
+ private:
+  std::string Pick(const std::string& dimension, const ChoiceTurns::Filter& fits = nullptr) {
+    return turns_.Pick(space_, dimension, fits);
+  }
+  bool Has(const std::string& word) const { return std::ranges::count(faults_, word) > 0; }
+  bool Chooses() const { return !space_.Fixed("nemesis"); }
+
+  void Set(const std::string& option, const std::string& value) {
+    if (!value.empty() && !space_.Fixed(option)) run_.options.Add(TestOptionNamed(option), value);
+  }
+
+  void SetInterval(double seconds) {
+    Set("nemesis-interval", std::to_string(100 * std::lround(10 * seconds)) + "ms");
+  }
+
+  /// Stalls at log lines test nothing if the server is silent, so they only join other faults.
+  void AddShapeOf(const std::string& fault) {
+    const std::string word = turns_.Pick(
+        space_, "shape", [&](const auto& shape) { return RequestedFault(shape).fault == fault; },
+        [](const std::string& shape, double weight) {
+          return FaultOfWord(shape).Has(kOnlySharpens) ? 0 : weight;
+        });
+    if (!word.empty()) faults_.push_back(word);
+  }
+
+  void AddFaultWithShape(const ChoiceTurns::Filter& fits) { AddShapeOf(Pick("fault", fits)); }
+
+  /// The first run of a kind takes the likely outcome, because a short search may have no second.
+  bool Draws(double chance) {
+    return turns_.RunsOfKind() == 0 ? chance >= 0.5 : random_.Chance(chance);
+  }
+
+  /// With this chance, adds one of these faults with their shapes. Returns whether it did.
+  bool MayAdd(double chance, const std::set<std::string>& words) {
+    if (!Draws(chance)) return false;
+    const std::string word = Pick("shape", [&](const auto& one) { return words.contains(one); });
+    if (!word.empty()) faults_.push_back(word);
+    return !word.empty();
+  }
+
+  /// An action that takes a node away needs a healthy cluster, and may outlast a short run.
+  void AddActions(int64_t count) {
+    const size_t before = faults_.size();
+    const auto fits = [&](const std::string& name) {
+      const StoreAction& action = *FindAction(space_.base().target->actions, name);
+      const bool removes = action.changes_members || action.then == StoreAction::kReplace;
+      if (turns_.kind().IsStorm()) return !removes && !action.disrupts;
+      // Only the first may remove members, because two such actions clash.
+      return !Has(name) && !(removes && (turns_.IsEarly() || faults_.size() > before));
+    };
+    for (; count > 0; --count) {
+      const std::string action = Pick("action", fits);
+      if (!action.empty()) faults_.push_back(action);
+    }
+  }
+
+  /// Lets the faults strike in a random order, each a few times.
+  void Scatter(double interval) {
+    SetInterval(interval);
+    if (space_.Fixed("nemesis-interval"))
+      interval = static_cast<double>(space_.base().options.nemesis_interval) / 1e9;
+    const size_t kinds = Chooses() ? faults_.size() : space_.limits().faults.size();
+    const bool at_points = std::ranges::any_of(
+        faults_, [](const std::string& word) { return StrikesAtPoints(FaultOfWord(word)); });
+    run_.seconds = std::max({run_.seconds, at_points ? turns_.Length().seconds_at_points : 0,
+                             interval * static_cast<double>(2 * kinds + 2)});
+  }
+
+  static bool Mixes(const std::string& word) { return MixesFreely(FaultOfWord(word)); }
+
+  /// The fault is alone, so that the run says something about it.
+  void AddNamed() {
+    const std::string word = NamedFaultDue(space_, turns_.tonight());
+    Pick("fault", [&](const std::string& one) { return one == RequestedFault(word).fault; });
+    MayAdd(1, {word});
+    run_.seconds = std::max(run_.seconds, PreferencesOfSearch().late.seconds);
+    Scatter(std::max(0.5, beat_));
+  }
+
+  void AddRandom() {
+    if (turns_.aim() == kAimAtNamedFault) return AddNamed();
+    if (Chooses()) {
+      AddFaultWithShape(
+          [](const std::string& fault) { return !FaultOfWord(fault).Has(kForcesElections); });
+      for (auto more = Mixes(faults_.at(0)) ? random_.Between(1, 2) : 0; more > 0; --more) {
+        AddFaultWithShape(Mixes);
+      }
+      // Some runs have no action, because one such as a compaction can also hide a bug.
+      if (Mixes(faults_[0])) AddActions(random_.Between(0, 2));
+    }
+    Set("nemesis-overlap", Pick("nemesis-overlap"));
+    run_.seconds = std::max(run_.seconds, PreferencesOfSearch().late.seconds);  // They must meet.
+    Scatter(kBeatsPerFault * beat_);
+  }
+
+  /// A short search must outlast a majority or a shard that is stuck. A slow store still gets
+  /// several times its longest election, and ten times its start. The first call decides, because
+  /// a run refuses an option that is given twice.
+  void ShortenRecovery(double seconds = 20) {
+    constexpr double kFailoversPerRecovery = 10;
+    if (run_.options.Has(&TestOptions::recovery_time)) return;
+    const double recovery = std::max(seconds, kFailoversPerRecovery * trial_.failover);
+    Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
+  }
+
+  /// About half of the storms get one or two.
+  void AddCompanions() {
+    if (space_.base().options.nemesis_overlap == "none") return;
+    if (turns_.aim() == kAimAtLateSync) return void(MayAdd(1, {kSlowDisks}));
+    const InTurn<std::vector<std::string>>& first = turns_.kind().companions;
+    const size_t aimed = turns_.tonight().Of(kAimAtLateSync).by_kind.count(turns_.kind().name);
+    const size_t run = turns_.RunsOfKind() - aimed;
+    const bool listed = run < first.size();
+    const std::vector<std::string>& words = listed ? first[run] : PreferencesOfSearch().companions;
+    const int64_t count = listed ? std::ssize(words) : random_.Between(-1, 2);
+    for (int64_t i = 0; i < count; ++i) MayAdd(1, {words.begin(), words.end()});
+  }
+
+  TrialFaults ChooseLeaderStorm() {
+    constexpr double kMostSecondsOfRound = 30;
+    AddCompanions();
+    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name, faults_);
+    if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(turns_.Length().rounds));
+    ShortenRecovery();
+    SetInterval(0.5);
+    run_.seconds = kMostSecondsOfRound * turns_.Length().rounds;
+    return run_;
+  }
+
+  /// Makes room for several elections, and returns the seconds of one; 0 if that is unknown.
+  double StretchStorm() {
+    constexpr double kElectionsOfStorm = 8, kSlowElection = 2;
+    // Its timers are shorter than those with which the failover was measured.
+    if (!space_.base().target->storms.variant.empty()) return 0;
+    run_.seconds = std::max(run_.seconds, kElectionsOfStorm * trial_.failover);
+    if (trial_.failover > kSlowElection) run_.prefers["rate"] = "100";
+    return trial_.failover;
+  }
+
+  /// It lasts for the whole run. The chase comes first, because it has the most elections.
+  void AddStorm() {
+    if (turns_.RunsOfKind() == 0) MayAdd(1, {StormWord(kChaseStorm)});
+    if (faults_.empty()) AddShapeOf(kStorm);
+    StretchStorm();
+    SetInterval(run_.seconds / 4);
+  }
+
+  /// The ingredients come and go about once a second. A storm has only one selector, so beside
+  /// changes of members the restarts come from the fault kill.
+  void AddMixedStorm() {
+    const StormIngredients& chance = PreferencesOfSearch().storm;
+    const auto storm = StormWord;
+    const bool members = MayAdd(chance.members, {storm(kMembersStorm)});
+    if (!members) MayAdd(chance.restarts, {storm(kKillStorm), storm(kPowerStorm)});
+    if (faults_.empty() && !MayAdd(1, {storm(kPlainStorm), storm(kChaseStorm)})) AddShapeOf(kStorm);
+    MayAdd(members ? chance.restarts : chance.absences, {"kill:one"});
+    MayAdd(turns_.kind().slow_disk, {"disk-slow:one"});
+    MayAdd(chance.failing_disk, {"disk-errors:one"});
+    if (Draws(chance.resets)) AddShapeOf("reset");
+    if (Draws(chance.actions)) AddActions(1);
+    SetInterval(std::max(0.5, StretchStorm()));
+  }
+
+  void AddPointFault() {
+    const auto at_points = [](const auto& fault) { return StrikesAtPoints(FaultOfWord(fault)); };
+    AddShapeOf(turns_.PickListed(space_, "fault", RunKindNamed(kPointsKind).faults, at_points));
+  }
+
+  /// The actions make the store pass the points that its usual work lacks.
+  void AddPoints() {
+    AddPointFault();
+    if (space_.limits().nodes > 1 && random_.Chance(0.3)) {
+      AddFaultWithShape(
+          [](const auto& fault) { return Mixes(fault) && !StrikesAtPoints(FaultOfWord(fault)); });
+    }
+    if (Draws(0.7)) AddActions(random_.Between(1, 3));
+    Scatter(std::clamp(kBeatsPerFault * beat_, 1.0, kLongestWaitAtPoints));
+  }
+
+  /// The servers must read their files again, with nobody to make up for a loss if possible.
+  void AddRestarts() {
+    if (!MayAdd(1, {"kill:all", "power-loss:all"})) MayAdd(1, {"kill:one"});
+    if (!faults_.empty()) Scatter(std::max(1.0, kBeatsPerFault * beat_));
+  }
+
+  void AddCalmActions() {
+    AddActions(random_.Between(1, 2));
+    if (!faults_.empty()) Scatter(2);
+  }
+
+  /// The time limit is one that they will hardly reach.
+  void Play(const std::vector<std::string>& sequences, size_t rounds, double beats) {
+    constexpr double kLeastSeconds = 300;
+    Set("sequences", Join(sequences, ","));
+    if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(rounds));
+    SetInterval(10 * beat_);
+    run_.seconds =
+        std::max(kLeastSeconds, 4 * beats * beat_ * static_cast<double>(rounds * sequences.size()));
+  }
+
+  double MostSeconds() const {
+    const RunLength& length = turns_.Length();
+    return std::max({length.most_seconds, 2 * trial_.seconds,
+                     length.work_per_overhead * kBeatsPerComposed * beat_});
+  }
+
+  size_t CountFor(double beats, size_t least) const {
+    constexpr size_t kMost = 12;
+    if (turns_.IsEarly()) return least;
+    return std::clamp(static_cast<size_t>(run_.seconds / beats / beat_), least, kMost);
+  }
+
+  void AddFaultsOf(const FaultSequence& sequence) {
+    for (const auto& choice : FaultsFor(sequence, space_.limits())) {
+      const std::vector<std::string>& faults = choice.second;
+      if (std::ranges::find_first_of(faults, faults_) != faults.end()) continue;
+      faults_.push_back(faults[random_.Chance(0.5) ? 0 : random_.Below(faults.size())]);
+    }
+  }
+
+  bool Agrees(const FaultSequence& sequence) const {
+    return std::ranges::all_of(sequence.prefers, [this](const auto& wish) {
+      return !run_.prefers.contains(wish.first) || run_.prefers.at(wish.first) == wish.second;
+    });
+  }
+
+  /// Whether earlier searches have played it more often than another. The first of all has the
+  /// power loss that no search may lack.
+  bool IsAhead(const std::string& sequence) const {
+    const auto runs = [this](const auto& one) {
+      return turns_.tonight().Earlier("sequence=" + one);
+    };
+    return sequence != PreferencesOfSearch().first_sequences[0] &&
+           std::ranges::any_of(space_.Values("sequence"), [&](const auto& other) {
+             return runs(other.first) < runs(sequence);
+           });
+  }
+
+  void AddPowerLossesOnSlowDisks() {
+    constexpr size_t kRounds = 2;
+    const std::vector<std::string> names = SequencesAfterLateSync(space_, turns_.tonight());
+    for (const std::string& name : names) {
+      Pick("sequence", [&name](const std::string& one) { return one == name; });
+      AddFaultsOf(SequenceNamed(name));
+    }
+    Play(names, kRounds, kBeatsPerSequence);
+  }
+
+  void AddWritten() {
+    if (turns_.aim() == kAimAtLateSync) return AddPowerLossesOnSlowDisks();
+    const bool surveys = HasUntriedSequence(space_, turns_.tonight());
+    size_t count = CountFor(kBeatsPerSequence, turns_.Length().sequences);
+    // There are few, and each data type must meet all of them.
+    if (OnlyConverges(space_.base().options.consistency)) {
+      count = space_.Values("sequence").size();
+    }
+    const auto fits = [&](const std::string& one) {
+      return Agrees(SequenceNamed(one)) && !(surveys && turns_.tonight().Tried(one));
+    };
+    const auto cheap_first = [&](const std::string& one, double weight) {
+      return surveys && (!SequenceNamed(one).prefers.empty() || IsAhead(one)) ? 0 : weight;
+    };
+    std::vector<std::string> names;
+    while (names.size() < count) {
+      std::string name;
+      for (const std::string& first : PreferencesOfSearch().first_sequences) {
+        if (!name.empty() || turns_.tonight().Tried(first) || IsAhead(first)) continue;
+        name = Pick("sequence", [&first](const auto& one) { return one == first; });
+      }
+      if (name.empty()) name = turns_.Pick(space_, "sequence", fits, cheap_first);
+      if (name.empty()) break;
+      names.push_back(name);
+      const FaultSequence& sequence = SequenceNamed(name);
+      run_.prefers.insert(sequence.prefers.begin(), sequence.prefers.end());
+      AddFaultsOf(sequence);
+    }
+    if (surveys) return Play(names, 1, kBeatsPerSequence);
+    if (Chooses() && random_.Chance(0.5)) {
+      AddFaultWithShape([this](const std::string& fault) {
+        const Strikes strikes = FaultOfWord(fault).strikes;
+        // It lasts through a sequence, whose steps would wait in vain for the only node's answers.
+        if (FaultOfWord(fault).Has(kCutsClients) && space_.limits().nodes == 1) return false;
+        return strikes != Strikes::kNodes && strikes != Strikes::kLinks && Mixes(fault) &&
+               !Has(fault);
+      });
+    }
+    AddActions(random_.Between(0, 2));
+    Play(names, 1, kBeatsPerSequence);
+  }
+
+  void AddAimedWrites() {
+    constexpr size_t kRounds = 3;
+    const std::string sequence = SequenceOfAimedWrites(space_);
+    AddFaultsOf(SequenceNamed(sequence));
+    Play({sequence}, kRounds, kBeatsPerSequence);
+  }
+
+  /// Its faults must outlast the timeouts of replicas and clients, which no failover reveals.
+  void AddSequenceOfLogs(const std::string& sequence) {
+    constexpr size_t kRounds = 2;
+    constexpr double kLeastBeat = 2;
+    beat_ = std::max(beat_, kLeastBeat);
+    AddFaultsOf(SequenceNamed(sequence));
+    Play({sequence}, kRounds, kBeatsPerSequence);
+  }
+
+  void AddRecovery() {
+    constexpr size_t kRounds = 4;
+    AddFaultsOf(SequenceNamed(kSequenceOfRecovery));
+    Play({kSequenceOfRecovery}, kRounds, kBeatsPerSequence);
+    run_.seconds = MostSeconds();
+  }
+
+  /// A strike must outlast the timeouts between the groups, which are longer than an election.
+  void AddMoves() {
+    constexpr size_t kStrikesOfRun = 9;
+    faults_.push_back(Pick("action", [this](const std::string& name) {
+      return IsMove(*FindAction(space_.base().target->actions, name));
+    }));
+    for (const auto& [start, faults] : FaultsFor(SequenceNamed(kMovesSequence), space_.limits())) {
+      if (start != kAnyAction) faults_.insert(faults_.end(), faults.begin(), faults.end());
+    }
+    beat_ = std::max(beat_, kFirstBeat);
+    // A store that only converges gets the time for that instead.
+    if (!OnlyConverges(space_.base().options.consistency)) ShortenRecovery();
+    // Each run takes the tour up where the one before has left it.
+    const uint64_t length = MoveTour().Length();
+    const uint64_t first = Random::For(turns_.tonight().first_seed, "moves").Below(length);
+    const std::string turn = std::to_string(first + kStrikesOfRun * turns_.RunsOfKind());
+    Play({Join({kMovesSequence, turn}, ":")}, kStrikesOfRun, kBeatsPerSequence);
+  }
+
+  void AddComposed() {
+    if (Chooses()) {
+      const std::set<std::string> possible = ComposableFaults(space_.limits());
+      for (const char* fault : {"kill", "partition"}) {
+        if (possible.contains(fault)) faults_.emplace_back(fault);
+      }
+      if (possible.contains("disk-slow") && Draws(turns_.kind().slow_disk)) {
+        faults_.emplace_back("disk-slow");
+      }
+      const std::string further = Pick("fault", [&](const std::string& fault) {
+        return possible.contains(fault) && !Has(fault) && !StrikesAtPoints(FaultOfWord(fault));
+      });
+      if (!further.empty()) faults_.push_back(further);
+      if (faults_.empty() || random_.Chance(0.55)) AddPointFault();
+      if (faults_.empty() || random_.Chance(0.5)) AddActions(random_.Between(1, 2));
+    }
+    const size_t rounds = CountFor(kBeatsPerComposed, turns_.Length().composed);
+    Play({kComposedSequence}, rounds, kBeatsPerComposed);
+    // Nothing is left uncovered if it ends early, and the next run has other settings.
+    run_.seconds = MostSeconds();
+  }
+
+  /// Each action meets each sequence that aims at one. Or crashes come at any time, because what
+  /// an action has done may not be on the disk long after its end.
+  void AddMaintenance() {
+    AddActions(2);
+    const size_t actions = faults_.size();
+    if (random_.Chance(0.5)) {
+      MayAdd(turns_.kind().slow_disk, {"disk-slow:all"});
+      AddFaultWithShape([](const auto& fault) { return FaultOfWord(fault).Has(kMayCrashAll); });
+      return Scatter(std::max(1.0, kBeatsPerFault * beat_));
+    }
+    std::vector<std::string> names;
+    for (const auto& [name, weight] : space_.Values("sequence")) {
+      if (!FaultsFor(SequenceNamed(name), space_.limits()).contains(kAnyAction)) continue;
+      names.push_back(name);
+      AddFaultsOf(SequenceNamed(name));
+    }
+    Play(names, actions + 1, kBeatsPerSequence);
+    run_.seconds = MostSeconds();  // an action may take minutes
+  }
+
+  const TrialSoFar& trial_;
+  const SearchSpace& space_;
+  ChoiceTurns& turns_;
+  Random& random_;
+  TrialFaults run_;
+  std::vector<std::string> faults_;
+  double beat_ = 0;
+};
+
+}  // namespace
+
+TrialFaults ChooseTrialFaults(const TrialSoFar& trial) { return FaultChooser(trial).Choose(); }
+
+}  // namespace cleave

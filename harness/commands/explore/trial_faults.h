@@ -1,0 +1,24 @@
+// Chooses the faults and actions of one run, as its kind asks for them.
+#pragma once
+
+#include "harness/commands/explore/turns.h"
+
+namespace cleave {
+
+struct TrialFaults {
+  TestRequest options;
+  double seconds = 0;                          // the time limit that they need
+  std::map<std::string, std::string> prefers;  // see FaultSequence
+};
+
+struct TrialSoFar {
+  const SearchSpace& space;
+  ChoiceTurns& turns;
+  Random& random;
+  double failover;  // seconds; 0: unknown
+  double seconds;   // that the run should last
+};
+
+TrialFaults ChooseTrialFaults(const TrialSoFar& trial);
+
+}  // namespace cleave

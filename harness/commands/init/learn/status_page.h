@@ -1,0 +1,12 @@
+// Finds the role and the term on a status page by trial failovers, and never by their names.
+#pragma once
+
+#include "harness/commands/doctor/rehearsal_steps.h"
+
+namespace cleave {
+
+/// The file's "leader" must be the bare request for the page. `rules` gets its "expect" and "term",
+/// as far as the failovers confirm them. It kills and restarts nodes.
+asio::awaitable<void> LearnStatusPage(const RehearsedStore& stage, Json* rules);
+
+}  // namespace cleave

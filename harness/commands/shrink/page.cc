@@ -1,0 +1,89 @@
+// The page of a shrunk failure: the recipe, and what happened in one run of it.
+#include "harness/commands/shrink/outcome.h"
+#include "harness/record/run_directory.h"
+#include "harness/verdict/judge.h"
+#include "reports/facts.h"
+#include "reports/frame.h"
+#include "reports/html.h"
+#include "reports/sections/evidence.h"
+
+namespace cleave {
+namespace {
+
+std::string ShrinkBanner(const Json& result, const ReportInput& input,
+                         const std::string& happened) {
+  std::string figures;
+  // A script's run ends with its last request, so its time limit says nothing.
+  const auto sizes = result["after"].contains("requests")
+                         ? std::vector{"requests", "faults", "nodes"}
+                         : std::vector{"faults", "nodes", "clients", "seconds"};
+  for (const char* what : sizes) {
+    figures +=
+        Figure(DumpJson(result["before"][what]) + " → " + DumpJson(result["after"][what]), what);
+  }
+  if (result["before"].contains("storm-rounds"))
+    figures += Span("quiet", "Each round of the run's storm counts as a fault.");
+  const std::string test =
+      input.test ? input.test->target + " · " + input.test->options.workload : "";
+  return "<div class=\"banner invalid\"><p class=\"what\">" + Escape(test) + "</p><h1>" +
+         VerdictBadge("invalid") + " " + Span("headline", Shorten(happened, 400)) + "</h1><p>" +
+         Escape(TextAt(result, "summary")) + "</p><div class=\"figures\">" + figures +
+         "</div></div>";
+}
+
+std::string ShrinkRecipe(const Json& result) {
+  std::string steps;
+  for (const Json& step : result["steps"])
+    steps += "<li>" + Escape(step.get<std::string>()) + "</li>";
+  const auto box = [](const std::string& text) {
+    return "<div class=\"night\"><div class=\"command\"><pre tabindex=\"0\">" + Escape(text) +
+           "</pre></div></div>";
+  };
+  return (steps.empty() ? "<p>The failure needs no fault.</p>" : "<ol>" + steps + "</ol>") +
+         "<h4>Command</h4>" + box(TextAt(result, "command")) + "<h4>Row for a suite</h4>" +
+         box(DumpJson(result["row"])) +
+         "<p class=\"quiet\">Put <a href=\"schedule.json\">schedule.json</a> next to the suite. "
+         "The other paths are relative to the folder in which <code>cleave shrink</code> ran. "
+         "Once the bug is fixed, remove <code>expect</code>.</p>";
+}
+
+}  // namespace
+
+std::string ShrinkPage(const Json& result, const std::filesystem::path& directory) {
+  const RecordedRun run = ReadRun(directory / "run");
+  const ReportInput input{run.directory, run.history, run.test, run.schedule,
+                          ReadJson(run.directory / "results.json")};
+  const std::string name = result["anomalies"][0];
+  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
+  const auto same = [names = At(At(result, "row"), "expect")](const CitedAnomaly& cited) {
+    return std::count(names.begin(), names.end(), cited.name) > 0;
+  };
+  const size_t shown = std::ranges::find_if(anomalies, same) - anomalies.begin();
+  const Json anomaly = shown < anomalies.size() ? *anomalies[shown].anomaly : Json();
+  Frame frame;
+  frame.title = (At(result, "confirmed") == false ? "not shrunk: " : "shrunk: ") + name;
+  frame.body = ShrinkBanner(result, input, WhatHappened(TextAt(anomaly, "explanation", name)));
+  const auto add = [&frame](const std::string& id, const std::string& title,
+                            const std::string& html) {
+    frame.navigation += "<a href=\"#" + id + "\">" + title + "</a>";
+    frame.body += "<section id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
+  };
+  add("schedule", "Schedule", ShrinkRecipe(result));
+  add("evidence", "Evidence",
+      "<p>This is one run of the schedule, in which other nodes may have the roles. Its <a "
+      "href=\"run/report.html#timeline\">timeline</a> has the faults and the logs.</p>" +
+          RenderAnomaly(input, shown, "run/report.html"));
+  std::vector<Row> trail;
+  for (const Json& step : ListAt(result, "trail")) {
+    trail.push_back({Escape(TextAt(step, "change")), Escape(TextAt(step, "result")),
+                     Grouped(CountAt(step, "failed")), Grouped(CountAt(step, "runs"))});
+  }
+  add("trail", "How it shrank",
+      Table({"Change", "Result", "Failed", "Runs"}, trail,
+            "The changes that were kept, out of " + Grouped(CountAt(result, "runs")) + " runs"));
+  frame.footer =
+      "Written by <code>cleave shrink " + Escape(TextAt(result, "original")) + "</code>.";
+  return RenderFrame(frame);
+}
+
+}  // namespace cleave

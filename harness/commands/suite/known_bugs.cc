@@ -1,0 +1,200 @@
+// See known_bugs.h.
+#include "harness/commands/suite/known_bugs.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/base/json_reader.h"
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/commands/suite/results/findings.h"
+#include "harness/commands/suite/run_files.h"
+#include "harness/commands/suite/suite.h"
+#include "harness/history/anomalies.h"
+#include "harness/record/anomaly_context.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+/// A row of the gallery with the same name has the title, the link and the versions.
+KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
+  in.RequireKeys(
+      {"id", "targets", "title", "link", "anomaly", "options", "unless", "message", "affected",
+       "skip", "faults", "requests", "spreads", "by_design", "keeps", "where", "functions"},
+      {"id", "anomaly"});
+  const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
+  const Json about = row != gallery.end() ? row->about : Json();
+  KnownBug bug = {{in.Text("id"), in.Text("title", TextAt(about, "title")),
+                   in.Text("link", TextAt(about, "link")), in.Text("by_design")},
+                  in.Texts("anomaly"),
+                  in.Texts("options"),
+                  in.Texts("unless"),
+                  in.Text("message"),
+                  row != gallery.end() ? row->expectation.versions : AffectedVersions(),
+                  in.Texts("skip"),
+                  in.Texts("faults"),
+                  in.Texts("requests"),
+                  in.Flag("spreads"),
+                  in.Text("keeps")};
+  bug.where = in.Text("where", bug.about.by_design.empty() ? "before" : kBetweenPlace);
+  const std::vector<std::string> places = {"before", kBetweenPlace, kFailoverPlace,
+                                           kEitherWritePlace};
+  if (std::ranges::count(places, bug.where) == 0) in.Fail(UnknownWord("place", bug.where, places));
+  if (bug.where == "before") bug.where.clear();
+  bug.functions = in.Texts("functions");
+  if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
+  for (const std::string& range : bug.versions.ranges) InVersionRange("1", range);
+  if (bug.about.title.empty() || bug.about.link.empty())
+    in.Fail(bug.about.id + R"( needs a "title" and a "link", here or in the gallery)");
+  return bug;
+}
+
+bool HasAlternative(const std::string& text, const std::string& alternatives) {
+  std::istringstream in(alternatives);
+  for (std::string one; std::getline(in, one, '|');) {
+    if (text.find(one) != std::string::npos) return true;
+  }
+  return alternatives.empty();
+}
+
+/// Each name is followed by a space, so that a signature can name a whole one.
+std::string NamesNeeded(const AnomalyContext::Names& names) {
+  std::string text;
+  for (const std::string& name : NamesOrNone(names)) text += name + " ";
+  return text;
+}
+
+/// The runs of older releases do not say what an anomaly needed, but only what was asked for.
+bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun& run,
+                const SeenAnomaly& seen) {
+  const bool older = seen.needs.is_null();
+  const AnomalyContext context = ContextOf(seen.needs);
+  std::vector<std::string> faults = {older ? options : NamesNeeded(context.faults)};
+  // An anomaly that names no write is a symptom of the run's losses, and has no better excuse.
+  std::set<FaultsByPlace> places = context.places;
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    const bool loses = AnomalyNamed(other.name).Has(AnomalyInfo::kLoss);
+    if (context.places.empty() && loses) places.merge(ContextOf(other.needs).places);
+  }
+  for (const FaultsByPlace& of_write : places) {
+    const auto there = of_write.find(bug.where);
+    if (there == of_write.end()) continue;
+    faults.push_back(NamesNeeded(std::vector(there->second.begin(), there->second.end())));
+  }
+  std::string requests = NamesNeeded(ContextOf(seen.needs).requests);
+  for (const SeenAnomaly& other : run.first.anomalies) {
+    if (bug.spreads) requests += NamesNeeded(ContextOf(other.needs).requests);
+  }
+  const auto preceded = [&faults](const std::string& text) {
+    return std::ranges::all_of(faults, [&text](const std::string& names) {
+      return text == "*" ? !names.empty() : HasAlternative(names, text);
+    });
+  };
+  const auto sent = [&](const std::string& text) {
+    return older || HasAlternative(requests, text);
+  };
+  const auto reached = [&context](const std::string& text) {
+    return !context.functions || HasAlternative(NamesNeeded(context.functions), text);
+  };
+  return std::ranges::all_of(bug.faults, preceded) && std::ranges::all_of(bug.requests, sent) &&
+         std::ranges::all_of(bug.functions, reached);
+}
+
+/// A bug shows under another name in each workload.
+bool IsSymptom(const std::string& pattern, const NightRun& run, const SeenAnomaly& seen) {
+  if (!seen.features.empty()) return false;
+  const AnomalyInfo kind = AnomalyNamed(seen.kind);
+  const bool stale =
+      kind.Has(AnomalyInfo::kByStaleRead) || AnomalyNamed(seen.name).Has(AnomalyInfo::kNeedsClock);
+  if (pattern == "symptom:stale-read") return stale && BroadId(run, seen) != "lost-writes";
+  return pattern == "symptom:lost-write" && (stale || kind.Has(AnomalyInfo::kByLostWrite));
+}
+
+bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& run,
+              const SeenAnomaly& seen) {
+  const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
+  const auto names_it = [&](const std::string& pattern) {
+    return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
+           IsSymptom(pattern, run, seen) || NamesAnomaly(pattern, kIdMark + BroadId(run, seen)) ||
+           NamesAnomaly(pattern, kIdMark + BroadId(run, WithFormerName(seen)));
+  };
+  const std::string lines = seen.log_line + "\n" + WithFormerName(seen).log_line;
+  const std::string message =
+      seen.log_line.empty() ? seen.sentence + "\n" + seen.explanation : lines;
+  // A resumed night has lost the explanation, but remembers what it matched.
+  const bool says_it = HasAlternative(message, bug.message) ||
+                       (seen.explanation.empty() && seen.bug.id == bug.about.id);
+  const bool kept = seen.broken.empty() ? seen.explanation.empty() && seen.bug.id == bug.about.id
+                                        : std::ranges::count(seen.broken, bug.keeps) == 0;
+  if (!bug.keeps.empty() && !kept) return false;
+  return std::ranges::any_of(bug.anomalies, names_it) && std::ranges::all_of(bug.options, given) &&
+         std::ranges::none_of(bug.unless, given) && says_it &&
+         HasNeedsOf(bug, options, run, seen) && IsAffected(bug.versions, run.first.store_version);
+}
+
+}  // namespace
+
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
+                                    const std::string& target) {
+  std::vector<KnownBug> bugs;
+  std::error_code absent;
+  for (const auto& folder : std::filesystem::directory_iterator(targets, absent)) {
+    const auto file = folder.path() / "known-bugs.json", rows = folder.path() / "gallery.json";
+    if (!exists(file, absent)) continue;
+    const Json json = TryParseJson(ReadFileEnd(file));
+    const JsonReader in(json, file.string());
+    in.RequireKeys({"version", "targets", "bugs"}, {"version", "targets", "bugs"});
+    if (json["version"] != 1) in.Fail("its version needs a newer Cleave");
+    if (std::ranges::count(in.Texts("targets"), target) == 0) continue;
+    const auto gallery = exists(rows, absent) ? ReadSuite(rows).tests : std::vector<SuiteTest>();
+    for (const Json& entry : json["bugs"]) {
+      const JsonReader bug = in.Part("bugs", entry);
+      const std::vector<std::string> only = bug.Texts("targets");
+      if (only.empty() || std::ranges::count(only, target) > 0)
+        bugs.push_back(ReadKnownBug(bug, gallery));
+    }
+  }
+  return bugs;
+}
+
+bool NamesAnomaly(const std::string& pattern, const std::string& word) {
+  const auto hyphenated = [](std::string text) {
+    std::ranges::replace(text, ' ', '-');
+    return text;
+  };
+  // Otherwise `*lost*` would also name every anomaly whose id has that word.
+  if (pattern.starts_with(kIdMark) != word.starts_with(kIdMark)) return false;
+  return fnmatch(hyphenated(pattern).c_str(), hyphenated(word).c_str(), FNM_CASEFOLD) == 0;
+}
+
+void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments, NightRun* run) {
+  // With a space at its end, a text can name a whole value.
+  const std::string options = arguments + " " + Join(run->explored.words, " ") + " ";
+  for (SeenAnomaly& seen : run->first.anomalies) {
+    const auto bug = std::ranges::find_if(
+        bugs, [&](const KnownBug& one) { return ShowsBug(one, options, *run, seen); });
+    seen.bug = bug != bugs.end() ? bug->about : PublishedBug();
+  }
+}
+
+std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
+                                      const Json& results, size_t worst) {
+  NightRun run;
+  run.first = AttemptOfResults(results);
+  run.first.store_version = test.target_version;
+  RecogniseBugs(ReadKnownBugs(targets, test.target), Join(test.options.command, " "), &run);
+  std::ranges::stable_partition(run.first.anomalies,
+                                [worst](const SeenAnomaly& seen) { return seen.number == worst; });
+  std::vector<KnownCause> causes;
+  for (const SeenAnomaly& seen : run.first.anomalies) {
+    const PublishedBug& bug = seen.bug;
+    if (bug.id.empty() || std::ranges::count(causes, bug.id, &KnownCause::id) > 0) continue;
+    causes.push_back({seen.number, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
+  }
+  return causes;
+}
+
+}  // namespace cleave

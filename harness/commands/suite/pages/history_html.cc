@@ -1,0 +1,44 @@
+// See history_html.h.
+#include "harness/commands/suite/pages/history_html.h"
+
+#include "harness/base/words.h"
+#include "harness/commands/suite/pages/folding.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+std::string CommitItem(const CommitInRange& commit) {
+  const std::string hash = "<code>" + Escape(commit.hash) + "</code>";
+  // The link comes from a stored night, which anybody may have written.
+  const bool linked = commit.link.starts_with("https://") || commit.link.starts_with("http://");
+  return "<li>" +
+         (linked ? R"(<a rel="noreferrer" href=")" + Escape(commit.link) + "\">" + hash + "</a>"
+                 : hash) +
+         " " + Escape(commit.words) + "</li>";
+}
+
+std::string CommitList(const HistoryLine& line) {
+  constexpr size_t kMostOpen = 5;
+  if (line.commits.empty()) return "";
+  std::string open, folded;
+  for (size_t i = 0; i < line.commits.size(); ++i)
+    (i < kMostOpen ? open : folded) += CommitItem(line.commits[i]);
+  if (!folded.empty()) {
+    folded =
+        Fold(CountOf(line.commits.size() - kMostOpen, "more commit"), "<ul>" + folded + "</ul>");
+  }
+  return "<div class=\"commits\"><b>" + Escape(line.title) + ":</b><div><ul>" + open + "</ul>" +
+         folded + "</div></div>";
+}
+
+}  // namespace
+
+std::string HistoryHtml(const FindingNews& news) {
+  std::string html;
+  for (const HistoryLine& line : news.lines)
+    html += "<p>" + Escape(line.words) + "</p>" + CommitList(line);
+  return "<div class=\"history\">" + html + "</div>";
+}
+
+}  // namespace cleave

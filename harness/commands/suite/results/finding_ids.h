@@ -1,0 +1,49 @@
+// The ids by which a user accepts a finding. A narrow id names the anomaly and what it needed, such
+// as "stale-read-after-partition-leader". The broad ids of older releases name a whole family.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/commands/suite/results/night.h"
+
+namespace cleave {
+
+/// In --known and in a suite's "known", an id has this before it.
+inline constexpr char kIdMark[] = "id:";
+
+inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-not-recover";
+
+/// The anomaly of the run that gives this one its id, because this one follows from it.
+const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen);
+
+/// Whether a bug that shows as `cause` can also have caused `seen`, in the same run.
+bool Explains(const SeenAnomaly& cause, const SeenAnomaly& seen);
+
+/// Whether it is a stale read whose write no node had at its last read.
+bool IsWriteThatStaysAway(const SeenAnomaly& seen);
+
+/// The faults that an id names; not set: those near the anomaly in its own run.
+using FaultsOfId = std::optional<std::vector<std::string>>;
+
+/// The narrowest id that accepts this anomaly.
+std::string FindingId(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults = {});
+/// The same without the requests and faults.
+std::string StemOfFinding(const NightRun& run, const SeenAnomaly& seen);
+/// One or two sentences on what FindingId accepts.
+std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults = {});
+
+/// Whether a narrow id accepts the anomaly: it has its stem, and all that the id says it needs.
+bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen);
+/// The ids that accept the anomaly and may be given with wildcards: its own, that of its family,
+/// the same within its workload, and those of each of its features of SQL.
+std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen);
+/// The id of its family, as if no bug had been published: "lost-writes".
+std::string BroadId(const NightRun& run, const SeenAnomaly& seen);
+
+/// These are named as by earlier releases, whose ids must keep working. `field` is the member of
+/// a crash's needs that has such a name.
+SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field = "former");
+NightRun WithFormerNames(NightRun run, const char* field = "former");
+
+}  // namespace cleave

@@ -1,0 +1,73 @@
+// See controller_faults.h.
+#include "harness/plan/controller_faults.h"
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/record/logins/secrets.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+bool HasCommandFault(const TestOptions& options) {
+  return std::ranges::any_of(options.nemesis, [](const std::string& word) {
+    return RequestedFault(word).fault == "command";
+  });
+}
+
+}  // namespace
+
+void RequireFaultCommands(const TestOptions& options) {
+  const bool needed = HasCommandFault(options);
+  for (const std::string& text : {options.fault_inject, options.fault_heal, options.fault_prove}) {
+    if (needed && text.empty()) {
+      throw UsageError("the fault command needs --fault-inject, --fault-heal and --fault-prove");
+    }
+    // A schedule may have lost the fault by shrinking.
+    if (!needed && !text.empty() && options.schedule.empty()) {
+      throw UsageError("--fault-inject, --fault-heal and --fault-prove need --nemesis command");
+    }
+    for (const std::string& secret : SecretsIn(text)) {
+      if (!secret.starts_with('$')) AddSecret(secret);
+    }
+  }
+  if (options.fault_timeout < kMillisecond || options.fault_timeout > 3600 * kSecond) {
+    throw UsageError("--fault-timeout must be 1ms to 1h");
+  }
+}
+
+std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options) {
+  if (!HasCommandFault(options)) return nullptr;
+  // The commands get the whole environment, and their output is recorded.
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string variable = *entry;
+    const size_t equals = variable.find('=');
+    const std::string value = variable.substr(equals + 1);
+    const bool harmless = value.size() < 6 || value.starts_with('/');  // a number, or a file
+    if (!harmless && IsSecretName(variable.substr(0, equals))) AddSecret(value);
+  }
+  return std::make_unique<CommandGuard>(
+      FaultCommands{options.fault_inject, options.fault_heal, options.fault_prove,
+                    std::chrono::milliseconds(options.fault_timeout / kMillisecond)});
+}
+
+std::vector<std::string> ControllerActions(const TestOptions& options) {
+  std::vector<std::string> actions, of_clients;
+  for (const std::string& word : options.nemesis) {
+    if (StrikesClients(*ResolveFault(word))) of_clients.push_back(word);
+  }
+  if (HasCommandFault(options)) {
+    actions = {"run your command as a fault: " + Redact(options.fault_inject),
+               "prove it with: " + Redact(options.fault_prove),
+               "heal it with: " + Redact(options.fault_heal)};
+  }
+  if (!of_clients.empty()) {
+    actions.push_back("disturb its own clients' connections: " + Join(of_clients));
+  }
+  return actions;
+}
+
+}  // namespace cleave

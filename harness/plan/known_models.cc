@@ -1,0 +1,42 @@
+// See known_models.h. There are too many names to list them all.
+#include "harness/plan/known_models.h"
+
+#include <algorithm>
+
+#include "checkers/promise.h"
+#include "harness/base/words.h"
+
+namespace cleave {
+
+std::string WhyUnknownModel(const std::string& model, const std::string& where) {
+  constexpr size_t kMostSuggestions = 3;
+  std::vector<std::string> names = PromiseNames();
+  if (std::ranges::count(names, model) > 0) return "";
+
+  std::vector<std::string> nearest;
+  while (nearest.size() < kMostSuggestions) {
+    const std::string name = Nearest(model, names);
+    if (name.empty()) break;
+    nearest.push_back(name);
+    std::erase(names, name);
+  }
+  std::string text = "unknown consistency model" + where + " '" + model + "'";
+  if (!nearest.empty()) text += ": did you mean '" + nearest.front() + "'?";
+  if (nearest.size() > 1) text += "\n  also near: " + Join({nearest.begin() + 1, nearest.end()});
+  return text +
+         "\n  common ones: linearizable, sequential, read-your-writes, serializable, "
+         "snapshot-isolation, read-committed, eventual"
+         "\n  all of them: docs/reference/consistency-models.md";
+}
+
+std::string WhyUnknownPromise(const TargetInfo& target) {
+  const std::string where = " that " + target.name + " promises";
+  for (const Offer& offer : target.offers) {
+    if (offer.promises.empty()) continue;
+    std::string why = WhyUnknownModel(offer.promises, where);
+    if (!why.empty()) return why;
+  }
+  return WhyUnknownModel(target.promises, where);
+}
+
+}  // namespace cleave

@@ -1,0 +1,214 @@
+// See plan_actions.h.
+#include "harness/plan/plan_actions.h"
+
+#include <algorithm>
+
+#include "harness/base/suggest.h"
+#include "harness/base/words.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/plan/plan_points.h"
+#include "harness/plan/running/remote_plan.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/record/request/run_place.h"
+#include "harness/run/faults/membership_action.h"
+#include "nemesis/actions/action.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/sequences.h"
+#include "workloads/own/own_plan.h"
+#include "workloads/registry.h"
+
+namespace cleave {
+namespace {
+
+std::vector<std::string> NamesOfActions(const TargetInfo& target) {
+  std::vector<std::string> names(target.actions.size());
+  std::ranges::transform(target.actions, names.begin(), &StoreAction::name);
+  return names;
+}
+
+void RequireScheduledActions(const Plan& plan) {
+  const std::vector<ScheduledFault>& faults = plan.schedule.faults;
+  for (size_t i = 0; i < faults.size(); ++i) {
+    const std::string place =
+        plan.options.schedule.string() + ": faults[" + std::to_string(i) + "]";
+    const std::string awaited = faults[i].after ? faults[i].after->action : "";
+    const std::string start = FaultOperation{true, awaited}.name();
+    const auto before = std::span(faults).first(i);
+    if (!awaited.empty() && (FindAction(plan.target->actions, awaited) == nullptr ||
+                             std::ranges::count(before, start, &ScheduledFault::f) == 0)) {
+      throw UsageError(Join(
+          {place, ".after: no step before it starts an admin operation \"", awaited, "\""}, ""));
+    }
+    const std::string name = FaultOperation::Parse(faults[i].f).value().fault;
+    const StoreAction* action = FindAction(plan.target->actions, name);
+    if (action == nullptr) continue;
+    const char* wrong = action->undo ? kEveryMs : kUndoAfterMs;
+    if (!faults[i].value.contains(wrong)) continue;
+    throw UsageError(Join({place, ".value: \"", wrong, "\" does not fit ", name, ", which has ",
+                           action->undo ? "an" : "no", " \"undo\""},
+                          ""));
+  }
+}
+
+/// The data type for which the workload uses the target's client; "" if it has its own client.
+std::string DataTypeInUse(const Workload& workload) {
+  return workload.client_file.empty() ? workload.interface : "";
+}
+
+/// WhyNoAction knows only the workloads that are built in.
+bool BreaksOwnWorkload(const StoreAction& action, const TargetInfo& target,
+                       const std::string& word) {
+  const auto file = action.not_with.empty() ? nullptr : FindOwnWorkload(target, word);
+  if (file == nullptr) return false;
+  const std::shared_ptr<const TargetInfo> not_owned(std::shared_ptr<const TargetInfo>(), &target);
+  const std::string type = DataTypeInUse(WorkloadOfFile(file, not_owned, {}));
+  return std::ranges::count(action.not_with, type) > 0;
+}
+
+bool NamesFault(const std::vector<std::string>& words, const std::string& fault) {
+  return std::ranges::any_of(
+      words, [&](const std::string& word) { return RequestedFault(word).fault == fault; });
+}
+
+void RequireNeedsOfRows(const Plan& plan) {
+  for (const std::string& word : FaultsToEquip(plan)) {
+    const FaultInfo& row = *ResolveFault(word);
+    if (row.Has(kNeedsLocalCluster) && !IsLocal(plan.options)) {
+      if (!row.Has(kForcesElections)) throw UsageError(word + " needs a local cluster");
+      throw UsageError("a " + row.name +
+                       " counts the messages of all links in one place, so it needs a local "
+                       "cluster: use --nemesis hold with a short --nemesis-interval");
+    }
+    if (row.Has(kChangesMembers) && !plan.target->storms.changes_members) {
+      throw UsageError(word + " lets removed servers join again with their data. If " +
+                       plan.target->name + R"( allows that, its target file needs "storm": )" +
+                       R"({"changes_members": true}: see docs/storms.md)");
+    }
+  }
+}
+
+/// The one of `words` that removes members which the store may need for `fault`; "" if none does.
+std::string ClashingChange(const TargetInfo& target, const std::vector<std::string>& words,
+                           const std::string& fault) {
+  const std::string name = RequestedFault(fault).fault;
+  const StoreAction* action = FindAction(target.actions, name);
+  const bool replaces = action != nullptr && action->then == StoreAction::kReplace;
+  if (!replaces && !AnyFaultHas({fault}, kNeedsAllMembers)) return "";
+  for (const std::string& word : words) {
+    const std::string other = RequestedFault(word).fault;
+    if (other == name) continue;  // The selectors of one fault take turns.
+    const StoreAction* change = FindAction(target.actions, other);
+    if (change != nullptr && change->changes_members) return change->name;
+    if (AnyFaultHas({word}, kChangesMembers)) return word;
+  }
+  return "";
+}
+
+}  // namespace
+
+bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::string>& words,
+                           const std::string& fault) {
+  return !ClashingChange(target, words, fault).empty();
+}
+
+std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
+  if (options.running && !action.on_running_store) {
+    return "it is only for servers that Cleave starts, and this store is running already";
+  }
+  if (options.nodes < action.nodes) return "it needs " + std::to_string(action.nodes) + " nodes";
+  const WorkloadInfo* workload = FindWorkload(options.workload);
+  if (workload != nullptr &&
+      std::ranges::count(action.not_with, workload->make({}).interface) > 0) {
+    return "it would break the workload " + options.workload;
+  }
+  return "";
+}
+
+std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options) {
+  std::vector<std::string> words = options.nemesis;
+  if (std::erase(words, kAllActions) == 0) return words;
+  if (target.actions.empty()) {
+    throw UsageError("target " + target.name +
+                     " has no admin operations: see docs/reference/admin-operations.md");
+  }
+  const bool adopted = OnMachines(options) && ClusterFileAt(options.cluster).running();
+  if (adopted || !options.connect.empty()) {
+    std::vector<std::string> possible;
+    for (const StoreAction& action : target.actions) {
+      if (action.on_running_store) possible.push_back(action.name);
+    }
+    throw UsageError(
+        "this store is running already, so name each admin operation that it may get: " +
+        (possible.empty() ? "there is none" : Join(possible)));
+  }
+  bool any = false;
+  for (const StoreAction& action : target.actions) {
+    if (!WhyNoAction(action, options).empty() || IsAvoided(target.avoid, action.name)) continue;
+    if (BreaksOwnWorkload(action, target, options.workload)) continue;
+    if (action.changes_members || ClashesWithMembership(target, words, action.name)) continue;
+    any = true;
+    if (!NamesFault(words, action.name)) words.push_back(action.name);
+  }
+  if (any) return words;
+  throw UsageError("all admin operations of " + target.name +
+                   " are avoided or impossible in this run: " + Join(NamesOfActions(target)));
+}
+
+void CheckChangesOfMembers(Plan* plan) {
+  const std::vector<std::string> words = FaultsToEquip(*plan);
+  std::vector<std::string>& warnings = plan->options.warnings;
+  for (const std::string& word : words) {
+    const std::string change = ClashingChange(*plan->target, words, word);
+    if (change.empty()) continue;
+    const std::string name = RequestedFault(word).fault;
+    const bool is_action = FindAction(plan->target->actions, change) != nullptr;
+    if (is_action || AnyFaultHas({word}, kFreezesMembers)) {
+      throw UsageError(Join({change, name}, " cannot be combined with ") +
+                       ", because the store may need all of its members for that: make two runs");
+    }
+    // Users' commands and stored runs may have the other pairs, so these must still run.
+    const std::string warning =
+        Join({change, name}, " removes members that the store may need to survive ") +
+        ", so even a correct store can fail this run: confirm a finding with one of them alone";
+    if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
+  }
+}
+
+void RequireActions(const Plan& plan) {
+  for (const std::string& word : FaultsToEquip(plan)) {
+    const std::string name = RequestedFault(word).fault;
+    if (FindDeclaredAction(name) == nullptr) continue;
+    const StoreAction* action = FindAction(plan.target->actions, name);
+    if (action == nullptr && name == kMembership) {
+      throw UsageError("target " + plan.target->name + " cannot change its members. A target " +
+                       "file needs \"join\" and \"leave\" for that: see docs/membership.md");
+    }
+    if (action == nullptr) {
+      throw UsageError("target " + plan.target->name + " has no admin operation " + name);
+    }
+    std::string why = WhyNoAction(*action, plan.options);
+    if (why.empty() && std::ranges::count(action->not_with, DataTypeInUse(plan.workload)) > 0) {
+      why = "it would break the workload " + plan.options.workload;
+    }
+    if (!why.empty())
+      throw UsageError(Join({"the admin operation", name, "is impossible:", why}, " "));
+  }
+  RequireScheduledActions(plan);
+  RequireNeedsOfRows(plan);
+}
+
+std::vector<std::string> AnnounceActions(const Plan& plan) {
+  std::vector<std::string> lines;
+  for (const std::string& word : plan.options.nemesis) {
+    const StoreAction* action = FindAction(plan.target->actions, RequestedFault(word).fault);
+    if (action == nullptr) continue;
+    lines.push_back("run the admin operation " + word + " again and again, which " +
+                    Redact(action->summary));
+    if (action->undo && plan.options.running) {
+      lines.push_back("undo " + action->name + " each time, but NOT if Cleave is killed meanwhile");
+    }
+  }
+  return lines;
+}
+
+}  // namespace cleave

@@ -1,0 +1,31 @@
+// Which of a target's actions a run may have: see docs/reference/admin-operations.md.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/plan/plan.h"
+
+namespace cleave {
+
+/// Why the run cannot have the action; "" if it can.
+std::string WhyNoAction(const StoreAction& action, const TestOptions& options);
+
+/// Whether `words` change the members, and the store may need all of its members for `fault`.
+bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::string>& words,
+                           const std::string& fault);
+
+/// Replaces the word "actions" of --nemesis by the possible actions that the target does not avoid,
+/// without "membership". Throws UsageError if there are none, and for a running store.
+std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options);
+
+/// Throws UsageError, or adds a warning, if one fault removes members that another one needs.
+void CheckChangesOfMembers(Plan* plan);
+
+/// Throws UsageError for an action of --nemesis or of the schedule that the run cannot have.
+void RequireActions(const Plan& plan);
+
+/// What the actions will do, for RequireConsent.
+std::vector<std::string> AnnounceActions(const Plan& plan);
+
+}  // namespace cleave

@@ -1,0 +1,46 @@
+// See plan_clocks.h.
+#include "harness/plan/plan_clocks.h"
+
+#include <algorithm>
+
+#include "harness/base/json_at.h"
+#include "harness/base/suggest.h"
+#include "harness/record/request/run_place.h"
+#include "harness/run/clients/client_clocks.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/sequences.h"
+#include "targets/described/own_workloads.h"
+
+namespace cleave {
+namespace {
+
+std::string WhyNoClientClocks(const Plan& plan) {
+  if (!IsLocal(plan.options)) return "it needs nodes on this machine";
+  if (plan.workload.client_file.empty() && HasBuiltInClient(*plan.target)) {
+    return "it needs a client program, and Cleave sends this target's requests itself";
+  }
+  // Linux lets only one process answer the system calls of a program.
+  for (const std::string& word : plan.options.nemesis) {
+    if (StrikesClients(*ResolveFault(word))) return "it cannot be combined with " + word;
+  }
+  return "";
+}
+
+bool SkewsClients(const Json& step) {
+  return At(step, kWithClients) == true || At(step, "shape") == kWithClients;
+}
+
+}  // namespace
+
+bool HasClientClocks(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  const bool asked =
+      std::ranges::count(options.nemesis, std::string("clock:") + kWithClients) > 0 ||
+      std::ranges::any_of(plan.schedule.faults, SkewsClients, &ScheduledFault::value);
+  if (!asked && std::ranges::count(options.sequences, kSlowClockSequence) == 0) return false;
+  const std::string why = WhyNoClientClocks(plan);
+  if (asked && !why.empty()) throw UsageError("a skew of the clients is impossible: " + why);
+  return why.empty();
+}
+
+}  // namespace cleave

@@ -1,0 +1,152 @@
+// See plan_failovers.h.
+#include "harness/plan/plan_failovers.h"
+
+#include <algorithm>
+
+#include "harness/base/folders.h"
+#include "harness/base/suggest.h"
+#include "harness/cluster/remote/container_node.h"
+#include "harness/history/verdict_words.h"
+#include "harness/plan/running/connect_plan.h"
+#include "harness/plan/running/remote_look.h"
+#include "harness/plan/running/remote_plan.h"
+#include "harness/record/request/loss_limit.h"
+#include "harness/record/request/run_place.h"
+#include "nemesis/failovers/failover_schedule.h"
+#include "targets/common/tuning/timers.h"
+#include "targets/connect/running_store.h"
+#include "targets/registry.h"
+#include "workloads/types/data_types.h"
+
+namespace cleave {
+namespace {
+
+/// Failovers take minutes, and every read returns the whole set.
+constexpr double kRateOfFailovers = 50;
+constexpr int kMostFailovers = 1000, kMostWays = 6;
+
+const std::string& CountingWorkload() {
+  return std::ranges::find_if(DataTypes(), &DataType::counts_losses)->name;
+}
+
+bool StoreRunsAlready(const TestOptions& options) {
+  return OnlyConnects(options) || (OnMachines(options) && MachinesOfStore(options).running());
+}
+
+std::vector<std::string> FaultsOfFailovers(const TargetInfo& target, const TestOptions& options) {
+  std::vector<std::string> faults;
+  if (!OnlyConnects(options)) faults = {"kill", "pause", "partition"};
+  const bool running = StoreRunsAlready(options);
+  const auto switchover = std::ranges::find_if(target.actions, [&](const StoreAction& action) {
+    return IsSwitchover(action) && action.nodes <= options.nodes &&
+           (action.on_running_store || !running);
+  });
+  if (switchover != target.actions.end()) faults.push_back(switchover->name);
+  if (!options.fault_inject.empty()) faults.emplace_back("command");
+  return faults;
+}
+
+/// Whether an old leader rejoins although it has writes that the new one lacks. Of a user's own
+/// store and of a manager such as Patroni, only the user knows that.
+bool OldLeaderRewinds(const Plan& plan) {
+  if (!plan.options.running) return true;
+  if (!OnMachines(plan.options)) return false;
+  if (MachinesOfPlan(plan).machines[0].running.value("rewinds", false)) return true;
+  const std::filesystem::path& file = plan.target->file;
+  if (!file.empty() && !LiesIn(file, TargetsFolder().native())) return false;
+  const std::shared_ptr<RunningStore> store = MakeStoreOfEachNode(plan);
+  return store != nullptr && store->RiskOf(Upset::kFailover).empty();
+}
+
+FailoverStage StageOfPlan(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
+                         options.nemesis};
+  std::vector<NodeRole> roles = RolesOfRun(*plan.target, options);
+  if (roles.empty()) roles.resize(options.nodes);
+  for (size_t i = 0; i < roles.size(); ++i) {
+    if (roles[i].name == kProxyRole && std::cmp_greater_equal(i, options.nodes)) continue;
+    (roles[i].clients ? stage.replicas : stage.coordinators).push_back("n" + std::to_string(i + 1));
+  }
+  // Clients that wait for the old leader give up first, unless --op-timeout makes them patient.
+  stage.overlap = std::min(options.op_timeout, 4 * kSecond) + kSecond / 2;
+  // An engine starts a container that it has killed only when it is told to.
+  stage.restarts_itself = plan.machines && !StoreIsContainer(plan.machines->machines[0]);
+  // The lag must end before the election timeout, so that the fault which follows causes the
+  // failover. Cleave's own stores have shorter timeouts than a user's.
+  stage.lag = (options.running ? 700 : 300) * kMillisecond;
+  stage.may_diverge = OldLeaderRewinds(plan);
+  if (!HasWayToFailOver(stage)) {
+    throw UsageError(
+        "an isolated leader may have to be rebuilt, so --failovers needs another "
+        R"(fault than partition, or "rewinds": true in "running" of the cluster file)");
+  }
+  return stage;
+}
+
+}  // namespace
+
+void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
+                        TestOptions* options) {
+  if (!options->max_rpo.empty()) {
+    ParseLossLimit(options->max_rpo);
+    options->online = false;  // It would stop at the first lost write.
+  }
+  const bool counts = std::ranges::count(target.offers, CountingWorkload(), &Offer::interface) > 0;
+  if (counts && !request.Has(&TestOptions::workload) &&
+      (options->failovers != 0 || !options->max_rpo.empty())) {
+    options->workload = CountingWorkload();
+  }
+  if (options->failovers == 0) return;
+  if (options->failovers < 0 || options->failovers > kMostFailovers) {
+    throw UsageError("--failovers must be 0 to " + std::to_string(kMostFailovers));
+  }
+  if (options->failover_timeout == 0) throw UsageError("--failover-timeout must be more than 0");
+  for (const char* name : {"schedule", "sequences", "rounds", "calm", "during", "keep-asking"}) {
+    if (!request.Has(TestOptionNamed(name).member)) continue;
+    throw UsageError(std::string("--failovers has its own order of faults: leave out --") + name);
+  }
+  if (options->nodes < 2) {
+    throw UsageError(
+        "--failovers needs two nodes or more; behind a load balancer, name them with --cluster");
+  }
+  const std::vector<std::string> possible = FaultsOfFailovers(target, *options);
+  if (possible.empty()) {
+    throw UsageError("--failovers needs the store's machines (--cluster), or --fault-inject");
+  }
+  options->nemesis = request.Has(&TestOptions::nemesis) ? request.options().nemesis : possible;
+  for (const std::string& fault : options->nemesis) {
+    if (std::ranges::count(possible, fault) > 0) continue;
+    throw UsageError(UnknownWord("fault for --failovers", fault, possible));
+  }
+  if (!StoreRunsAlready(*options)) KeepOwnTimers(options);
+  options->packages.clear();
+  options->sequences.clear();
+  options->keep_asking = false;
+  if (options->on_failure != "hold") options->keep_going = true;
+  if (!request.Has(&TestOptions::rate)) options->rate = kRateOfFailovers;
+  if (request.Has(&TestOptions::time_limit)) return;
+  const int64_t each = std::min(options->failover_timeout, 3600 * kSecond);
+  options->time_limit = 2 * each * (options->failovers + kMostWays);
+}
+
+void RequireCountableLoss(const Plan& plan) {
+  if (plan.options.max_rpo.empty() || plan.workload.interface == CountingWorkload()) return;
+  throw UsageError("--max-rpo needs --workload " + CountingWorkload() +
+                   ", which counts every lost write");
+}
+
+void ScheduleFailovers(Plan* plan) {
+  if (plan->options.failovers > 0) plan->schedule = FailoverSchedule(StageOfPlan(*plan));
+}
+
+std::string FailoverAction(const Plan& plan) {
+  const FailoverStage stage = StageOfPlan(plan);
+  const FailoverBound most = BoundOfFailovers(stage);
+  return "cause " + std::to_string(stage.failovers) + " FAILOVERS, with at most " +
+         std::to_string(most.faults) + " faults in at most " + std::to_string(most.attempts) +
+         " attempts. An attempt lasts up to " + Duration(stage.limit) +
+         ". Other clients may lose commits too, and another node may lead afterwards";
+}
+
+}  // namespace cleave

@@ -1,0 +1,85 @@
+// See plan_points.h.
+#include "harness/plan/plan_points.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+#include <set>
+
+#include "harness/history/faults/requested_fault.h"
+#include "nemesis/points/point_book.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
+#include "nemesis/sequences/sequences.h"
+
+namespace cleave {
+namespace {
+
+constexpr char kPointsVariable[] = "CLEAVE_POINTS", kPointsFolder[] = "points";
+
+bool WaitsForACall(const Schedule& schedule) {
+  return std::ranges::any_of(schedule.faults, [](const ScheduledFault& fault) {
+    return fault.after && !fault.after->call.empty();
+  });
+}
+
+bool NamesPointFault(const std::string& word) {
+  const FaultInfo* fault = ResolveFault(word);
+  return fault != nullptr && StrikesAtPoints(*fault);
+}
+
+}  // namespace
+
+std::vector<std::string> FaultsToEquip(const Plan& plan) {
+  std::vector<std::string> faults = plan.options.nemesis;
+  std::set<std::string> selected;
+  for (const ScheduledFault& fault : plan.schedule.faults) {
+    const auto operation = FaultOperation::Parse(fault.f);
+    if (!operation || !operation->starts || FindFault(operation->fault)->selectors.empty())
+      continue;
+    // The options name only the fault, and its selectors may need more or less than that.
+    std::erase(faults, operation->fault);
+    selected.insert(ResolveFault(*operation, fault.value)->Word());
+  }
+  if (WaitsForACall(plan.schedule)) selected.insert(kStallPoint);
+  faults.insert(faults.end(), selected.begin(), selected.end());
+  return faults;
+}
+
+void PlanPoints(Plan* plan) {
+  TestOptions& options = plan->options;
+  if (options.running && WaitsForACall(plan->schedule)) {
+    throw UsageError(options.schedule.string() + " waits for a system call, but Cleave sees only " +
+                     "the calls of servers that it starts, and this store is running already");
+  }
+  if (plan->target->avoid.empty() || !options.schedule.empty()) return;
+  std::vector<std::string> words;
+  for (const std::string& word : options.nemesis) {
+    std::vector<std::string> left;
+    if (NamesPointFault(word) && !RequestedFault(word).shape) {
+      left = ShapesLeft(word, {options.nodes, {}, plan->target->avoid});
+      if (left == ShapesLeft(word, {options.nodes, {}})) left.clear();
+    }
+    if (left.empty()) left.push_back(word);
+    words.insert(words.end(), left.begin(), left.end());
+  }
+  options.nemesis = std::move(words);
+}
+
+void OpenPointBook(const Plan& plan, PointBook* book) {
+  const TestOptions& options = plan.options;
+  if (options.nemesis_interval > 0) book->interval = options.nemesis_interval;
+  if (std::ranges::none_of(options.nemesis, NamesPointFault)) return;
+  const char* shared = std::getenv(kPointsVariable);
+  const std::filesystem::path folder =
+      shared != nullptr && *shared != 0 ? shared : options.store / kPointsFolder;
+  const std::string name = std::filesystem::path(plan.target->name).filename();
+  const std::string problem = book->Remember(folder / (name + ".json"));
+  if (!problem.empty()) std::cerr << "cleave: note: " << problem << "\n";
+}
+
+void SharePoints(const std::filesystem::path& store) {
+  setenv(kPointsVariable, std::filesystem::absolute(store / kPointsFolder).c_str(), 0);
+}
+
+}  // namespace cleave

@@ -1,0 +1,27 @@
+// What a run with storm:leaders or storm:snapshots needs, and what such a storm must leave out.
+#pragma once
+
+#include <set>
+
+#include "harness/plan/plan.h"
+
+namespace cleave {
+
+/// Throws UsageError if the storm does not fit the other options.
+void RequireLeaderStorm(const Plan& plan);
+
+/// Whether the run sets clocks wrong, although the store need not survive some such fault.
+bool HasAvoidedClock(const Plan& plan);
+
+/// The ingredients that a store with this list of faults to avoid need not survive.
+std::set<std::string> AvoidedInStorm(const std::vector<std::string>& avoid);
+
+struct StormEquipment {
+  std::set<std::string> without;     // by the user's wish, the target's, or for lack of a mechanism
+  std::vector<std::string> faults;   // whose mechanisms the other ingredients use
+  std::vector<std::string> lacking;  // a warning for each ingredient that the machine denies
+};
+/// Empty if the run has no such storm. The first call may probe the machine.
+StormEquipment EquipLeaderStorm(const Plan& plan);
+
+}  // namespace cleave

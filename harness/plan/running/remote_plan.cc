@@ -1,0 +1,289 @@
+// See remote_plan.h.
+#include "harness/plan/running/remote_plan.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/base/suggest.h"
+#include "harness/cluster/remote/kubernetes/pod_machines.h"
+#include "harness/cluster/remote/look/fault_risk.h"
+#include "harness/history/faults/requested_fault.h"
+#include "harness/plan/mechanisms.h"
+#include "harness/plan/plan_points.h"
+#include "harness/plan/repeat_command.h"
+#include "harness/plan/running/remote_look.h"
+#include "harness/record/request/run_place.h"
+#include "harness/run/faults/deletable_pod.h"
+#include "nemesis/package.h"
+#include "nemesis/points/point_fault.h"
+#include "nemesis/registry.h"
+
+namespace cleave {
+namespace {
+
+std::string AgentAction(const Machine& machine) {
+  std::string text = "run its agent on " + machine.Title();
+  if (!machine.container.empty()) {
+    text += " as root, with all privileges";
+  } else if (machine.sudo.value_or(machine.agent.empty())) {
+    text += machine.sudo ? " with sudo" : " with sudo if that is allowed";
+  }
+  return text + ", in a temporary folder in " + machine.directory;
+}
+
+PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
+  PodNeeds needs;
+  for (const std::string& word : faults) {
+    const FaultInfo& fault = *ResolveFault(word);
+    needs.network = needs.network || fault.package == "network";
+    needs.pause = needs.pause || fault.name == "pause";
+    needs.kill = needs.kill || fault.Has(kKillsServers);
+    needs.deletion = needs.deletion || fault.needs == kNeedsPods;
+  }
+  return needs;
+}
+
+/// "" if the cluster file names no process.
+std::string SignalAction(const Machine& machine) {
+  const Json& running = machine.running;
+  const std::string seen = machine.process.empty() ? "" : ": " + machine.process;
+  if (running.contains("pid_1")) return "stop all of " + machine.Title() + seen;
+  const std::string name = running.value("pid_file", running.value("unit", ""));
+  return name.empty() ? "" : "signal what " + name + " names on " + machine.Title() + seen;
+}
+
+void AddUrlActions(const std::vector<Machine>& machines, std::vector<std::string>* actions) {
+  if (machines[0].url.empty() || machines.size() == 1) return;
+  const auto same = [&](const Machine& machine) { return machine.url == machines[0].url; };
+  if (std::ranges::all_of(machines, same)) {
+    return actions->push_back(
+        "reach all " + std::to_string(machines.size()) + " nodes through " + machines[0].url +
+        (machines[0].direct_port == 0
+             ? ""
+             : ", and log in to each at its own address and port " +
+                   std::to_string(machines[0].direct_port) + " to learn which one leads"));
+  }
+  for (const Machine& machine : machines) {
+    if (machine.url.empty()) continue;
+    actions->push_back("reach " + machine.Title() + " through " + machine.url +
+                       (machine.url_is_checked ? "" : " (UNCHECKED: by the order of the URLs)"));
+  }
+}
+
+}  // namespace
+
+std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
+                               TestOptions* options) {
+  const std::vector<std::string> named = FaultsByName(*options);
+  std::map<std::string, std::vector<std::string>> left_out;  // by the reason
+  std::vector<std::string> kept;
+  for (const std::string& word : options->nemesis) {
+    const FaultInfo* fault = ResolveFault(word);
+    const std::string why = fault != nullptr ? why_not(*fault) : "";
+    if (!why.empty() && std::ranges::count(named, word) > 0) {
+      return "the fault " + word + " is impossible on this cluster: " + why;
+    }
+    (why.empty() ? kept : left_out[why]).push_back(word);
+  }
+  for (const auto& [why, faults] : left_out) {
+    if (kept.empty()) return "none of the faults is possible on this cluster: " + why;
+    options->warnings.push_back(Join(faults) + (faults.size() > 1 ? " are" : " is") +
+                                " left out: " + why);
+  }
+  options->nemesis = kept;
+  return "";
+}
+
+ClusterFile WithNeedsOfFaults(const ClusterFile& file, const std::vector<std::string>& faults) {
+  return WithPodNeeds(file, NeedsOfFaults(faults));
+}
+
+const ClusterFile& ClusterFileAt(const std::filesystem::path& path) {
+  static std::map<std::filesystem::path, ClusterFile> files;
+  const std::filesystem::path key = absolute(path);
+  if (!files.contains(key)) files[key] = ReadClusterFile(path);
+  return files[key];
+}
+
+ClusterFile FirstMachines(const TestOptions& options) {
+  ClusterFile file = MachinesOfStore(options);
+  const int nodes = options.nodes;
+  if (nodes > std::ssize(file.machines)) {
+    throw UsageError("this needs " + std::to_string(nodes) + " nodes, and " +
+                     options.cluster.string() + " names " + std::to_string(file.machines.size()));
+  }
+  file.machines.resize(nodes);
+  return file;
+}
+
+ClusterFile MachinesOfPlan(const Plan& plan) {
+  return plan.machines ? *plan.machines : FirstMachines(plan.options);
+}
+
+std::vector<NodeRole> RolesOfRun(const TargetInfo& target, const TestOptions& options) {
+  std::vector<NodeRole> roles = RolesOfNodes(target.roles, options.nodes);
+  if (!OnMachines(options)) return roles;
+  for (const Machine& member : MachinesOfStore(options).members) {
+    if (roles.empty()) roles.assign(options.nodes, {"store"});
+    roles.push_back({member.role, 1, false});
+  }
+  return roles;
+}
+
+ClusterFile WithMembers(ClusterFile file, const TestOptions& options) {
+  for (Machine& member : std::exchange(file.members, {})) {
+    member.name = "n" + std::to_string(file.machines.size() + file.peers.size() + 1);
+    const auto named = [&member](const std::string& word) {
+      const RequestedFault requested(word);
+      return requested.shape == member.role && FindFault(requested.fault)->package != "network";
+    };
+    member.spared = options.schedule.empty() && std::ranges::none_of(options.nemesis, named);
+    (member.IsPeer() ? file.peers : file.machines).push_back(std::move(member));
+  }
+  return file;
+}
+
+std::string WhyNotWhileRunning(const FaultInfo& fault) {
+  if (fault.Has(kSparesRunningStore)) return "";
+  const std::string running = "the store is running already, and ";
+  if (fault.needs == "FUSE") return running + "only a server that Cleave starts gets a faulty disk";
+  if (StrikesAtPoints(fault)) return running + "Cleave sees only the calls of its own servers";
+  if (fault.strikes == Strikes::kClocks) return running + "Cleave never sets a machine's clock";
+  return running + "Cleave risks only the data and options of a store that it has made";
+}
+
+void TakeClusterFile(TestOptions* options) {
+  if (!OnMachines(*options)) return;
+  const ClusterFile file = FirstMachines(*options);
+  options->running = file.running();
+  const std::string note =
+      "these containers are left alone, because the store does not answer in them: " +
+      Join(file.left_out);
+  if (!file.left_out.empty() && std::ranges::count(options->warnings, note) == 0) {
+    options->warnings.push_back(note);
+  }
+  options->cluster = absolute(options->cluster);
+  if (options->capture) {
+    throw UsageError("--capture is for local clusters: elsewhere it would record others' traffic");
+  }
+  if (!options->running && !options->connect.empty()) {
+    throw UsageError("--connect with --cluster needs \"running\" in " + options->cluster.string());
+  }
+  if (!options->running) return;
+  const std::string why = KeepPossibleFaults(WhyNotWhileRunning, options);
+  if (!why.empty()) throw UsageError(why);
+}
+
+std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
+                                        const std::vector<std::string>& faults) {
+  std::vector<std::string> actions;
+  const bool pods = IsPod(file.machines[0]);
+  // Without a server, `doctor` finds out which faults are possible, which takes all privileges.
+  const PodNeeds needs =
+      server.empty() ? PodNeeds{.pause = true, .kill = true} : NeedsOfFaults(faults);
+  if (pods) actions = PodActions(file, needs);
+  if (!pods) std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
+  if (!file.running() && !server.empty()) {
+    actions.push_back(
+        "start " + server + " there, with its data in that folder" +
+        (file.machines[0].private_network ? "" : " and its ports closed to other machines"));
+  }
+  AddUrlActions(file.machines, &actions);
+  if (!file.open_question.empty()) actions.push_back(file.open_question);
+  if (faults.empty()) return actions;
+  actions.push_back((file.running() ? "hit the running " : "hit ") + server +
+                    " with: " + Join(faults));
+  const auto has_package = [&faults](const char* package) {
+    return std::ranges::any_of(faults, [package](const std::string& word) {
+      return ResolveFault(word)->package == package;
+    });
+  };
+  if (file.running() && has_package("process")) {
+    std::ranges::transform(file.machines, std::back_inserter(actions), SignalAction);
+    std::erase(actions, "");
+  }
+  if (pods) std::ranges::copy(PodFaultActions(file, needs), std::back_inserter(actions));
+  if (has_package("network")) {
+    actions.emplace_back("disturb the traffic between these machines, that of other programs too");
+  }
+  return actions;
+}
+
+std::vector<std::string> ClusterActions(const Plan& plan) {
+  const TestOptions& options = plan.options;
+  if (!OnMachines(options)) return {};
+  std::vector<std::string> faults = options.nemesis;
+  std::erase_if(faults, [](const std::string& word) {
+    return WorksOnController(*ResolveFault(word));
+  });
+  std::vector<std::string> actions =
+      ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
+  const ClusterFile whole = WithMembers(MachinesOfPlan(plan), options);
+  for (const Machine& member : whole.machines) {
+    if (member.role.empty()) continue;
+    actions.push_back(
+        (IsPod(member) ? "add such a container to " + member.Title() : AgentAction(member)) +
+        ": Cleave takes it for a " + member.role + ", and faults may hit " +
+        (member.spared ? "its links" : "it"));
+  }
+  for (const Machine& peer : whole.peers) {
+    actions.push_back("let partitions cut pods off from " + peer.Title() +
+                      ", by rules in the pods");
+  }
+  return actions;
+}
+
+std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
+                                          const std::vector<std::string>& faults) {
+  std::vector<std::string> needs;
+  for (const std::string& word : faults) {
+    for (const std::string& need : MechanismsOf(word)) {
+      if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
+    }
+  }
+  return std::make_unique<RemoteCluster>(io, WithNeedsOfFaults(file, faults), needs);
+}
+
+std::vector<std::string> MechanismsOnMachines(const FaultInfo& fault) {
+  std::vector<std::string> names = {fault.package, fault.needs, "fault " + fault.name};
+  if (fault.Has(kKillsServers)) names.emplace_back(kOfKills);
+  if (fault.Has(kEndsServers)) names.emplace_back("restart");
+  return names;
+}
+
+std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
+  if (WorksOnController(fault)) return "";
+  const Machine& first = cluster.machines().links.front()->machine();
+  if (fault.needs == kNeedsPods && !IsPod(first)) return kWhyNoPods;
+  const bool running = !first.running.is_null();
+  std::string why = running ? WhyNotWhileRunning(fault) : "";
+  for (const std::string& mechanism : MechanismsOnMachines(fault)) {
+    if (why.empty()) why = cluster.WhyNot(mechanism);
+  }
+  return why;
+}
+
+void KeepFaultsOn(RemoteCluster& cluster,
+                  const std::function<std::string(const FaultInfo&)>& why_not, Plan* plan) {
+  TestOptions& options = plan->options;
+  const size_t known = options.warnings.size();
+  const std::string why = KeepPossibleFaults(why_not, &options);
+  if (!why.empty()) {
+    cluster.Close();
+    throw std::runtime_error(why);
+  }
+  for (size_t i = known; i < options.warnings.size() && !plan->brief; ++i) {
+    std::cerr << "cleave: note: " << options.warnings[i] << "\n";
+  }
+}
+
+std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
+  const TestOptions& options = plan->options;
+  if (!OnMachines(options)) return nullptr;
+  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), FaultsToEquip(*plan));
+  KeepFaultsOn(
+      *cluster, [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, plan);
+  return cluster;
+}
+
+}  // namespace cleave

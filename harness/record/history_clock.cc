@@ -1,0 +1,103 @@
+// See history_clock.h.
+#include "harness/record/history_clock.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/base/json_at.h"
+#include "harness/history/run_course.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+
+const Json& EvidenceOfPlace(const FaultSpan& fault) {
+  static const Json kNone;
+  for (const Json* value : {&fault.injected, &fault.removed}) {
+    if (At(At(*value, "evidence"), "place").is_string()) return At(*value, "evidence");
+  }
+  return kNone;
+}
+
+Clock::Clock(const History& history) : history_(history) {
+  for (const Times& times : history.times()) has_times_ = has_times_ && times.call != kNoTime;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    end_ = std::max({end_, Call(i), Return(i)});
+  }
+  for (const auto& [kind, moments] : history.course().moments) {
+    for (const FaultMoment& moment : moments) end_ = std::max(end_, At(moment));
+  }
+}
+
+int64_t Clock::Call(size_t operation) const {
+  return has_times_ ? history_.times()[operation].call : history_.operations()[operation].call;
+}
+
+int64_t Clock::Return(size_t operation) const {
+  const Operation& op = history_.operations()[operation];
+  if (!has_times_) return op.ret == kNever ? kNoTime : op.ret;
+  const Times& times = history_.times()[operation];
+  return times.ret == kNoTime ? kNoTime : std::max(times.ret, times.call);
+}
+
+int64_t Clock::At(const FaultMoment& moment) const {
+  if (!moment) return kNoTime;
+  return has_times_ ? std::max<int64_t>(moment.time, 0) : moment.position;
+}
+
+std::string Clock::Text(int64_t time) const {
+  if (time == kNoTime) return "–";
+  if (!has_times_) return "event " + Grouped(time);
+  char text[32];
+  std::snprintf(text, sizeof text, "%.3f s", static_cast<double>(time) / 1e9);
+  return text;
+}
+
+// One pass from the end of the history keeps, for each node, the earliest ok return among the later
+// calls.
+std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,
+                                       const std::vector<FaultSpan>& faults) {
+  std::vector<size_t> latest_first;
+  for (size_t i = 0; i < faults.size(); ++i) {
+    if (faults[i].healed) latest_first.push_back(i);
+  }
+  std::sort(latest_first.begin(), latest_first.end(), [&](size_t a, size_t b) {
+    return faults[a].healed.position > faults[b].healed.position;
+  });
+  std::vector<NodeRecoveries> recoveries(faults.size());
+  std::vector<int64_t> first_ok(history.node_names().size(), kNoTime);
+  size_t next = history.operations().size();
+  for (const size_t fault : latest_first) {
+    const Position healed = faults[fault].healed.position;
+    for (; next > 0 && history.operations()[next - 1].call > healed; --next) {
+      const size_t i = next - 1;
+      if (history.operations()[i].outcome != Outcome::kOk) continue;
+      int64_t& best = first_ok[history.nodes()[i]];
+      if (best == kNoTime || clock.Return(i) < best) best = clock.Return(i);
+    }
+    for (size_t node = 1; node < first_ok.size(); ++node) {
+      recoveries[fault].emplace_back(history.node_names()[node], first_ok[node]);
+    }
+    std::sort(recoveries[fault].begin(), recoveries[fault].end());
+  }
+  return recoveries;
+}
+
+std::vector<LeaderNamed> LeadersNamed(const History& history) {
+  const Clock clock(history);
+  const RunCourse& course = history.course();
+  std::vector<LeaderNamed> leaders;
+  const int64_t end = course.phases.heal ? clock.At(course.phases.heal) : INT64_MAX;
+  for (const Leaders::Report& report : course.leaders.reports()) {
+    if (report.guessed || !report.group.empty()) continue;
+    const int64_t time = clock.At(report);
+    if (leaders.empty() && report.node.empty()) continue;
+    if (!leaders.empty() && leaders.back().time < end && end < time) leaders.push_back({end, ""});
+    leaders.push_back({time, report.node});
+  }
+  if (leaders.empty()) return leaders;
+  const int64_t last = leaders.back().time;
+  leaders.push_back({std::max(last, last <= end ? std::min(end, clock.end()) : clock.end()), ""});
+  return leaders;
+}
+
+}  // namespace cleave

@@ -1,0 +1,177 @@
+// See secrets.h.
+#include "harness/record/logins/secrets.h"
+
+#include <algorithm>
+#include <memory>
+#include <mutex>
+#include <sstream>
+
+#include "harness/base/base64.h"
+#include "harness/record/logins/store_url.h"
+#include "harness/record/test_record.h"
+
+namespace cleave {
+namespace {
+
+constexpr size_t kShortestSecret = 4;
+
+struct SecretList {
+  std::vector<std::string> secrets;  // The longest comes first, because it may contain another.
+  std::string private_folder, published_folder;
+};
+
+/// A reader gets a list that never changes, so it holds the lock only for a moment.
+class SharedSecrets {
+ public:
+  static std::shared_ptr<const SecretList> Get() {
+    const std::lock_guard lock(mutex_);
+    return list_;
+  }
+
+  template <class Edit>
+  static void Change(Edit edit) {
+    const std::lock_guard lock(mutex_);
+    auto changed = std::make_shared<SecretList>(*list_);
+    edit(*changed);
+    list_ = std::move(changed);
+  }
+
+ private:
+  static inline std::mutex mutex_;
+  static inline std::shared_ptr<const SecretList> list_ = std::make_shared<SecretList>();
+};
+
+bool IsKnownSecret(const std::string& text) {
+  const auto known = SharedSecrets::Get();
+  return std::ranges::count(known->secrets, text) > 0;
+}
+
+bool Overwrite(const std::string& secret, const std::string& with, std::string* text) {
+  size_t at = text->find(secret);
+  const bool found = at != std::string::npos;
+  for (; at != std::string::npos; at = text->find(secret, at + with.size())) {
+    text->replace(at, secret.size(), with);
+  }
+  return found;
+}
+
+/// A word of a command or of a description.
+std::string RedactWord(std::string word) {
+  if (IsKnownSecret(word)) return kRedacted;
+  word = Redact(std::move(word));
+  for (const std::string& secret : SecretsIn(word)) {
+    if (IsKnownSecret(secret)) Overwrite(secret, kRedacted, &word);
+  }
+  return word;
+}
+
+void ChangeStrings(std::string (*change)(std::string), Json* json) {
+  if (json->is_string()) *json = change(json->get<std::string>());
+  if (!json->is_structured()) return;
+  for (Json& part : *json) ChangeStrings(change, &part);
+}
+
+/// A value can begin at three places in a group of three bytes. For each, these are the digits that
+/// depend on the value alone, in both alphabets.
+void AddBase64Forms(const std::string& value, std::vector<std::string>* forms) {
+  for (size_t before = 0; before < 3; ++before) {
+    const size_t begin = (8 * before + 5) / 6, end = 8 * (before + value.size()) / 6;
+    std::string digits = Base64Encode(std::string(before, ' ') + value).substr(begin, end - begin);
+    forms->push_back(digits);
+    std::ranges::replace(digits, '+', '-');
+    std::ranges::replace(digits, '/', '_');
+    forms->push_back(digits);
+  }
+}
+
+}  // namespace
+
+void AddSecret(const std::string& value) {
+  // ALLOW_EMPTY_PASSWORD=yes is a switch.
+  for (const char* word :
+       {"", "0", "1", "true", "false", "yes", "no", "on", "off", "none", "trust"}) {
+    if (value == word) return;
+  }
+  const std::string quoted = DumpJson(value);
+  std::vector<std::string> forms = {value, PercentDecoded(value),
+                                    quoted.substr(1, quoted.size() - 2)};
+  if (value.size() >= kShortestSecret) {
+    forms.push_back(PercentEncoded(value));
+    AddBase64Forms(value, &forms);
+    AddBase64Forms(PercentDecoded(value), &forms);
+  }
+  if (std::ranges::all_of(forms, IsKnownSecret)) return;
+  SharedSecrets::Change([&forms](SecretList& list) {
+    for (const std::string& form : forms) {
+      if (std::ranges::count(list.secrets, form) == 0) list.secrets.push_back(form);
+    }
+    std::ranges::sort(list.secrets, std::greater(), &std::string::size);
+  });
+  // Logs are quoted line by line, and a private key has several.
+  if (value.find('\n') == std::string::npos) return;
+  std::istringstream lines(value);
+  for (std::string line; std::getline(lines, line);) AddSecret(line);
+}
+
+void ShowPathAs(const std::string& folder, const std::string& published) {
+  SharedSecrets::Change([&](SecretList& list) {
+    list.private_folder = folder;
+    list.published_folder = published;
+  });
+}
+
+std::string Redact(std::string text) {
+  const auto known = SharedSecrets::Get();
+  if (!known->private_folder.empty()) {
+    Overwrite(known->private_folder, known->published_folder, &text);
+  }
+  for (const std::string& secret : known->secrets) {
+    if (secret.size() >= kShortestSecret) Overwrite(secret, kRedacted, &text);
+  }
+  return text;
+}
+
+void RedactStrings(Json* json) { ChangeStrings(Redact, json); }
+
+void RedactRecord(TestRecord* record) {
+  TestOptions& options = record->options;
+  options.connect = PublicStoreUrls(options.connect);
+  for (auto* flags : {&options.target_flags, &options.upgrade_flags}) {
+    for (auto& [name, value] : *flags) {
+      const std::string hidden = RedactWord(value), setting = name + "=";
+      for (std::string& word : options.command) Overwrite(setting + value, setting + hidden, &word);
+      value = hidden;
+    }
+  }
+  for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove}) {
+    const std::string hidden = RedactWord(*line);
+    std::ranges::replace(options.command, *line, hidden);
+    *line = hidden;
+  }
+  record->target_version = Redact(record->target_version);
+  Json& description = record->target_description;
+  ChangeStrings(RedactWord, &description);
+  if (!description.contains("environment")) return;
+  for (Json& value : description["environment"]) {
+    if (value.is_string()) value = kRedacted;  // its name may not show that it is a secret
+  }
+}
+
+std::string WithSecretsMasked(const std::string& text) {
+  std::string masked = text;
+  const auto known = SharedSecrets::Get();
+  for (const std::string& secret : known->secrets) {
+    if (secret.size() < kShortestSecret) break;
+    for (size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + 1)) {
+      masked.replace(at, secret.size(), secret.size(), '*');
+    }
+  }
+  return masked;
+}
+
+size_t SizeOfLongestSecret() {
+  const auto known = SharedSecrets::Get();
+  return known->secrets.empty() ? 0 : known->secrets.front().size();
+}
+
+}  // namespace cleave

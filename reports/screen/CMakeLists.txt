@@ -1,0 +1,1 @@
+cleave_library(cleave_screen cleave_pch_asio LINK cleave_verdict cleave_reports)

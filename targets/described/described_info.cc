@@ -1,0 +1,102 @@
+// Makes the row of the registry for a target file.
+#include <algorithm>
+
+#include "harness/base/words.h"
+#include "targets/common/programs.h"
+#include "targets/common/tuning/described_tuning.h"
+#include "targets/described/actions/described_actions.h"
+#include "targets/described/chosen_keys.h"
+#include "targets/described/described_traits.h"
+#include "targets/described/description_reader.h"
+#include "targets/described/running.h"
+#include "targets/described/user_target.h"
+#include "targets/releases/maven.h"
+#include "targets/releases/releases.h"
+
+namespace cleave {
+namespace {
+
+std::vector<std::string> ReadConsole(const DescriptionReader& in,
+                                     const UserDescription& described) {
+  std::vector<std::string> console = in.CommandOf("console"), known = {"ip", "data", "dir"};
+  for (const auto& [name, port] : described.ports) known.push_back(name);
+  for (const std::string& name : PlaceholdersIn(Join(console))) {
+    if (std::ranges::count(known, name) == 0)
+      in.Fail(UnknownWord("placeholder in \"console\"", name, known));
+  }
+  return console;
+}
+
+TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescription& described) {
+  const JsonReader in = file.Part("storm", file.Object("storm", R"({"variant": "--set ms=50"})"));
+  in.RequireKeys({"variant", "changes_members"});
+  if (in.Flag("changes_members") && !HasMembership(described)) {
+    in.Fail(R"("changes_members" needs "join" and "leave")");
+  }
+  return {DescribedLeadership(described).elected, in.Text("variant"), in.Flag("changes_members")};
+}
+
+}  // namespace
+
+TargetInfo UserTarget(const std::filesystem::path& file,
+                      const std::map<std::string, std::string>& settings) {
+  const auto description =
+      std::make_shared<const UserDescription>(ReadUserDescription(file, settings));
+  TargetInfo info;
+  info.name = description->name;
+  info.summary = description->summary;
+  info.offers = description->offers;
+  info.flags = description->settings;
+  const DescriptionReader in(file, description->json);
+  const std::set<std::string> choosing = SettingsThatChooseKeys(in);
+  for (TargetFlag& setting : info.flags) setting.may_differ = !choosing.contains(setting.name);
+  if (!choosing.empty()) {
+    info.with_flags = [file](const auto& flags) { return UserTarget(file, flags); };
+  }
+  ReadTuning(in, &info.flags);
+  info.paths = ReadRarePaths(in);
+  info.single_node = in.Flag("single_node");
+  info.console = ReadConsole(in, *description);
+  info.storms = ReadStorms(in, *description);
+  AddBinFlag(&info, true);
+  const bool from_maven = ReadMaven(file, description->json).has_value();
+  AddReleaseFlag(&info, from_maven ? ReleaseSources{info.name} : ReadReleaseSources(in, info.name));
+  info.packages = description->packages;
+  if (!description->install.empty())
+    info.install = {{description->install, description->file.parent_path(), info.name}};
+  if (!description->conda.empty()) info.conda = {{info.name, description->conda}};
+  const auto is_usual = [&](const Offer& offer) { return offer.interface == info.workload; };
+  if (std::none_of(info.offers.begin(), info.offers.end(), is_usual)) {
+    const std::string& type = info.offers.front().interface;
+    info.workload = type == "ids" ? "unique-ids" : type;  // The other types name their workloads.
+  }
+  info.survives = description->survives;
+  info.avoid = description->avoid;
+  info.variants = description->variants;
+  info.rare_variants = in.Texts("rare_variants");
+  if (in.Find("api") != nullptr) info.api = description->file.parent_path() / in.Text("api");
+  info.nodes = description->nodes;
+  if (const Json* nodes = in.Find("default_nodes")) {
+    constexpr int kMostDefaultNodes = 50;
+    info.default_nodes = in.Number("default_nodes", *nodes, kMostDefaultNodes);
+  }
+  info.replaces_nodes = !description->replace.empty();
+  info.promises = description->promises;
+  info.roles = description->roles;
+  info.start_timeout = description->start_timeout;
+  info.nemesis_interval = description->nemesis_interval;
+  info.actions = description->actions;
+  info.file = description->file;
+  info.make = [description](const TargetOptions& options) {
+    return MakeDescribedStore(*description, options, {});
+  };
+  info.traits = DescribedTraits(*description);
+  info.connect = DescribedConnect(*description);
+  if (description->borrowed) LendClient(*description->borrowed, &info);
+  // One execution of the script decides how all nodes start.
+  for (TargetFlag& flag : info.flags) flag.may_differ &= !description->script;
+  info.require_installed = [description] { RequireDescribedInstalled(description); };
+  return info;
+}
+
+}  // namespace cleave

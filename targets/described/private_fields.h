@@ -1,0 +1,15 @@
+// The keys of a target file that give its nodes private files: see docs/reference/private-files.md.
+#pragma once
+
+#include "targets/described/description.h"
+#include "targets/described/description_reader.h"
+
+namespace cleave {
+
+/// Call it after "start" and "private_tmp" are read.
+void ReadPrivateFields(const DescriptionReader& in, UserDescription* out);
+
+/// $HOME, or else the home of the user's account.
+std::filesystem::path HomeOfUser();
+
+}  // namespace cleave

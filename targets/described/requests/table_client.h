@@ -1,0 +1,28 @@
+// The clients that send the requests of a table.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "targets/described/requests/client_table.h"
+#include "targets/described/requests/request_sender.h"
+
+namespace cleave {
+
+/// The clients of a run. They may outlive this object.
+class TableClients {
+ public:
+  /// `file` is for messages.
+  TableClients(std::string file, const ClientTable& table, const std::string& type,
+               const RequestSender& sender);
+
+  /// The client throws EnvironmentError once a request has never shown the value that it names.
+  std::unique_ptr<Client> Open(Placeholders node) const;
+
+  struct State;
+
+ private:
+  std::shared_ptr<State> state_;
+};
+
+}  // namespace cleave

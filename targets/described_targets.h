@@ -1,0 +1,35 @@
+// Targets that JSON files describe: stores (described/) and migrations (migration/).
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/run/target.h"
+
+namespace cleave {
+
+/// Whether `target` is the name of a description file, which ends in .json, and not the name of a
+/// target.
+bool IsTargetFile(std::string_view target);
+
+/// The store or the migration that the file describes. A migration may move data between `stores`.
+/// Throws DescriptionError.
+TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores);
+/// The same with the shipped stores, which are read only for a migration.
+TargetInfo DescribedTarget(const std::filesystem::path& file);
+
+/// The one of DescribedTargets that has this name, without reading the others.
+std::optional<TargetInfo> DescribedTargetIn(const std::filesystem::path& folder,
+                                            const std::string& name,
+                                            std::span<const TargetInfo> stores = {});
+
+/// The targets in a folder, sorted by name. FOLDER/NAME/NAME.json describes the target NAME. A
+/// target whose file is wrong has a `problem`.
+std::vector<TargetInfo> DescribedTargets(const std::filesystem::path& folder,
+                                         std::span<const TargetInfo> stores = {});
+
+}  // namespace cleave
