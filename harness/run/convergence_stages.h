@@ -11,7 +11,7 @@
 
 namespace cleave {
 
-/// A node's number is its place among the nodes that serve clients. Workload::on_event must get all events.
+/// A node's number is its place among those with clients. Workload::on_event must get all events.
 class ConvergenceReads {
  public:
   virtual ~ConvergenceReads() = default;

@@ -60,7 +60,7 @@ TEST(Tidy, EveryAnomalyHasItsRow) {
     };
     return is_row(name) || is_row(name.substr(0, name.find('-')) + "-");
   };
-  const std::regex reports(R"((checkers|harness/controller/judge|harness/controller/phases/audit)/.*\.(cc|h))");
+  const std::regex reports(R"((checkers|harness/(verdict|controller/phases/audit))/.*\.(cc|h))");
   const std::regex other(R"(_test\.|_bench\.|/testing/|/fuzz/|/example_|/run_checks\.cc)");
   size_t found = 0;
   for (const std::filesystem::path& file : ProjectFiles(root)) {

@@ -339,7 +339,9 @@ TEST(Tidy, TheTopLevelHoldsWhatTheDesignNames) {
 }
 
 TEST(Tidy, EveryFolderExplainsItself) {
-  for (const char* folder : {"harness/history", "harness/run", "harness/cluster", "harness/commands/cli",
+  for (const char* folder : {"harness/history", "harness/record", "harness/run", "harness/cluster",
+                             "harness/plan", "harness/project", "harness/verdict",
+                             "harness/controller", "harness/commands",
                              "nemesis", "checkers", "workloads", "targets", "reports"}) {
     EXPECT_TRUE(fs::exists(kRoot / folder / "README.md")) << folder;
   }

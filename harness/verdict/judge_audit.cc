@@ -12,7 +12,7 @@ namespace cleave {
 namespace {
 
 constexpr size_t kLastOperationsShown = 3, kMostOperationsSearched = 1'000'000;
-constexpr size_t kCluesThatAreNames = 2;  // see CluesOf in harness/controller/phases/audit/audit_record.cc
+constexpr size_t kCluesThatAreNames = 2;  // see CluesOf in audit_record.cc
 
 std::vector<std::string> TextsOfAudit(const Json& json, const char* list) {
   std::vector<std::string> texts;

@@ -46,8 +46,8 @@ struct RehearsalOptions {
   std::function<void(const RehearsedStore& stage)> at_end = nullptr;
 };
 
-/// Call it within OnRehearsalStage. The plan's target must come from a target file that has "start". The
-/// nodes get their folders below `folder`. `instead` replaces all steps after the start.
+/// Call it within OnRehearsalStage. The plan's target must come from a target file that has
+/// "start". The nodes get their folders below `folder`. `instead` replaces all later steps.
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                    const RehearsalStep& instead = nullptr, const RehearsalOptions& options = {});
 

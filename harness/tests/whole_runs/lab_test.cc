@@ -18,7 +18,8 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
       RunShell("test -w \"$(findmnt -nft cgroup2 -o TARGET)\"").exit_code != 0) {
     GTEST_SKIP() << "containers need a cgroup that can be written";
   }
-  const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../../cluster/remote/lab";
+  const std::string lab =
+      std::filesystem::path(__FILE__).parent_path() / "../../cluster/remote/lab";
   const char* kind = GetParam().starts_with("Hosts") ? "ssh" : "podman";
   const char* file =
       GetParam().find("With") == std::string::npos ? "lab_test.py " : "harm_test.py ";
@@ -78,7 +79,8 @@ TEST_P(PodsEndToEnd, LeavesThePodsAsTheyWere) {
   if (RunShell("command -v kubelet && unshare --mount --net true").exit_code != 0) {
     GTEST_SKIP() << "the lab needs root, and the programs of Kubernetes in PATH";
   }
-  const std::string lab = std::filesystem::path(__FILE__).parent_path() / "../../cluster/remote/lab";
+  const std::string lab =
+      std::filesystem::path(__FILE__).parent_path() / "../../cluster/remote/lab";
   const bool usual = GetParam() == "back_off" || GetParam() == "abandoned";
   const char* back_off = usual ? "LAB_BACK_OFF=300s" : "";
   const ProgramResult result =

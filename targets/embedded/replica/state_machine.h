@@ -46,7 +46,7 @@ class StateMachine {
   size_t keys() const { return values_.size(); }
   size_t sessions() const { return sessions_.size(); }
 
-  /// The line `first`, and then one for each value and session: see harness/controller/phases/audit/README.md.
+  /// The line `first`, and then one for each value and session, as the audit expects them.
   std::string Dump(const Value& first) const;
   std::string Serialize() const;
   /// Throws std::exception when `state` was not written by Serialize.

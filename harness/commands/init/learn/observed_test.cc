@@ -83,8 +83,8 @@ class SpokenDialect {
 /// CLEAVE_DIALECTS="FIRST COUNT" chooses other dialects.
 TEST(DrawnDialects, AreLearnedOrLeftToTheUser) {
   const TemporaryDirectory folder;
-  const std::string script =
-      std::filesystem::path(__FILE__).parent_path() / "../../../tests/described/testdata/dialects.py";
+  const std::string script = std::filesystem::path(__FILE__).parent_path() /
+                             "../../../tests/described/testdata/dialects.py";
   const std::string lines = folder / "dialects";
   const std::string usual = getenv("CLEAVE_NIGHTLY") != nullptr ? "0 1000" : "0 100";
   const std::string draw =
