@@ -113,7 +113,8 @@ class TableAfterTable : public Generator {
   int64_t due_ = 0;  // of the next dump
 };
 
-/// Repeats the dump of the newest table while the store lags.
+/// Repeats the dump of the newest table while the store lags, and once if it fails. Otherwise a
+/// node that throttles could refuse its last thread in every round of the final reads.
 class DumpsOfLaggingTable : public Generator {
  public:
   explicit DumpsOfLaggingTable(std::shared_ptr<TableSource> source, int64_t due = 0)
@@ -128,7 +129,8 @@ class DumpsOfLaggingTable : public Generator {
   GeneratorPtr Update(const Context&, const GeneratorEvent& event,
                       const GeneratorPtr& self) const override {
     if (event.type == EventType::kInvoke) return self;
-    if (event.type != EventType::kOk || !source_->awaited.Lags()) return nullptr;
+    if (event.type != EventType::kOk) return gen::Once(SlowSqlOp("dump", source_->newest));
+    if (!source_->awaited.Lags()) return nullptr;
     return std::make_shared<DumpsOfLaggingTable>(source_, event.time + kBetweenDumps);
   }
 

@@ -134,12 +134,15 @@ TEST(SaboteurEndToEnd, TheLawsHoldForEveryPairOfValues) {
                                   "queue drops one-node dequeue",
                                   "register-delete drops all-nodes delete",
                                   "lock refuses one-node release some-keys",
-                                  "g2 throttles all-nodes"};
+                                  "g2 throttles all-nodes",
+                                  "sql throttles one-node"};
   const auto wanted = [&unseen](const SabotagedTest& test) {
     const std::string words = WordsOfSabotage(test);
     const bool may_pass = test.model == kConvergent || test.model == kAtLeastOnce;
     if (test.how.when != Sabotage::kAfterLastFault || may_pass) return false;
-    if (test.how.what == Sabotage::kThrottles && test.how.period != 3) return false;
+    // The rhythm must be that of the final reads: three nodes, or two threads of one.
+    const int rhythm = test.how.where == Sabotage::kAllNodes ? 3 : 2;
+    if (test.how.what == Sabotage::kThrottles && test.how.period != rhythm) return false;
     if (test.how.function == "delete" && test.model != kEventual) return false;
     return std::erase_if(unseen, [&](const auto& first) { return words.starts_with(first); }) > 0;
   };
