@@ -70,8 +70,11 @@ std::set<const Node*> FinalAnswers::Readers(const Target& target) const {
     if (reads.holes.empty() && reads.answered > 0 && target.MustRecover(*node))
       readers.insert(node);
   }
-  // Two leaders may have answered one after the other.
-  return readers.size() > 1 && survey_.AnswersSideBySide() ? readers : std::set<const Node*>();
+  // Two leaders may have answered one after the other, but the second has refused at first.
+  const auto never_refused = [this](const Node* node) { return final_.at(node).failed == 0; };
+  const bool equals = survey_.AnswersSideBySide() ||
+                      (survey_.WritesSideBySide() && std::ranges::all_of(readers, never_refused));
+  return readers.size() > 1 && equals ? readers : std::set<const Node*>();
 }
 
 /// In a store with shards, each node may refuse the keys of the others. So it takes two equals to

@@ -63,6 +63,20 @@ TEST_F(FinalAnswersTest, ANodeThatNeverReadsIsNoPassEvenIfReadsAreRare) {
   EXPECT_THAT(recovery.unchecked, testing::Contains(testing::HasSubstr("the data of n2")));
 }
 
+TEST_F(FinalAnswersTest, AllNodesMustReadTheLastWritesEvenIfReadsAreRare) {
+  setup_.nemesis_generator = nullptr;
+  setup_.workload.generator = gen::Phases({gen::Once(MakeOp("read")), setup_.workload.generator});
+  setup_.workload.form = DataForm::kKeys;
+  bool written = false;
+  setup_.workload.write_again = [&written](int64_t n) {
+    written = n > 0;
+    return std::vector{MakeOp("write", nullptr, "k" + std::to_string(n))};
+  };
+  const Recovery recovery = RunWith(
+      [&](const std::string& node, bool reads) { return !(reads && written && node == "n2"); });
+  EXPECT_THAT(recovery.missing, testing::ElementsAre(testing::Key("n2")));
+}
+
 TEST_F(FinalAnswersTest, AFormerLeaderNeedNotAnswerIfOnlyLeadersDo) {
   const Recovery recovery =
       RunWith([](const std::string& node, bool final) { return node == (final ? "n2" : "n1"); });
