@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/history/verdict_words.h"
+#include "harness/run/sleep.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/settle.h"
@@ -68,6 +69,13 @@ asio::awaitable<void> PointHunt::Run(std::shared_ptr<PointHunt> self) {
   if (!self->abandoned_) self->setup_.book.busy.erase(self->setup_.name);
 }
 
+asio::awaitable<void> PointHunt::AwaitTrap() {
+  if (aim_.empty() || parameters_.contains("wait-ms") || parameters_.contains("restart-ms")) {
+    co_return;
+  }
+  while (running_ && !trap_set_) co_await Sleep(std::chrono::milliseconds(1));
+}
+
 asio::awaitable<void> PointHunt::Hunt() {
   const bool missed = parameters_.value("missed", false), searches = aim_.empty() && !missed;
   evidence_["why"] = missed ? "no point came in the recorded run" : "it ended before a point came";
@@ -90,6 +98,7 @@ asio::awaitable<void> PointHunt::Hunt() {
   if (!missed) trap = searches ? Search() : aim_.Trap(setup_.strike->calls);
   co_await SetTrap(trap);
   if (!ambush_) co_return;
+  trap_set_ = true;
   // A point that was named is awaited until the fault stops.
   const int64_t limit = !searches ? INT32_MAX : patience_ + (search_.restart ? start_time_ : 0);
   const std::function<bool()> sprung = [this] {

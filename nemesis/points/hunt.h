@@ -26,6 +26,9 @@ class PointHunt {
 
   /// Runs beside the nemesis, and never throws.
   static asio::awaitable<void> Run(std::shared_ptr<PointHunt> self);
+  /// Returns once no call that the parameters name can pass unseen, or Run has ended. A search and
+  /// a hunt with a wait of its own set their traps later, so it returns at once for them.
+  asio::awaitable<void> AwaitTrap();
   /// Ends Run, lets held calls go on, and starts the struck server again.
   asio::awaitable<void> End();
   /// For a fault that is destroyed while Run waits.
@@ -63,6 +66,7 @@ class PointHunt {
   Evidence evidence_ = Evidence::object();
   int64_t start_time_ = 0;  // of the last recovery, in milliseconds
   bool own_disks_ = true, ended_server_ = false, failed_file_ = false;
+  bool trap_set_ = false;
   bool running_ = true, ending_ = false, abandoned_ = false;
 };
 

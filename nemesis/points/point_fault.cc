@@ -40,6 +40,7 @@ class HuntingFault : public PointFault {
     healed_ = false;
     const auto executor = co_await asio::this_coro::executor;
     Spawn(executor, "a fault at a system call", PointHunt::Run(hunt_));
+    co_await hunt_->AwaitTrap();
   }
 
   asio::awaitable<void> Heal(FaultContext&) override {
