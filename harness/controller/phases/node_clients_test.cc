@@ -116,7 +116,7 @@ TEST_F(NodeClientsTest, ANodeThatKeepsFailingIsLeftAlone) {
   RunAsFault([&](NodeClients& clients) -> asio::awaitable<void> {
     co_await clients.AskEach(clients.nodes(), reads, 60 * kSecond, Recorded::kYes);
   });
-  EXPECT_EQ(Count("read", "fail"), 3 * 2);
+  EXPECT_EQ(Count("read", "fail"), 3 * 8 * 2);  // nodes, their clients, attempts
 }
 
 TEST_F(NodeClientsTest, TheLastWritesNeedNoFurtherConnection) {

@@ -29,10 +29,15 @@ NodeClients::Config RunningTest::ConfigOfNodeClients() {
     Publish(event);
   };
   const int nodes = std::max(1, static_cast<int>(places_.nodes().size()));
+  // Most stores serve requests that come together in one round of their protocol. So the end of a
+  // run is shorter with more clients, if these are compiled in and Cleave has started the store.
+  constexpr int kCheapClientsOfNode = 8;
+  const bool cheap = !setup_.options.running && setup_.options.value_size == 0 &&
+                     setup_.workload.client_file.empty() && !setup_.target.Traits().users_client;
   return {.open = std::bind_front(&RunningTest::Open, this),
           .nodes = places_.nodes(),
           .timeout = setup_.options.op_timeout,
-          .width = std::max(1, setup_.options.concurrency / nodes),
+          .width = std::max(cheap ? kCheapClientsOfNode : 1, setup_.options.concurrency / nodes),
           .runner = &runner_,
           .observe = observe};
 }
