@@ -1,4 +1,4 @@
-# Writes OUTPUT, which defines CleaveVersion(), at every build. The commit's time comes before its
+# Writes OUTPUT, which defines version.h, at every build. The commit's time comes before its
 # hash, so that dpkg takes a later build for an upgrade. Without git there is only the RELEASE.
 set(version ${RELEASE})
 if(EXISTS ${SOURCE}/.git)
@@ -12,5 +12,8 @@ if(EXISTS ${SOURCE}/.git)
     string(APPEND version .dirty)
   endif()
 endif()
-file(CONFIGURE OUTPUT ${OUTPUT}
-  CONTENT "namespace cleave {\nconst char* CleaveVersion() { return \"${version}\"; }\n}\n")
+file(CONFIGURE OUTPUT ${OUTPUT} CONTENT "namespace cleave {
+const char* CleaveVersion() { return \"${version}\"; }
+const char* CleaveOptimisation() { return \"${OPTIMISE}\"; }
+}
+")

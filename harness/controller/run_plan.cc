@@ -18,9 +18,11 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
 #include "harness/cluster/remote/connected_cluster.h"
+#include "harness/controller/parts/own_speed.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/phases/write_record.h"
 #include "harness/controller/results/run_results.h"
+#include "harness/controller/scene/hold.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/controller_faults.h"
 #include "harness/plan/mechanisms.h"
@@ -28,7 +30,6 @@
 #include "harness/plan/plan_failovers.h"
 #include "harness/plan/plan_files.h"
 #include "harness/plan/plan_points.h"
-#include "harness/plan/plan_scene.h"
 #include "harness/plan/plan_storm.h"
 #include "harness/plan/running/connect_plan.h"
 #include "harness/plan/running/harm_to_store.h"
@@ -252,6 +253,9 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
     const std::string next = PrintsToScreen() ? NextCommand(plan, judgement, directory) : "";
     if (!next.empty()) std::cout << "  Next: " << next << std::endl;
   }
+  const std::string slow = NoteOnSlowCheck(judgement.verdict, judged_at - began,
+                                           CheckOptions().timeout, CleaveIsOptimised());
+  if (!slow.empty()) std::cerr << "cleave: " << slow << "\n";
   if (!mistake.empty()) {
     std::cerr << "cleave: " << Redact(mistake)
               << "\n  The history is kept. To judge it again: " << CleaveAsCalled()

@@ -84,39 +84,50 @@ TEST_F(Launcher, BuildsOnceAndBecomesTheProgramThatKnowsHowItWasCalled) {
   EXPECT_EQ(Launch("doctor").output, "program ./cleave: doctor\n");
 }
 
-TEST_F(Launcher, OneUnoptimisedBuildServesEveryCommandThatNeedsNoSpeed) {
+TEST_F(Launcher, NoCommandLineMakesItBuildAgain) {
   EXPECT_THAT(Launch("demo").output, HasSubstr("program ./cleave: demo\n"));
   EXPECT_THAT(Calls(), HasSubstr("-DCLEAVE_OPTIMISE=nothing\n"));
-  root_.Write("small", "{}");
-  for (const std::string words :
-       {"--help", "explore --help", "init suite", "doctor", "gallery", "check small",
-        "check absent", "test raft --rate 1000 --time-limit 90s", "test raft --time-limit 5000ms",
-        "explore raft", "explore raft --budget 29m", "shrink found --budget=600s",
-        "replay found --compare", "suite s.json"}) {
+  for (const std::string words : {"--help", "tset etcd --rate 0", "explore raft --budget 6h"})
     EXPECT_EQ(Launch(words).output, "program ./cleave: " + words + "\n");
-  }
   root_.Write("CMakeLists.txt", "# changed");
-  Launch("check - <small");
   EXPECT_EQ(Launch("selftest").exit_code, 0);
   EXPECT_THAT(Calls(), Not(HasSubstr("=hot")));
 }
 
-TEST_F(Launcher, WorkThatNeedsSpeedGetsTheOptimisedProgramWhichThenStays) {
-  fs::resize_file(root_.Write("a run/history.jsonl", ""), 30'000'000);
-  fs::resize_file(root_.Write("packed.zst", ""), 3'000'000);
-  for (const char* words :
-       {"explore raft --budget 30m", "suite s.json --budget=6h", "gallery run all",
-        "report 'a run'", "check -m set '*/*.jsonl'", "check packed.zst",
-        "check - <'a run/history.jsonl'", "test raft --rate=0", "test raft --time-limit 10m"}) {
-    fs::remove_all(Path("build"));
-    Launch("demo");
-    fs::remove(Path("log"));
-    EXPECT_THAT(Launch(words).output, HasSubstr("optimised program, because")) << words;
-    EXPECT_THAT(Launch(words).output, Not(HasSubstr("building"))) << words;
-  }
+TEST_F(Launcher, TheOptimisedProgramStays) {
+  Launch("demo");
+  fs::remove(Path("log"));
+  const std::string fast = Environment() + "CLEAVE_OPTIMISE=1 ./cleave demo";
+  EXPECT_THAT(RunShell(fast).output, HasSubstr("building the optimised program"));
+  EXPECT_THAT(RunShell(fast).output, Not(HasSubstr("building")));
   root_.Write("CMakeLists.txt", "# changed");
   EXPECT_THAT(Launch("demo").output, HasSubstr("what has changed"));
   EXPECT_THAT(Calls(), testing::AllOf(HasSubstr("=hot"), Not(HasSubstr("=nothing"))));
+}
+
+TEST_F(Launcher, TheProgramAsksItForSpeedIfAHistoryIsLarge) {
+  // This stand-in for ninja makes the real program the first build, and a script the second.
+  Tool("ninja", "[ -e \"$2/cleave\" ] || exec ln -s " CLEAVE_PROGRAM
+                " \"$2/cleave\"\n"
+                "rm \"$2/cleave\"; printf '#!/bin/sh\\necho fast: \"$@\"' >\"$2/cleave\"\n"
+                "chmod 755 \"$2/cleave\"");
+  fs::resize_file(root_.Write("a run/history.jsonl", ""), 30'000'000);
+  fs::resize_file(root_.Write("packed.zst", ""), 3'000'000);
+  root_.Write("small", "");
+  for (const auto& [words, fast] :
+       std::map<std::string, std::string>{{"report 'a run'", "report a run"},
+                                          {"check -m set 'a*/*.jsonl'", "check -m set a*/*.jsonl"},
+                                          {"check --json packed.zst", "check --json packed.zst"},
+                                          {"check - <'a run/history.jsonl'", "check -"},
+                                          {"check small", ""},
+                                          {"check --wrong packed.zst", ""}}) {
+    fs::remove_all(Path("build"));
+    const std::string output = Launch(words).output;
+    const size_t at = output.find("fast: ");
+    EXPECT_EQ(at == std::string::npos ? "" : output.substr(at),
+              fast.empty() ? "" : "fast: " + fast + "\n")
+        << output;
+  }
 }
 
 TEST_F(Launcher, AFailedOptimisedBuildLeavesTheFirstProgramAndIsTriedAgain) {
@@ -124,7 +135,7 @@ TEST_F(Launcher, AFailedOptimisedBuildLeavesTheFirstProgramAndIsTriedAgain) {
   Tool("ninja", "exit 1");
   EXPECT_EQ(RunShell(Environment() + "CLEAVE_OPTIMISE=1 ./cleave demo").exit_code, 255);
   EXPECT_EQ(Launch("demo").output, "program ./cleave: demo\n");
-  EXPECT_EQ(Launch("explore raft --budget 1h").exit_code, 255);
+  EXPECT_EQ(RunShell(Environment() + "CLEAVE_OPTIMISE=1 ./cleave demo").exit_code, 255);
 }
 
 TEST_F(Launcher, TheUsersCompilerIsKept) {
@@ -152,7 +163,7 @@ TEST_F(Launcher, AFirstBuildThatFailsWithClangIsMadeWithGcc) {
 TEST_F(Launcher, ALaterErrorKeepsTheCompiler) {
   Launch("doctor");
   Tool("ninja", "exit 1");
-  EXPECT_EQ(Launch("explore raft --budget 1h").exit_code, 255);
+  EXPECT_EQ(RunShell(Environment() + "CLEAVE_OPTIMISE=1 ./cleave demo").exit_code, 255);
   EXPECT_THAT(Calls(), Not(HasSubstr("COMPILER=g++")));
 }
 
@@ -290,7 +301,8 @@ TEST_F(Launcher, SanitizersRunTheUnitTestsAloneInBuildsOfTheirOwn) {
 
 TEST_F(Launcher, TheCoreRunsUnderSanitizersAndGccBuildsTheProgram) {
   EXPECT_EQ(Launch("selftest --sanitizers --core").exit_code, 0);
-  EXPECT_THAT(Calls(), HasSubstr("build/asan cleave_history_test cleave_run_test "
+  EXPECT_THAT(Calls(), HasSubstr("build/asan cleave_history_test cleave_record_test "
+                                 "cleave_run_test cleave_phases_test "
                                  "cleave_cluster_test cleave_nemesis_test "));
   EXPECT_THAT(Calls(), HasSubstr("build/gcc cleave cleave-node\n"));
   EXPECT_EQ(Launch("selftest --core").exit_code, 254);

@@ -7,6 +7,7 @@
 #include "harness/base/write_file.h"
 #include "harness/commands/cli/check/check_paths.h"
 #include "harness/commands/cli/commands.h"
+#include "harness/commands/cli/optimised_program.h"
 #include "harness/controller/results/run_results.h"
 #include "harness/record/run_directory.h"
 #include "reports/comparison/comparison.h"
@@ -42,7 +43,9 @@ Json ResultsOf(const fs::path& directory) {
 std::vector<ComparedRun> ReadRuns(const CompareArguments& arguments) {
   std::vector<fs::path> directories;
   std::set<fs::path> known;
-  for (const std::string& path : ExpandPaths(arguments.runs, false)) {
+  const std::vector<std::string> paths = ExpandPaths(arguments.runs, false);
+  RequireSpeedFor(paths);
+  for (const std::string& path : paths) {
     if (path == "-" || !fs::is_directory(path) || !IsRun(path)) {
       throw UsageError(path + " is not a run directory of Cleave's, so it cannot be compared");
     }

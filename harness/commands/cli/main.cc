@@ -18,6 +18,7 @@
 #include "harness/commands/cli/commands.h"
 #include "harness/commands/cli/guards.h"
 #include "harness/commands/cli/help_markdown.h"
+#include "harness/commands/cli/optimised_program.h"
 #include "harness/commands/cli/result/json_output.h"
 #include "harness/commands/cli/suites/suite_run.h"
 #include "harness/commands/cli/usage/help_format.h"
@@ -145,6 +146,7 @@ int main(int argc, char** argv) {
   try {
     std::vector<std::string> words = cleave::TakeSecretArguments(argc, argv);
     if (!words.empty()) words.erase(words.begin());
+    cleave::RememberLauncher(words);
     return cleave::Main(cleave::WithHelpAsOption(std::move(words)));
   } catch (const std::exception& error) {
     return cleave::Refuse(error, cleave::ErrorInWords(error));

@@ -4,6 +4,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
+#include "harness/commands/cli/optimised_program.h"
 #include "harness/controller/results/run_results.h"
 #include "harness/record/run_directory.h"
 #include "harness/verdict/judge_failovers.h"
@@ -16,6 +17,7 @@ int Report(const std::string& directory) {
     throw UsageError(directory + " is not a run directory of Cleave's. For another history: " +
                      "cleave check --report FILE " + directory);
   }
+  RequireSpeedFor({directory});
   const RecordedRun run = ReadRun(directory);
   const Json results = ReadJson(run.directory / "results.json");
   // A run that crashed was never judged. One of another tool may suggest no model to judge it by.

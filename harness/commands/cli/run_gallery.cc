@@ -7,6 +7,7 @@
 
 #include "harness/base/write_file.h"
 #include "harness/commands/cli/gallery/page.h"
+#include "harness/commands/cli/optimised_program.h"
 #include "harness/commands/cli/suites/suite_console.h"
 #include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/controller/run_plan.h"
@@ -181,6 +182,7 @@ const Finding* FindFinding(std::string_view name) {
 }
 
 int RunGallery(const std::vector<const Finding*>& findings, const GalleryOptions& options) {
+  RequireOptimisedProgram("the gallery's races need high rates");
   const fs::path directory = MakeDatedDirectory(fs::absolute(options.store) / "gallery");
   std::vector<GalleryEntry> entries;
   for (const Finding* finding : findings)

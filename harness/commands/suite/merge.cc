@@ -98,6 +98,7 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
   }
   if (!night.problems.empty()) whole->problems.push_back(name + ": " + Join(night.problems, " "));
   whole->out_of_budget |= night.out_of_budget;
+  if (whole->cleave_optimised != night.cleave_optimised) whole->cleave_optimised.clear();
   for (const auto& [hash, commit] : night.commits) {
     // Each shard knows only the files of its own tests.
     std::vector<std::string>& files = whole->commits.try_emplace(hash, commit).first->second.files;

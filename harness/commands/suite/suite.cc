@@ -41,6 +41,7 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
   Night night;
   night.suite = suite.name;
   night.cleave = CleaveVersion();
+  night.cleave_optimised = CleaveOptimisation();
   night.started = UtcText(std::chrono::system_clock::now());
   night.seed = seed;
   night.dismissed = suite.dismissed;

@@ -29,7 +29,7 @@ SnapshotSources SnapshotSourcesOf(const TargetInfo& target);
 
 /// Adds its RunPart to `run.setup.parts`, if the plan asks for it.
 using SetUpPart = void(const LiveRun& run);
-SetUpPart SetUpMissingFaults, SetUpRepair, SetUpClientClocks, SetUpStandstillWatch;
+SetUpPart SetUpMissingFaults, SetUpRepair, SetUpClientClocks, SetUpStandstillWatch, SetUpOwnSpeed;
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
@@ -49,7 +49,7 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
     SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,    SetUpStorms,   SetUpResponses,
-    SetUpRepair,      SetUpClientClocks,  SetUpStandstillWatch, SetUpTestFiles,
+    SetUpRepair,      SetUpClientClocks,  SetUpStandstillWatch, SetUpTestFiles, SetUpOwnSpeed,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

@@ -8,6 +8,7 @@
 #include "harness/base/bad_usage.h"
 #include "harness/base/duration.h"
 #include "harness/base/suggest.h"
+#include "harness/base/version.h"
 #include "harness/commands/cli/check/check_notes.h"
 #include "harness/commands/cli/check/check_paths.h"
 #include "harness/commands/cli/check/check_printer.h"
@@ -18,6 +19,8 @@
 #include "harness/commands/cli/check/unused_input.h"
 #include "harness/commands/cli/commands.h"
 #include "harness/commands/cli/guards.h"
+#include "harness/commands/cli/optimised_program.h"
+#include "harness/controller/parts/own_speed.h"
 #include "harness/controller/results/run_results.h"
 #include "harness/plan/known_models.h"
 #include "harness/record/history_file.h"
@@ -136,6 +139,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
                   : file        ? JudgesOf(file, {}, arguments.consistency, options)
                                 : JudgesOf({model}, arguments.consistency, options);
   if (arguments.reading != Reading()) judges.violation.clear();
+  const auto began = std::chrono::steady_clock::now();
   Judgement judgement = model.empty() ? JudgeAndSummarize(run, judges) : Judge(run.history, judges);
   if (const std::string mistake = MistakeOfWorkload(judgement); !mistake.empty()) {
     throw WorkloadError(mistake);
@@ -153,6 +157,10 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   if (unused.doubt.empty()) AddDoubts(run.history, open, &judges, &judgement);
   std::vector<std::string> notes = CheckNotes(model, run, judges, judgement);
   notes.insert(notes.end(), unused.notes.begin(), unused.notes.end());
+  const std::string slow =
+      NoteOnSlowCheck(judgement.verdict, std::chrono::steady_clock::now() - began, options.timeout,
+                      CleaveIsOptimised());
+  if (!slow.empty()) notes.push_back(slow);
   return {std::move(run), std::move(judges), std::move(judgement), std::move(notes)};
 }
 
@@ -222,6 +230,7 @@ int Check(const CheckArguments& arguments) {
   if (paths.size() > 1 && !(arguments.proofs.witness + arguments.proofs.minimal).empty()) {
     throw UsageError("--witness and --minimal take one history at a time");
   }
+  RequireSpeedFor(paths);
   std::vector<Witness> witnesses;
   if (!arguments.proofs.witness.empty()) options.witnesses = &witnesses;
   HistoryReports reports(arguments.reports, paths.size());

@@ -8,6 +8,7 @@
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/check/reading_options.h"
 #include "harness/commands/cli/commands.h"
+#include "harness/commands/cli/optimised_program.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/verdict/judge.h"
 
@@ -47,6 +48,7 @@ void PrintVerified(const std::vector<Witness>& witnesses) {
 
 int VerifyWitness(const VerifyArguments& arguments) {
   const HistoryFormat format = RequireFormat(arguments.format);
+  RequireSpeedFor({arguments.history});
   ReaderGuesses guesses;
   History history = ReadAnyHistory(
       arguments.history, {format, arguments.independent, {}, arguments.records, &guesses});

@@ -152,6 +152,27 @@ TEST(Trend, TheEndsOfTheIntervalAreWhereTheScoreTestBeginsToReject) {
   }
 }
 
+TEST(Trend, EachKindOfBuildHasItsOwnChartsOfLatencies) {
+  const auto page = [](const char* earlier) {
+    Night first = SampleNight({"p"}), last = SampleNight({"ppp"});
+    first.started = "2025";
+    first.cleave_optimised = earlier;
+    last.cleave_optimised = "all";
+    EXPECT_EQ(NightFromJson(ToJson(first)).cleave_optimised, earlier);
+    return TrendPage({TrendOf(first, ""), TrendOf(last, "")});
+  };
+  EXPECT_THAT(page("all"), Not(HasSubstr("Latency, p50, by")));
+  EXPECT_THAT(page(""), HasSubstr("Latency, p99, by an unknown build"));
+  const std::string both = page("nothing");
+  const size_t fast = both.find("Latency, p50, by an optimised"),
+               slow = both.find("Latency, p50, by an unoptimised");
+  ASSERT_LT(fast, slow);
+  ASSERT_NE(slow, std::string::npos);
+  const std::string chart = both.substr(fast, slow - fast);
+  EXPECT_THAT(chart, HasSubstr("2.0 ms (1.0 ms to 3.0 ms)"));
+  EXPECT_THAT(chart, Not(HasSubstr("1.0 ms (1.0 ms to 1.0 ms)")));
+}
+
 TEST(Trend, CountsOnlyRunsWithAVerdictAndSortsTheNights) {
   const TrendNight last = TrendOf(SampleNight({"pfkpu"}), "last/index.html");
   EXPECT_EQ(TrendWords(last.tests.at("t0").points[2], TrendUnit::kMilliseconds),

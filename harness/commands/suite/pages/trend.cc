@@ -22,7 +22,7 @@ constexpr std::array kTrendTitles = {"Failure rate",
                                      "Latency, p99",
                                      "Writes down in a failover (RTO)",
                                      "Writes lost in a failover (RPO)"};
-constexpr size_t kRtoFigure = 4, kRpoFigure = 5;
+constexpr size_t kMedianFigure = 2, kP99Figure = 3, kRtoFigure = 4, kRpoFigure = 5;
 constexpr size_t kMostChartedPoints = 20'000;  // tests × nights: about 10 MB of charts
 
 TrendUnit UnitOfFigure(size_t figure) {
@@ -64,19 +64,42 @@ TrendTest TrendOfTest(const TestDigest& test, const std::optional<std::string>& 
           .runs = test.runs.size()};
 }
 
+/// Without `build`, the chart has the points of all nights.
+std::string ChartOfFigure(const std::vector<TrendNight>& nights, const std::string& test,
+                          size_t figure, const std::optional<std::string>& build = {}) {
+  std::vector<std::string> labels;
+  std::vector<TrendPoint> points;
+  for (const TrendNight& night : nights) {
+    const bool has = night.tests.contains(test) && (!build || night.cleave_optimised == *build);
+    labels.push_back(night.label);
+    points.push_back(has ? night.tests.at(test).points[figure] : TrendPoint());
+  }
+  const auto measured = [](const TrendPoint& point) { return point.value >= 0; };
+  if ((figure >= kRtoFigure || build) && std::ranges::none_of(points, measured)) return "";
+  std::string title = kTrendTitles[figure];
+  if (build) {
+    title += *build == "all"       ? ", by an optimised Cleave"
+             : *build == "hot"     ? ", by a partly optimised Cleave"
+             : *build == "nothing" ? ", by an unoptimised Cleave"
+                                   : ", by an unknown build of Cleave";
+  }
+  return TrendChart(title, UnitOfFigure(figure), labels, points);
+}
+
+/// A latency includes Cleave's own delay, so each kind of build gets a chart of its own.
 std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string& test) {
+  std::set<std::string> builds;
+  for (const TrendNight& night : nights) {
+    if (night.tests.contains(test) && night.tests.at(test).points[kMedianFigure].value >= 0)
+      builds.insert(night.cleave_optimised);
+  }
   std::string html;
   for (size_t figure = 0; figure < kTrendTitles.size(); ++figure) {
-    std::vector<std::string> labels;
-    std::vector<TrendPoint> points;
-    for (const TrendNight& night : nights) {
-      labels.push_back(night.label);
-      points.push_back(night.tests.contains(test) ? night.tests.at(test).points[figure]
-                                                  : TrendPoint());
+    if (builds.size() < 2 || (figure != kMedianFigure && figure != kP99Figure)) {
+      html += ChartOfFigure(nights, test, figure);
+      continue;
     }
-    const auto measured = [](const TrendPoint& point) { return point.value >= 0; };
-    if (figure >= kRtoFigure && std::ranges::none_of(points, measured)) continue;
-    html += TrendChart(kTrendTitles[figure], UnitOfFigure(figure), labels, points);
+    for (const std::string& build : builds) html += ChartOfFigure(nights, test, figure, build);
   }
   return "<div class=\"trend\">" + html + "</div>";
 }
@@ -174,6 +197,7 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
   trend.gaps = digest.gaps.lines;
   trend.gaps.insert(trend.gaps.begin(), night.problems.begin(), night.problems.end());
   trend.past = night.past;
+  trend.cleave_optimised = night.cleave_optimised;
   std::optional<std::string> folder;
   if (!link.empty()) folder = link.substr(0, link.rfind('/') + 1);
   for (const TestDigest& test : digest.tests) {

@@ -34,6 +34,7 @@ struct TrendNight {
   PastOfTests past = {};
   size_t accepted = 0;  // of `failures`
   std::string headline = {};
+  std::string cleave_optimised = {};  // see Night
 };
 
 /// `link` is the address of the night's page; "" if it has none.

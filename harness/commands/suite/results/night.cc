@@ -238,6 +238,7 @@ std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night) {
 Json ToJson(const Night& night) {
   Json json = {{"version", kNightVersion}};
   NightMembers(night, Into(json));
+  json["cleave_optimised"] = night.cleave_optimised;
   Json& tests = json["tests"] = Json::array();
   for (const NightTest& test : night.tests) {
     TestMembers(test, Into(tests.emplace_back()));
@@ -283,6 +284,7 @@ Night NightFromJson(const Json& json) {
   }
   Night night;
   NightMembers(night, OutOf(json));
+  night.cleave_optimised = TextAt(json, "cleave_optimised");
   if (night.shard < 1 || night.shard > night.shards || night.shards > kMostShards) {
     throw std::runtime_error("there is no such shard");
   }

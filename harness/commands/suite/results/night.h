@@ -168,6 +168,7 @@ struct Night {
   size_t skipped = 0;  // how many tests --only has left out
   std::vector<Dismissal> dismissed = {};
   std::vector<TestedPromise> promises = {};
+  std::string cleave_optimised = {};  // see CleaveOptimisation; "": unknown, or not the same in all
 };
 
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.
