@@ -48,10 +48,12 @@ if(NOT CLEAVE_FUZZ)
   cleave_module(GRAPHVIZ libgvc)
   # Its module names the parts of Abseil that newer versions need. Link only the libraries.
   cleave_module(RE2 re2)
+  cleave_module(PCRE2 libpcre2-8)
   # Link only its library: it defines _FILE_OFFSET_BITS, with which no precompiled header would do.
   cleave_module(HIREDIS hiredis)
   # The precompiled headers include these, also from a prefix that the compiler does not search.
-  include_directories(SYSTEM ${Boost_INCLUDE_DIRS} ${CLI11_HEADERS} ${RE2_INCLUDE_DIRS})
+  include_directories(SYSTEM ${Boost_INCLUDE_DIRS} ${CLI11_HEADERS} ${RE2_INCLUDE_DIRS}
+    ${PCRE2_INCLUDE_DIRS})
 endif()
 if(CLEAVE_TESTS)
   cleave_package(GTest)

@@ -1,115 +1,75 @@
-// See log_pattern.h. std::regex is the backtracking search. It has no limits of its own, so it
-// reads the line through an iterator that throws when the budget is spent.
+// See log_pattern.h. PCRE2's own limit of steps begins anew at each place in the line, and does not
+// count the bytes that a repetition passes. So a callout keeps the budget.
 #include "nemesis/logs/log_pattern.h"
 
-#include <re2/re2.h>
+#define PCRE2_CODE_UNIT_WIDTH 8
+#include <pcre2.h>
 
-#include <iterator>
-#include <optional>
-#include <regex>
+#include <array>
+#include <cstdint>
+#include <cstdlib>
 #include <stdexcept>
-
-#include "nemesis/logs/ecmascript.h"
+#include <utility>
 
 namespace cleave {
 namespace {
 
-/// In bytes. std::regex also recurses while it compiles.
-constexpr size_t kLongestBacktrackedPattern = 2000;
+template <class T>
+using OwnedByPcre = std::unique_ptr<T, void (*)(T*)>;
 
-class BacktrackingBudget {
- public:
-  struct Spent {};
-
-  void Step() {
-    constexpr int64_t kSteps = 2'000'000;  // some tens of milliseconds
-    constexpr intptr_t kStack = 4 << 20;   // half of what Linux gives a thread
-    if (++steps_ > kSteps || base_ - StackNow() > kStack) throw Spent();
-  }
-
- private:
-  static intptr_t StackNow() { return reinterpret_cast<intptr_t>(__builtin_frame_address(0)); }
-
-  const intptr_t base_ = StackNow();
-  int64_t steps_ = 0;
+struct MatchBudget {
+  int64_t bytes = 400'000'000;  // some tenths of a second
+  int64_t place = 0;
 };
 
-/// The search compares its place with the end of the line before it reads a byte.
-struct BudgetedPlace {
-  using iterator_category = std::bidirectional_iterator_tag;
-  using value_type = char;
-  using difference_type = std::ptrdiff_t;
-  using pointer = const char*;
-  using reference = const char&;
-
-  const char& operator*() const { return *at; }
-  BudgetedPlace& operator++() { return ++at, *this; }
-  BudgetedPlace& operator--() { return --at, *this; }
-  BudgetedPlace operator++(int) { return {at++, budget}; }
-  BudgetedPlace operator--(int) { return {at--, budget}; }
-  bool operator==(const BudgetedPlace& other) const {
-    if (budget != nullptr) budget->Step();
-    return at == other.at;
-  }
-
-  const char* at = nullptr;
-  BacktrackingBudget* budget = nullptr;
-};
-
-/// RE2's messages end with the pattern in its own spelling, which the user has not written.
-std::string Re2Complaint(const RE2& re2) { return re2.error().substr(0, re2.error().find(": ")); }
+int SpendOnStep(pcre2_callout_block* step, void* data) {
+  constexpr int64_t kBytesPerStep = 32;  // a repetition passes so many in the time of a step
+  auto& budget = *static_cast<MatchBudget*>(data);
+  const auto place = static_cast<int64_t>(step->current_position);
+  budget.bytes -= kBytesPerStep + std::abs(place - std::exchange(budget.place, place));
+  return budget.bytes < 0 ? PCRE2_ERROR_CALLOUT : 0;
+}
 
 }  // namespace
 
-/// A line must match each one that is there.
-struct LogPattern::Engines {
-  std::optional<RE2> linear;
-  std::optional<std::regex> backtracking;
+struct LogPattern::Compiled {
+  OwnedByPcre<pcre2_code> code;
+  OwnedByPcre<pcre2_match_data> data = {pcre2_match_data_create(1, nullptr), pcre2_match_data_free};
+  OwnedByPcre<pcre2_match_context> context = {pcre2_match_context_create(nullptr),
+                                              pcre2_match_context_free};
 };
 
 LogPattern::LogPattern(const std::string& pattern) {
-  const auto engines = std::make_shared<Engines>();
-  engines_ = engines;
-  const Re2Spelling spelling = SpellForRe2(pattern);
-  std::string complaint;
-  if (spelling.fit != Re2Spelling::kNone) {
-    RE2::Options options(RE2::Latin1);
-    options.set_log_errors(false);
-    options.set_never_capture(true);
-    const RE2& linear = engines->linear.emplace(spelling.text, options);
-    if (linear.ok() && spelling.fit == Re2Spelling::kExact) return;
-    if (!linear.ok()) {  // It also refuses some valid patterns, such as x{2000}.
-      complaint = Re2Complaint(linear);
-      engines->linear.reset();
-    }
+  constexpr uint32_t kMostKibibytes = 64 << 10;
+  uint32_t options = PCRE2_ALT_BSUX | PCRE2_ALLOW_EMPTY_CLASS | PCRE2_MATCH_UNSET_BACKREF |
+                     PCRE2_DOLLAR_ENDONLY | PCRE2_AUTO_CALLOUT;
+  if (pattern.find("\\u") != std::string::npos) options |= PCRE2_UTF | PCRE2_MATCH_INVALID_UTF;
+  // With its shortcuts, PCRE2 10.42 finds no "(?=a).*a" in "a".
+  if (pattern.find("(?=") != std::string::npos) options |= PCRE2_NO_START_OPTIMIZE;
+  const OwnedByPcre<pcre2_compile_context> context(pcre2_compile_context_create(nullptr),
+                                                   pcre2_compile_context_free);
+  pcre2_set_newline(context.get(), PCRE2_NEWLINE_ANYCRLF);
+  int error = 0;
+  PCRE2_SIZE offset = 0;
+  pcre2_code* const code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(pattern.data()),
+                                         pattern.size(), options, &error, &offset, context.get());
+  if (code == nullptr) {
+    std::array<PCRE2_UCHAR, 256> words = {};
+    pcre2_get_error_message(error, words.data(), words.size());
+    throw std::invalid_argument(reinterpret_cast<const char*>(words.data()));
   }
-  if (pattern.size() > kLongestBacktrackedPattern) {
-    if (complaint.empty()) complaint = "it is too long for a lookahead or a backreference";
-    throw std::invalid_argument(complaint);
-  }
-  try {
-    engines->backtracking.emplace(pattern);
-  } catch (const std::regex_error& error) {
-    if (pattern.find("(?<=") != std::string::npos || pattern.find("(?<!") != std::string::npos) {
-      complaint = "a lookbehind is not supported: match the text before it too, as in \"term 5\"";
-    }
-    throw std::invalid_argument(complaint.empty() ? error.what() : complaint);
-  }
+  compiled_ = std::make_shared<Compiled>(Compiled{{code, pcre2_code_free}});
+  pcre2_set_heap_limit(compiled_->context.get(), kMostKibibytes);
 }
 
 bool LogPattern::FoundIn(std::string_view line) {
-  if (engines_->linear && !RE2::PartialMatch({line.data(), line.size()}, *engines_->linear)) {
-    return false;
-  }
-  if (!engines_->backtracking) return true;
-  BacktrackingBudget budget;
-  const BudgetedPlace begin{line.data(), &budget}, end{line.data() + line.size(), &budget};
-  try {
-    return std::regex_search(begin, end, *engines_->backtracking);
-  } catch (const BacktrackingBudget::Spent&) {
-    ++undecided_;
-    return false;
-  }
+  if (gave_up_) return false;
+  MatchBudget budget;
+  pcre2_set_callout(compiled_->context.get(), SpendOnStep, &budget);
+  const int found = pcre2_match(compiled_->code.get(), reinterpret_cast<PCRE2_SPTR>(line.data()),
+                                line.size(), 0, 0, compiled_->data.get(), compiled_->context.get());
+  gave_up_ = found < 0 && found != PCRE2_ERROR_NOMATCH;
+  return found >= 0;
 }
 
 }  // namespace cleave

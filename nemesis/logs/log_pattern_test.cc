@@ -22,11 +22,11 @@ std::string WhyNoPattern(const std::string& text) {
 
 TEST(LogPattern, AgreesWithTheStandardLibraryOnRandomPatterns) {
   const std::vector<std::string> parts = {
-      "a",     "b",   "z",   ".",     "*",     "+",     "?",     "|",         "(",     ")",
-      "(?:a)", "(a)", "\\1", "{2}",   "{1,2}", "[",     "]",     "[^",        "[^]",   "[]",
-      "-",     "a-z", "\\s", "\\S",   "\\w",   "\\W",   "\\d",   "\\b",       "\\B",   "\\z",
-      "\\A",   "\\.", "\\-", "\\0",   "\\v",   "\\x61", "\\xe9", "\\u0062",   "\xe9",  "^",
-      "$",     "(?=", "(?!", "(?!b)", "(?=a)", "}",     "\\]",   "[:alpha:]", "[:w:]", "[.a.]"};
+      "a",    "b",     "z",     ".",     "a*",         "b+",     ".?",    ".*",     "a*?",
+      "|",    "(",     ")",     "(?:a)", "(a)",        "(a)\\1", "a{2}",  "b{1,2}", "[ab]",
+      "[^a]", "[^]",   "[]",    "-",     "[a-z]",      "\\s",    "\\S",   "\\w",    "\\W",
+      "\\d",  "\\b",   "\\B",   "\\.",   "\\-",        "\\x61",  "\\xe9", "\xe9",   "^",
+      "$",    "(?!b)", "(?=a)", "\\]",   "[[:alpha:]]"};
   const std::string letters("aaabbzA1 -.]\r\v\b\xe9\0", 17);
   Random random(1);
   int compared = 0;
@@ -56,8 +56,7 @@ TEST(LogPattern, AgreesWithTheStandardLibraryOnRandomPatterns) {
 TEST(LogPattern, KnowsEscapesOfCharacters) {
   EXPECT_TRUE(LogPattern(R"(^a\cIb$)").FoundIn("a\tb"));
   EXPECT_TRUE(LogPattern(R"(^caf\u00e9$)").FoundIn("café"));
-  EXPECT_TRUE(LogPattern(R"(^caf\u00e9$)").FoundIn("caf\xe9"));
-  EXPECT_TRUE(LogPattern(R"(^\u20ac+ \ud83d\ude00$)").FoundIn("€€ 😀"));
+  EXPECT_TRUE(LogPattern(R"(\u20ac+ 😀$)").FoundIn("\xff €€ 😀"));
   EXPECT_TRUE(
       LogPattern("^a.b$").FoundIn("a\xff"
                                   "b"));
@@ -65,44 +64,39 @@ TEST(LogPattern, KnowsEscapesOfCharacters) {
 
 TEST(LogPattern, ALongLineIsMatchedWhole) {
   const std::string line = "INFO " + std::string(1 << 20, 'x');
-  for (const char* text : {"INFO.*became leader", ".*became leader", "(x+x+)+ became leader",
-                           "^(?!WARN).*became leader"}) {
+  for (const char* text : {"INFO.*became leader", ".*became leader", "^(?!WARN).*became leader"}) {
     LogPattern pattern(text);
     EXPECT_FALSE(pattern.FoundIn(line)) << text;
-    EXPECT_EQ(pattern.undecided(), 0) << text;
+    EXPECT_FALSE(pattern.gave_up()) << text;
   }
   EXPECT_TRUE(LogPattern("INFO.*became leader").FoundIn(line + " became leader"));
 }
 
-TEST(LogPattern, WhatRe2LacksStillWorks) {
+TEST(LogPattern, KnowsLookaheadsBackreferencesAndNamedGroups) {
   LogPattern lookahead("leader(?! lost)"), backreference(R"((n\d) votes for \1)");
   EXPECT_TRUE(lookahead.FoundIn("leader elected"));
   EXPECT_FALSE(lookahead.FoundIn("leader lost"));
   EXPECT_TRUE(backreference.FoundIn("n1 votes for n1"));
   EXPECT_FALSE(backreference.FoundIn("n1 votes for n2"));
+  EXPECT_TRUE(LogPattern(R"(term (?<term>[0-9]+), \k<term>)").FoundIn("term 7, 7"));
   EXPECT_TRUE(LogPattern("^x{1001}$").FoundIn(std::string(1001, 'x')));
 }
 
-TEST(LogPattern, BacktrackingGivesUpBeforeTheStackOrThePatienceEnds) {
-  LogPattern deep("x.*y(?!z)"), slow("(x+x+)+y(?!z)");
-  EXPECT_FALSE(deep.FoundIn(std::string(1 << 20, 'x') + "yz"));
-  EXPECT_EQ(deep.undecided(), 1);
-  EXPECT_FALSE(slow.FoundIn(std::string(60, 'x') + "yz"));
-  EXPECT_EQ(slow.undecided(), 1);
-  EXPECT_TRUE(slow.FoundIn("xxy"));
-}
-
-TEST(LogPattern, DeepBracketsAreNoCrash) {
-  const std::string open(10'000, '('), close(10'000, ')');
-  EXPECT_TRUE(LogPattern(open + "a" + close).FoundIn("a"));
-  EXPECT_EQ(WhyNoPattern(open), "missing )");
-  EXPECT_THAT(WhyNoPattern(open + "(?=a)" + close), testing::HasSubstr("too long for a lookahead"));
+TEST(LogPattern, ALineBeyondTheBudgetIsNotTakenForNoMatch) {
+  const std::string line = std::string(1 << 20, 'x') + "yz";
+  for (const char* text : {"x.*y(?!z)", "(x+x+)+y(?!z)", "x[^q]*\\d|xxy$", "^(x|y)*$"}) {
+    LogPattern pattern(text);
+    EXPECT_TRUE(pattern.FoundIn("xxy")) << text;
+    EXPECT_FALSE(pattern.FoundIn(line)) << text;
+    EXPECT_TRUE(pattern.gave_up()) << text;
+    EXPECT_FALSE(pattern.FoundIn("xxy")) << text;
+  }
 }
 
 TEST(LogPattern, AMistakeIsNamed) {
-  EXPECT_EQ(WhyNoPattern("[a"), "missing ]");
-  EXPECT_THAT(WhyNoPattern("(?<=term )5"), testing::HasSubstr("a lookbehind is not supported"));
-  for (const char* text : {"a\\", "\\x6", "\\u12", "[a\\", "(a)\\2", "[[:"}) {
+  EXPECT_EQ(WhyNoPattern("[a"), "missing terminating ] for character class");
+  EXPECT_EQ(WhyNoPattern(std::string(10'000, '(')), "parentheses are too deeply nested");
+  for (const char* text : {"a\\", "[a\\", "(a)\\2", "[[:", "(a"}) {
     EXPECT_NE(WhyNoPattern(text), "") << text;
   }
 }

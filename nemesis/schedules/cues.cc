@@ -207,13 +207,14 @@ bool Cues::NeedsSnapshot(const Cue& cue) const {
 
 std::string Cues::Waiting() const {
   const Cue* cue = Next();
-  if (cue == nullptr || !cue->HasEvent() || happened_ || rounds_ > 0) return "";
+  if (cue == nullptr || !cue->HasEvent() || happened_) return "";
+  const bool gave_up = !cue->log.empty() && pattern_ && pattern_->gave_up();
+  if (rounds_ > 0 && !gave_up) return "";
   if (schedule_.failovers > 0) return "";  // The verdict counts them.
-  const bool gave_up = !cue->log.empty() && pattern_ && pattern_->undecided() > 0;
   return "faults[" + std::to_string(next_) +
          "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain" +
-         (gave_up ? "; some lines were too long to decide: write \"log\" without lookaheads, "
-                    "backreferences and counts above 1000"
+         (gave_up ? "; a line was too long to decide: write \"log\" with fewer repetitions, "
+                    "such as .*"
                   : "");
 }
 
