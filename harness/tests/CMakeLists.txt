@@ -138,6 +138,7 @@ cleave_python_test(HashicorpRaftEndToEnd described/young_store_test.py Hashicorp
 foreach(part Requests RedisRequests LongShrinks TimedShrinks)
   cleave_python_test(${part}EndToEnd requests/requests_test.py ${part})
 endforeach()
+cleave_python_test(RedisReplies requests/replies_test.py)
 cleave_python_test(StoresRequestsEndToEnd requests/stores_test.py OneStore)
 cleave_python_test(AllStoresRequestsEndToEnd requests/stores_test.py AllStores)
 add_subdirectory(guides)

@@ -78,9 +78,12 @@ class Server:
             return Error(text) if mark == b"-" else text
         if text == "-1":
             return None
-        if mark == b"$":
-            return self.replies.read(int(text) + 2)[:-2].decode(errors="replace")
-        return [self.read() for _ in range(int(text))]
+        if mark == b"*":
+            return [self.read() for _ in range(int(text))]
+        data = self.replies.read(int(text) + 2)
+        if len(data) < int(text) + 2:
+            raise ConnectionResetError(f"{self.host} closed the connection")
+        return data[:-2].decode(errors="replace")
 
     def call(self, *commands: list[str]) -> list[Any]:
         self.write(list(commands))
