@@ -1,6 +1,7 @@
 // See facts.h.
 #include "reports/facts.h"
 
+#include "harness/base/shell_word.h"
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
 #include "reports/html.h"
@@ -30,10 +31,7 @@ std::string Quoted(const std::string& word) {
     return std::isalnum(c) || std::string_view("-_./:=,@+").find(c) != std::string_view::npos;
   });
   if (plain) return word;
-  if (VisibleText(word) != word) return QuotedWithEscapes(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return quoted + "'";
+  return VisibleText(word) == word ? QuotedForSh(word) : QuotedWithEscapes(word);
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 
 #include <unicode/utf8.h>
 
+#include "harness/record/logins/store_url.h"
+
 namespace cleave {
 namespace {
 
@@ -75,20 +77,7 @@ std::string WithCode(std::string_view text) {
   }
 }
 
-std::string RelativeLink(const std::string& path) {
-  std::string link;
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) || std::string_view("-_.~/").find(c) != std::string_view::npos) {
-      link += c;
-    } else {
-      char code[4];
-      std::snprintf(code, sizeof code, "%%%02X", byte);
-      link += code;
-    }
-  }
-  return link;
-}
+std::string RelativeLink(const std::string& path) { return PercentEncoded(path, "/"); }
 
 std::string Printable(std::string_view text) {
   return Repair(text, [](char c, std::string* out) { *out += c; });

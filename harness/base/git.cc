@@ -9,6 +9,7 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/environment.h"
+#include "harness/base/program_output.h"
 
 namespace cleave {
 namespace {
@@ -37,9 +38,7 @@ std::string GitOutput(const std::filesystem::path& folder, std::vector<std::stri
   const ScopedFd errors(Checked(memfd_create("git", MFD_CLOEXEC), "memfd_create"));
   // A monitor of the file system would outlive the command.
   arguments.insert(arguments.begin(), {git, "--no-optional-locks", "-c", "core.fsmonitor=false"});
-  const PipedProcess child({arguments, EnvironmentOfGit(), folder, -1, -1, errors.get()});
-  std::ifstream output("/proc/self/fd/" + std::to_string(child.from.get()));
-  std::string text(std::istreambuf_iterator<char>(output), {});
+  std::string text = OutputOfProgram({arguments, EnvironmentOfGit(), folder, -1, -1, errors.get()});
   if (error != nullptr) {
     std::getline(std::ifstream("/proc/self/fd/" + std::to_string(errors.get())), *error);
   }

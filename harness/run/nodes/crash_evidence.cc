@@ -2,7 +2,6 @@
 #include "harness/run/nodes/crash_evidence.h"
 
 #include <fcntl.h>
-#include <poll.h>
 
 #include <algorithm>
 #include <fstream>
@@ -10,6 +9,7 @@
 #include <sstream>
 
 #include "harness/base/child_process.h"
+#include "harness/base/program_output.h"
 #include "harness/run/nodes/last_words.h"
 
 namespace cleave {
@@ -17,19 +17,13 @@ namespace {
 
 /// The lines that a program prints within a few seconds. None if it is not installed.
 std::vector<std::string> LinesOfTool(std::vector<std::string> argv) {
-  constexpr int kPatience = 5'000;  // milliseconds
+  constexpr std::chrono::seconds kPatience(5);
   argv[0] = FindUserProgram(argv[0]);
   if (argv[0].empty()) return {};
   const ScopedFd nowhere(open("/dev/null", O_WRONLY | O_CLOEXEC));
   std::stringstream output;
   try {
-    const PipedProcess tool({argv, {}, "/", -1, -1, nowhere.get()});
-    char block[4096];
-    for (pollfd more = {tool.from.get(), POLLIN, 0}; poll(&more, 1, kPatience) > 0;) {
-      const ssize_t size = read(more.fd, block, sizeof block);
-      if (size <= 0) break;
-      output.write(block, size);
-    }
+    output.str(OutputOfProgram({argv, {}, "/", -1, -1, nowhere.get()}, kPatience));
   } catch (const std::system_error&) {  // The frames keep their addresses.
   }
   std::vector<std::string> lines;

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "harness/record/logins/store_url.h"
 #include "harness/run/clients/answers.h"
 #include "targets/common/client_parts.h"
 
@@ -12,21 +13,7 @@ namespace {
 /// The pause between two tries.
 constexpr std::chrono::milliseconds kRetryPause{50};
 
-std::string PathOf(const std::string& key) {
-  static constexpr char kHex[] = "0123456789ABCDEF";
-  std::string out = "/v1/kv/";
-  for (const char c : key) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) || c == '-' || c == '_' || c == '.' || c == '~') {
-      out.push_back(c);
-    } else {
-      out.push_back('%');
-      out.push_back(kHex[byte >> 4]);
-      out.push_back(kHex[byte & 15]);
-    }
-  }
-  return out;
-}
+std::string PathOf(const std::string& key) { return "/v1/kv/" + PercentEncoded(key); }
 
 void Require(bool sense, const char* otherwise) {
   if (!sense) throw std::runtime_error(otherwise);

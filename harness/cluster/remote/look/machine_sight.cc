@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/shell_word.h"
 #include "harness/cluster/remote/agent/store_identity.h"
 #include "harness/cluster/remote/agent_command.h"
 #include "harness/cluster/remote/container_engine.h"
@@ -17,12 +18,6 @@ namespace cleave {
 namespace {
 
 constexpr int kLookMilliseconds = 20'000;  // longer than ssh's own limit
-
-std::string QuotedForSh(const std::string& word) {
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return quoted + "'";
-}
 
 /// From /proc/net/fib_trie and /proc/net/if_inet6, because small machines have no `ip`.
 std::vector<std::string> AddressesOfTables(const std::string& text) {
