@@ -280,16 +280,22 @@ void AddWhatWasLeftOut(const Judgement& judgement, const RunSummary& summary, Su
     AddLines(SummaryLine::kPlain, 2, "Not tried: " + Join(summary.untried, "; ") + ".", lines);
 }
 
+/// The test double, and how much a run without a violation has tested.
+SummaryLines LinesOfWhatWasTested(const Judgement& judgement, const RunSummary& summary) {
+  SummaryLines lines;
+  AddLines(SummaryLine::kPlain, 2, summary.caveat, &lines);
+  if (judgement.verdict != Verdict::kInvalid) {
+    AddLines(SummaryLine::kPlain, 2, "Tested: " + summary.tested + ".\n" + summary.load, &lines);
+  }
+  return lines;
+}
+
 /// The headline, what was tested, and the warnings.
 SummaryLines HeadOfRun(const Judgement& judgement, const RunSummary& summary,
                        const History& history) {
   SummaryLines lines = HeadOfSummary(judgement, history);
   lines[0].text = WordOfVerdict(judgement.verdict) + ": " + WithShortKeys(summary.headline);
-  SummaryLines tested;
-  AddLines(SummaryLine::kPlain, 2, summary.caveat, &tested);
-  if (judgement.verdict != Verdict::kInvalid) {
-    AddLines(SummaryLine::kPlain, 2, "Tested: " + summary.tested + ".\n" + summary.load, &tested);
-  }
+  const SummaryLines tested = LinesOfWhatWasTested(judgement, summary);
   lines.insert(lines.begin() + 1, tested.begin(), tested.end());
   return lines;
 }
@@ -335,12 +341,22 @@ std::string WhoAndWhen(const History& history, uint32_t operation) {
 
 std::string WordOfVerdict(Verdict verdict) { return Uppercase(VerdictName(verdict)); }
 
+SummaryLines LinesOfConclusion(const Judgement& judgement) {
+  if (!judgement.summary) return {};
+  const RunSummary& summary = *judgement.summary;
+  SummaryLines lines;
+  AddLines(SummaryLine::kPlain, 2, "Summary: " + WithShortKeys(summary.headline), &lines);
+  std::ranges::move(LinesOfWhatWasTested(judgement, summary), std::back_inserter(lines));
+  AddWhatWasLeftOut(judgement, summary, &lines);
+  return lines;
+}
+
 std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies) {
+  // Scripts read the first lines by their place, so the conclusion comes last.
+  SummaryLines lines = LinesOfSummary(judgement, history, max_anomalies, /*on_screen=*/false);
+  std::ranges::move(LinesOfConclusion(judgement), std::back_inserter(lines));
   std::string text;
-  for (const SummaryLine& line :
-       LinesOfSummary(judgement, history, max_anomalies, /*on_screen=*/false)) {
-    text += line.text + "\n";
-  }
+  for (const SummaryLine& line : lines) text += line.text + "\n";
   return text;
 }
 

@@ -37,7 +37,11 @@ std::string WhoAndWhen(const History& history, uint32_t operation);
 /// "VALID"
 std::string WordOfVerdict(Verdict verdict);
 
-/// A summary for a terminal: the verdict, each checker's reason, and an anomaly of each name.
+/// A run's headline, what it has tested, and what it has left out. Another history has none.
+SummaryLines LinesOfConclusion(const Judgement& judgement);
+
+/// The text for a pipe: the verdict, each check's reason, an anomaly of each name, and the
+/// conclusion.
 std::string Summary(const Judgement& judgement, const History& history, size_t max_anomalies = 3);
 
 }  // namespace cleave

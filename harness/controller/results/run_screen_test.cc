@@ -41,13 +41,26 @@ class RunScreen : public testing::Test {
     const Judgement judgement = JudgeAndSummarize(run, judges);
     results_ = ResultsJson(judgement, run.history);
     banner_ = BannerOfReport({"", run.history, test, nullptr, results_});
+    piped_ = Summary(judgement, run.history);
     return FitVerdict(LinesForScreen(judgement, run.history), "X", 200, 50);
   }
 
   TemporaryDirectory directory_;
   Json results_;
-  std::string banner_;
+  std::string banner_, piped_;
 };
+
+TEST_F(RunScreen, APipeKeepsItsFirstLinesAndEndsWithTheHeadlineAndWhatWasNotTried) {
+  ScreenOf("p0@n1: w1 ok | p1@n2: r=1");
+  EXPECT_THAT(piped_, StartsWith("VALID (promised: linearizable)\n  linearizable: valid ("));
+  EXPECT_THAT(piped_, HasSubstr("\n  Summary: raft stayed linearizable.\n  Tested: raft 1.2, "));
+  EXPECT_THAT(piped_, testing::ContainsRegex("\n  Not tried: .*the faults .*\n$"));
+
+  const std::string failed = ScreenOf("p0@n1: w1 ok | p0@n1: w2 ok | p1@n2: r=1");
+  ASSERT_THAT(failed, StartsWith("INVALID: "));
+  const std::string headline = failed.substr(0, failed.find('\n')).substr(sizeof "INVALID:");
+  EXPECT_THAT(piped_, testing::EndsWith("\n  Summary: " + headline + "\n"));
+}
 
 TEST_F(RunScreen, AValidRunNamesItsFaultsAndWhatItHasNotTried) {
   const std::string screen = ScreenOf(std::string("p0@n1: w1 ok\n") + kCutOffLeader +

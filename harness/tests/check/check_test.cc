@@ -173,7 +173,8 @@ TEST(Check, ARunIsJudgedByWhatItsStorePromised) {
   directory.Write("test.json", R"({"options":{"target":"zookeeper","workload":"set",
                                               "consistency":"sequential"}})");
   const std::string run = directory.path().string();
-  EXPECT_EQ(RunCleave("check " + run).output, run + "\ttrue\n");
+  EXPECT_TRUE(
+      RunCleave("check " + run).output.starts_with(run + "\ttrue\n  " + run + ": Summary: "));
   EXPECT_EQ(Verdicts("--consistency linearizable " + run), run + "\tfalse\n");
 }
 

@@ -6,6 +6,7 @@
 #include <iostream>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/commands/cli/guards.h"
 #include "harness/commands/cli/result/command_result.h"
 #include "harness/commands/suite/run_files.h"
@@ -86,6 +87,8 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
     }
     for (const std::string& warning : history.warnings()) Explain("note: " + warning);
     if (judgement.verdict != Verdict::kValid) Explain(path + ": " + Why(judgement, history));
+    for (const SummaryLine& line : LinesOfConclusion(judgement))
+      Explain(path + ": " + std::string(WithoutBlanksAround(line.text)));
   }
 }
 
