@@ -140,14 +140,6 @@ TEST_F(InstallTest, PackagesFindARefusingPolicyAndReadOnlyKernelSettings) {
   EXPECT_THAT(Calls(), testing::HasSubstr("\nro,"));
 }
 
-TEST_F(InstallTest, APolicyThatAnOlderCleaveLeftAsideComesBack) {
-  Tool("policy-rc.d", "exit 101");
-  Tool("policy-rc.d.before-cleave", "exit 104");
-  EXPECT_EQ(Install(), 0) << said_;
-  EXPECT_EQ(Contents(Policy()), "#!/bin/sh\nexit 104\n");
-  EXPECT_FALSE(fs::exists(Policy().string() + ".before-cleave"));
-}
-
 TEST_F(InstallTest, AConflictingPackageIsNamedAndNotRemoved) {
   Apt("exit 100", "Remv systemd-etcd [1.0]");
   EXPECT_EQ(Install(), 255);

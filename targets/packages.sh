@@ -41,14 +41,6 @@ offered() {
   done
 }
 
-# Cleave 0.1.0 moved the user's policy aside while it installed, and a kill -9 left it there.
-restore_policy() {
-  [ -e "$1.before-cleave" ] || return 0
-  if [ ! -e "$1" ] || [ "$(cat "$1")" = "$(cat "$refusals/policy")" ]; then
-    mv "$1.before-cleave" "$1"
-  fi
-}
-
 # Maintainer scripts start services through two programs, which ask the machine's policy. The folder
 # $refusals comes first in their PATH, and answers as these do when the policy says no. So the
 # policy is never written, and no way out of this script can leave it changed.
@@ -138,7 +130,6 @@ install() {
   make_refusals
   trap 'rm -rf "$refusals"; disable_new_services' EXIT
   trap 'exit 130' HUP INT TERM
-  restore_policy "$policy"
   patiently plan_and_install "$@" && return
   patiently apt-get update -q && patiently plan_and_install "$@" && return
   # Whether packages may go is for the user to say.

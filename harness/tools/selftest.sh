@@ -47,13 +47,12 @@ include='' exclude='' ctest_options=() sanitizers='' nightly='' slow='' all='' c
 parse_selftest() {
   while [ $# -gt 0 ]; do
     case $1 in
-      -R | -E | -j | --repeat | --timeout | --share | --turn | --since)
+      -R | -E | -j | --repeat | --timeout | --share | --since)
         [ $# -gt 1 ] || misuse "$1 needs a value; see: ./cleave selftest --help"
         case $1 in
           -R) include=$2 ;;
           -E) exclude=$2 ;;
           --share) share=$2 ;;
-          --turn) ci=1 ;;  # An older name of --ci, whose value makes no difference.
           --since) since=$2 ;;
           *) ctest_options+=("$1" "$2") ;;
         esac
@@ -75,7 +74,7 @@ parse_selftest() {
   [ -z "$core" ] || [ "$sanitizers,$nightly" = 1, ] || misuse "--core goes with --sanitizers, and not with --nightly"
   [ -z "$share" ] || [ -n "$nightly" ] || misuse "--share goes with --nightly"
   [ -z "$since" ] || [ -n "$ci$core" ] || misuse "--since goes with --core"
-  [ -z "$ci" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--ci and --turn choose the tests themselves"
+  [ -z "$ci" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--ci chooses the tests itself"
 }
 
 # test_programs DIRECTORY: the test programs whose sources contain a test that -R chooses. Only the

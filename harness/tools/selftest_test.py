@@ -90,10 +90,6 @@ class Selftest(unittest.TestCase):
                 "--sanitizers": ["Disk", QUICK[3], QUICK[3]]}.items():
             self.assertEqual(self.runs(*options.split()), sorted(tests), options)
 
-    def test_every_turn_and_date_has_the_tests_of_ci(self):
-        for options in "--turn 1", "--turn 14", "--turn 1970-01-05 --since HEAD":
-            self.assertEqual(self.runs(*options.split()), ["Long.Fixed"], options)
-
     def test_the_shares_together_are_the_night(self):
         ran = [test for share in range(1, 6)
                for test in self.runs("--nightly", "--share", str(share))]
@@ -141,8 +137,8 @@ class Selftest(unittest.TestCase):
         self.assertIn("tiers.txt:2: ", self.output)
 
     def test_a_choice_of_no_test_is_bad_usage(self):
-        for options in ("-R Later", "--slow -R Long", "--ci --all", "--turn 1 --all",
-                        "--since HEAD", "--nightly --share 6"):
+        for options in ("-R Later", "--slow -R Long", "--ci --all", "--since HEAD",
+                        "--nightly --share 6"):
             self.assertEqual(self.runs(*options.split(), code=254), [], options)
 
     def test_only_one_cluster_of_jvms_runs_at_a_time(self):

@@ -13,8 +13,7 @@ from typing import Any
 
 import pysyncobj
 
-HOST, PORT, RAFT_PORT, PEERS, SNAPSHOT_EVERY, CHUNK_BYTES, RECONNECT = sys.argv[1:8]
-ELECTION_MS = sys.argv[8] if len(sys.argv) > 8 else "400"  # Older target files do not pass it.
+HOST, PORT, RAFT_PORT, PEERS, SNAPSHOT_EVERY, CHUNK_BYTES, RECONNECT, ELECTION_MS = sys.argv[1:9]
 PACE = int(ELECTION_MS) / 400  # of the library's usual timers
 PATIENCE_SECONDS = 30
 positions: dict[str, int] = {}  # A member of Lists would become a part of its snapshots.

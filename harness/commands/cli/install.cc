@@ -58,7 +58,6 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "--nightly runs everything: more random histories, all tiny ones, sanitizers,\n"
             "benchmarks, fuzz targets, the gallery's hunts and bare systems. It takes hours, and\n"
             "goes on where it was stopped. --share N runs only one of its twenty parts.\n"
-            "--turn N is an older name of --ci, and N makes no difference.\n"
             "Beside --core, --since COMMIT gives g++ only the sources that have changed.\n"
             "These options go to ctest: -j N, --repeat MODE:N, --timeout SECONDS, "
             "--stop-on-failure.\n"

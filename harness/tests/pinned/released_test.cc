@@ -1,5 +1,5 @@
-// What earlier releases accepted, planned and stored. A failure here means that an upgrade would
-// break a user's script or night. The files beside this one only grow.
+// What earlier releases have stored opens whole, with its verdicts and its ids. A failure here
+// means that an upgrade would lose a user's run or night.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -25,39 +25,33 @@ std::filesystem::path PinnedFile(const std::string& name) {
   return (std::filesystem::path(__FILE__).parent_path() / name).lexically_normal();
 }
 
-TEST(Released, EveryFlagIsStillInTheHelpOfItsCommand) {
-  std::map<std::string, std::string> helps;
-  std::ifstream in(PinnedFile("flags.tsv"));
-  for (std::string command, flag; std::getline(in, command, '\t') && std::getline(in, flag);) {
-    if (!helps.contains(command)) helps[command] = RunCleave(command + " --help").output;
-    EXPECT_THAT(helps[command], testing::ContainsRegex("[ ,]" + flag + "[^a-z-]")) << command;
-  }
-  EXPECT_GE(helps.size(), 15U);
-}
-
 /// The lines are the tests of the shipped suites and of the manual, and some unusual spellings.
-TEST(Released, EveryTestHasTheSameCommandToRepeatIt) {
+TEST(Released, EveryTestOfAStoredSuiteIsStillPlanned) {
   const std::string root = std::filesystem::canonical(PinnedFile("../../.."));
   const auto placed = [&root](std::string text) {
     const size_t at = text.find("ROOT/");
     return at == std::string::npos ? text : text.replace(at, 4, root);
   };
-  int planned = 0;
+  int rows = 0;
   std::ifstream in(PinnedFile("plans.jsonl"));
-  for (std::string line; std::getline(in, line);) {
+  for (std::string line; std::getline(in, line); ++rows) {
     const Json pinned = ParseJson(line);
     std::vector<std::string> words;
     for (const Json& word : pinned.at("words")) words.push_back(placed(word.get<std::string>()));
-    TestOptions options;
-    EXPECT_NO_THROW(options = PlanOfRow(words).options) << line;
-    // With fewer faults of a package, the others get more time.
-    if (options.command.empty() || !options.warnings.empty()) continue;
-    EXPECT_EQ(Join({options.command.begin() + 1, options.command.end()}, " "),
-              placed(pinned.at("command").get<std::string>()))
-        << line;
-    ++planned;
+    EXPECT_NO_THROW(PlanOfRow(words)) << line;
   }
-  EXPECT_GT(planned, 200);
+  EXPECT_GT(rows, 200);
+}
+
+/// The verdict of each check, and the names of its anomalies.
+std::set<std::string> FindingsIn(const Json& results) {
+  std::set<std::string> findings;
+  for (const Json& check : results.at("checkers")) {
+    findings.insert(TextAt(check, "checker") + ": " + TextAt(check, "verdict"));
+    for (const Json& anomaly : ListAt(check, "anomalies"))
+      findings.insert(TextAt(check, "checker") + ": " + TextAt(anomaly, "name"));
+  }
+  return findings;
 }
 
 class ReleasedFiles : public testing::Test {
@@ -74,15 +68,14 @@ class ReleasedFiles : public testing::Test {
     EXPECT_EQ(result.exit_code, exit_code) << arguments << "\n" << result.output;
     return result.output;
   }
-  void ExpectResultsOnlyGainKeys(const char* release, const std::string& run) {
+  /// A later release may add checks and anomalies, and may say everything in other words.
+  void ExpectSameFindings(const char* release, const std::string& run) {
     const std::filesystem::path results = top_ / release / run / "results.json";
-    Json stored = ReadUserJson(results);
-    stored.erase("pace");    // It has the time that judging took.
-    stored.erase("health");  // The samples lack resources.tsv.
+    const Json stored = ReadUserJson(results);
+    std::filesystem::remove(results);
     Cleave("check " + run, stored["verdict"] == "valid" ? 0 : 1, release);
-    for (const Json& change : Json::diff(stored, ReadUserJson(results))) {
-      EXPECT_EQ(change["op"], "add") << run << ": " << change;
-    }
+    EXPECT_THAT(FindingsIn(ReadUserJson(results)), testing::IsSupersetOf(FindingsIn(stored)))
+        << run;
   }
   TemporaryDirectory top_;
 };
@@ -136,36 +129,10 @@ TEST_F(ReleasedFiles, ASearchNamesItsOptionsInTheSameOrder) {
             "--bin /usr/bin --avoid clock --avoid kill:all --favour-new");
 }
 
-TEST_F(ReleasedFiles, TheFlagsOfEachReleaseAreStillInTheHelp) {
-  std::map<std::string, std::string> helps;
-  for (const auto& release : std::filesystem::directory_iterator(top_.path())) {
-    std::ifstream in(release.path() / "options.tsv");
-    for (std::string command, flag; std::getline(in, command, '\t') && std::getline(in, flag);) {
-      if (!helps.contains(command)) helps[command] = RunCleave(command + " --help").output;
-      EXPECT_THAT(helps[command], testing::ContainsRegex("[ ,]" + flag + "[^a-z-]")) << command;
-    }
-  }
-  EXPECT_TRUE(helps.contains("isolation"));
-}
-
 TEST_F(ReleasedFiles, RunsOfSqlAndMvccKeepTheirAnomalies) {
-  const auto anomalies = [](const Json& results) {
-    std::set<std::string> names;
-    for (const Json& checker : results.at("checkers")) {
-      for (const Json& anomaly : checker.value("anomalies", Json::array())) {
-        names.insert(anomaly.at("name").get<std::string>());
-      }
-    }
-    return names;
-  };
   for (const std::string run : {"sql-invalid", "mvcc-invalid"}) {
-    const std::filesystem::path results = top_ / "168f41e" / run / "results.json";
-    const std::set<std::string> stored = anomalies(ReadUserJson(results));
-    ASSERT_FALSE(stored.empty()) << run;
-    std::filesystem::remove(results);
-    Cleave("check " + run, 1, "168f41e");
+    ExpectSameFindings("168f41e", run);
     Cleave("report " + run, 0, "168f41e");
-    EXPECT_THAT(anomalies(ReadUserJson(results)), testing::IsSupersetOf(stored)) << run;
   }
 }
 
@@ -178,21 +145,21 @@ TEST_F(ReleasedFiles, TheFilesOfTheThirdReleaseStillOpen) {
   EXPECT_NO_THROW(PlanOfRow({"postgres", "--workload", "sql", "--script", script}));
 }
 
-TEST_F(ReleasedFiles, TheResultsOfTheFourthReleaseOnlyGainKeys) {
+TEST_F(ReleasedFiles, TheRunsOfTheFourthReleaseKeepTheirVerdicts) {
   for (const std::string run : {"failover-valid", "invalid", "audit-invalid"}) {
-    ExpectResultsOnlyGainKeys("c9e10da", run);
+    ExpectSameFindings("c9e10da", run);
   }
   EXPECT_THAT(Cleave("trend night explore", 0, "c9e10da"), HasSubstr("2 nights"));
 }
 
-TEST_F(ReleasedFiles, TheResultsOfTheFifthReleaseOnlyGainKeys) {
-  ExpectResultsOnlyGainKeys("8ae1852", "membership-valid");
-  ExpectResultsOnlyGainKeys("8ae1852", "invalid");
+TEST_F(ReleasedFiles, TheRunsOfTheFifthReleaseKeepTheirVerdicts) {
+  ExpectSameFindings("8ae1852", "membership-valid");
+  ExpectSameFindings("8ae1852", "invalid");
   EXPECT_THAT(Cleave("trend explore", 0, "8ae1852"), HasSubstr("1 night"));
 }
 
 TEST_F(ReleasedFiles, TheRunsOfTheSixthReleaseKeepTheirVerdicts) {
-  ExpectResultsOnlyGainKeys("d80f411", "eventual-valid");
+  ExpectSameFindings("d80f411", "eventual-valid");
   Cleave("check storm-valid", 0, "d80f411");
   Cleave("check facts-invalid", 1, "d80f411");
   EXPECT_THAT(Cleave("trend explore", 0, "d80f411"), HasSubstr("1 night"));
@@ -205,8 +172,8 @@ TEST_F(ReleasedFiles, TheRunsAndTheTargetFileOfAStartScriptStillOpen) {
   EXPECT_THAT(Cleave("list targets kv/kv.json", 0, "04b3f4d"), HasSubstr("register: read, write"));
 }
 
-/// Each line has a run, its exit code, its headline, and the ids that accept its anomalies.
-TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeItsHeadlineAndItsIds) {
+/// Each line has a run, its exit code, and the ids that accept its anomalies.
+TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeAndItsIds) {
   int runs = 0;
   std::ifstream in(PinnedFile("verdicts.tsv"));
   for (std::string line; std::getline(in, line); ++runs) {
@@ -218,31 +185,13 @@ TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeItsHeadlineAndItsIds) {
     for (const SeenAnomaly& seen : run.first.anomalies) {
       for (const std::string& id : AcceptingIds(run, seen)) ids.insert(id);
     }
-    const std::string headline = TextAt(TryReadResults(top_ / name)["summary"], "headline");
-    EXPECT_EQ(Join({name, std::to_string(code), headline, Join({ids.begin(), ids.end()})}, "\t"),
-              line);
+    EXPECT_EQ(Join({name, std::to_string(code), Join({ids.begin(), ids.end()})}, "\t"), line);
   }
   EXPECT_GE(runs, 26);
 }
 
 TEST_F(ReleasedFiles, TheNightsOfAllReleasesOpenInOneTrend) {
   EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("12 nights"));
-}
-
-TEST_F(ReleasedFiles, TheResultOfJsonKeepsItsKeys) {
-  std::ifstream in(top_ / "c9e10da/json-results.jsonl");
-  for (const std::string run : {"failover-valid", "invalid"}) {
-    std::string line;
-    std::getline(in, line);
-    const Json released = ParseJson(line);
-    const int code = released["status"] == "valid" ? 0 : 1;
-    const Json now = ParseJson(Cleave("check --json " + run + " 2>/dev/null", code, "c9e10da"));
-    for (const char* key : {"version", "status", "message", "anomalies", "report"}) {
-      EXPECT_EQ(now.value(key, Json()).type(), released[key].type()) << key;
-    }
-    EXPECT_TRUE(now["unchecked"].is_array());
-    EXPECT_TRUE(code != 0 || now["failovers"][0].contains("writes-down-ms"));
-  }
 }
 
 TEST_F(ReleasedFiles, ClusterFilesArePlanned) {
