@@ -175,14 +175,12 @@ TEST(RegisterBlame, AStaleReadBeforeAWrongCasComesFirst) {
             "stale-read: A read returned 1");
 }
 
-TEST(RegisterBlame, AStaleReadThatWasCalledALostUpdateHasItsFormerName) {
-  const auto former = [](const std::string& rest) {
-    const History history = ParseNotation("p0: w1 | p1: w2 | p0: ok | p1: ok | " + rest);
-    return CheckLinearizable(history, {}).anomalies.at(0).detail.value("former-name", "");
-  };
-  EXPECT_EQ(former("p2: r=1 | p3: c2>3 ok"), "lost-update");
-  EXPECT_EQ(former("p2: r=1 | p3: c2>3 ok | p0: w4 ok | p2: r=1"), "lost-update");
-  EXPECT_EQ(former("p2: r=1 | p3: r=2"), "");
+TEST(RegisterBlame, ACasThatAStaleReadAloneExplainsIsNoLostUpdate) {
+  for (const std::string rest : {"", " | p0: w4 ok | p2: r=1"}) {
+    const History history =
+        ParseNotation("p0: w1 | p1: w2 | p0: ok | p1: ok | p2: r=1 | p3: c2>3 ok" + rest);
+    EXPECT_EQ(CheckLinearizable(history, {}).anomalies.at(0).name, "stale-read");
+  }
 }
 
 }  // namespace

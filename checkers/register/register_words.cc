@@ -137,7 +137,6 @@ class ZoneExplainer {
     for (const uint32_t i : evidence_) anomaly_.operations.push_back(key_.ops[i].operation);
     anomaly_.detail = RegisterPartialOrders(history_, key_, anomaly_.operations);
     for (const Position call : accused_) anomaly_.detail["accused"].push_back(call);
-    if (!former_name_.empty()) anomaly_.detail["former-name"] = former_name_;
     for (const uint32_t i : failed_) anomaly_.operations.push_back(i);
     auto& cited = anomaly_.operations;  // a failed cas may be there twice, also as an observation
     std::sort(cited.begin(), cited.end());
@@ -343,7 +342,7 @@ class ZoneExplainer {
              ", after " + words_.HadReturned(early) + ".";
     };
     // A stale read alone would explain this, so the history proves no lost update.
-    if (!y.changes() && r.changes()) former_name_ = std::exchange(anomaly_.name, "stale-read");
+    if (!y.changes() && r.changes()) anomaly_.name = "stale-read";
     NameBoth(y, r);
     anomaly_.explanation +=
         "The history does not show in which order the two values were written. " + stale_if(y, x) +
@@ -358,7 +357,6 @@ class ZoneExplainer {
   std::set<uint32_t> evidence_;
   std::vector<uint32_t> failed_;   // operations of the history that are not among key.ops
   std::vector<Position> accused_;  // the calls of the operations that the first line blames
-  std::string former_name_;        // in earlier releases; a suite may still accept it by that name
   Anomaly anomaly_;
 };
 
@@ -392,11 +390,7 @@ Anomaly ExplainZones(const History& history, const RegisterKey& key,
   for (const Json& call : accused) {
     const auto suspect = std::ranges::find(key.ops, call.get<Position>(), &RegisterOp::call);
     const auto clear = ClearlyStaleRead(key, *suspect);
-    if (!clear) continue;
-    Anomaly clearer = ZoneExplainer(history, key, {*clear}).Explain();
-    if (anomaly.detail.contains("former-name"))
-      clearer.detail["former-name"] = anomaly.detail["former-name"];
-    return clearer;
+    if (clear) return ZoneExplainer(history, key, {*clear}).Explain();
   }
   return anomaly;
 }

@@ -35,7 +35,7 @@ CheckResult ResultOfDifferences(const History& history, DataForm form,
                         TextOfLastRead(history, form, one) + ", and the last read on " +
                         other.node + " returned " + TextOfLastRead(history, form, other) + ".";
   anomaly.operations = {other.read, one.read};
-  anomaly.detail = {{"former-name", "lost"}, {"nodes", Json::array({one.node, other.node})}};
+  anomaly.detail = {{"nodes", Json::array({one.node, other.node})}};
   const std::string reason = "diverged: " + CountOf(all.size(), "key");
   return {"read-back", Verdict::kInvalid, reason, {std::move(anomaly)}, all.size(), nullptr};
 }
@@ -67,9 +67,7 @@ CheckResult ResultOfLackedWrites(const History& history, DataForm form,
       ". The last read on " + first.shows->node + " returned " +
       TextOfLastRead(history, form, *first.shows) + ".";
   anomaly.operations = {change.operation, first.shows->read, first.lacks->read};
-  // As with ClaimOfLoss, a ticket for lost writes covers it, and one for stale reads does not.
-  anomaly.detail = {{"former-name", "lost"},
-                    {"written-keys", 0},
+  anomaly.detail = {{"written-keys", 0},
                     {"nodes", nodes},
                     {kLatestLostWrite, history.operations()[writes.rbegin()->first].call}};
   const std::string reason = "diverged: " + Grouped(writes.size()) + " of the acknowledged writes";

@@ -157,7 +157,6 @@ std::optional<CheckResult> ClaimOfLoss(const History& history, const FinalReplic
   anomaly.operations = {missing[first].write, missing[first].read};
   if (const auto& other = seen[first].other; other && diverged) {
     anomaly.operations.insert(anomaly.operations.begin() + 1, other->read);
-    anomaly.detail["former-name"] = "lost";  // An id that a user has accepted keeps working.
   }
   if (missing.size() > 1)
     anomaly.detail[kLatestLostWrite] = history.operations()[missing.back().write].call;

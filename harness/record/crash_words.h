@@ -8,6 +8,10 @@
 
 namespace cleave {
 
+/// In the needs of a crash, its MessageOfExit, if the crash is named after another line. The
+/// signature of a known bug may quote either.
+inline constexpr char kSignOfCrash[] = "sign";
+
 /// The first words of a line, without those that vary: "12:01 n2 leads term 7" is "leads term".
 std::string LogTemplate(const std::string& line);
 

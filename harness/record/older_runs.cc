@@ -71,7 +71,7 @@ void CompleteOlderAudit(Json* audit) {
 
 }  // namespace
 
-void CompleteOlderRecord(TestRecord* record) {
+void CompleteOlderRecord(const Json& json, TestRecord* record) {
   if (record->error_cause.empty() && !record->error.empty()) {
     const bool lost = record->error.starts_with("lost the agent of ");
     record->error_cause = lost ? kMachineLost : kEnvironmentFailed;
@@ -79,8 +79,9 @@ void CompleteOlderRecord(TestRecord* record) {
   if (record->early.name.empty()) record->early = OlderViolation(record->violation);
   Recovery& recovery = record->recovery;
   if (recovery.left_out.empty()) {
-    for (const std::string& words : recovery.unchecked) {
-      recovery.left_out.push_back(OlderUnchecked(CheckEnding::kDoesNotApply, words));
+    for (const Json& words : ListAt(At(json, "recovery"), "unchecked")) {
+      if (words.is_string())
+        recovery.left_out.push_back(OlderUnchecked(CheckEnding::kDoesNotApply, words));
     }
   }
   CompleteOlderAudit(&record->audit);
@@ -105,6 +106,10 @@ Json CompleteOlderResult(Json checker) {
     if (!anomaly.contains("kind")) anomaly["kind"] = KindOfOlderAnomaly(anomaly);
   }
   return checker;
+}
+
+std::string RestOfOlderReason(const Json& checker) {
+  return TextAt(At(checker, "data"), "reason-continued");
 }
 
 std::string KindOfOlderAnomaly(const Json& anomaly) {

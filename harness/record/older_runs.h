@@ -9,11 +9,13 @@
 
 namespace cleave {
 
-/// Fills in the members that the record's release did not write.
-void CompleteOlderRecord(TestRecord* record);
+/// Fills in the members that the record's release did not write. `json` is its test.json.
+void CompleteOlderRecord(const Json& json, TestRecord* record);
 
 /// Gives each anomaly in this entry of results.json its "kind" and its "log-line".
 Json CompleteOlderResult(Json checker);
+/// What this entry of results.json has stored apart from its "reason".
+std::string RestOfOlderReason(const Json& checker);
 /// For an anomaly of results.json that has no "kind".
 std::string KindOfOlderAnomaly(const Json& anomaly);
 

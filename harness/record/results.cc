@@ -27,6 +27,7 @@ StoredCheck ReadStoredCheck(const Json& json) {
   StoredCheck check = {TextAt(json, "checker"), TextAt(json, "verdict"), TextAt(json, "reason"),
                        At(json, "data")};
   check.skipped = TextAt(json, "ending") == EndingName(CheckEnding::kDoesNotApply);
+  check.reason += RestOfOlderReason(json);
   check.anomaly_count = CountAt(json, "anomaly-count");
   check.unchecked = UncheckedAt(json);
   const Json& anomalies = ListAt(json, "anomalies");

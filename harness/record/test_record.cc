@@ -104,7 +104,6 @@ void RecordFields(Record& r, const Visit& visit) {
     recovery("unwritable", r.recovery.unwritable);
     recovery("untested", r.recovery.untested);
     recovery("sees_nodes", r.recovery.sees_nodes);
-    recovery("unchecked", r.recovery.unchecked);
   });
   visit("audit", r.audit);
   visit("warnings", r.warnings);
@@ -112,15 +111,10 @@ void RecordFields(Record& r, const Visit& visit) {
 
 }  // namespace
 
-void Recovery::LeaveOut(const Unchecked& what) {
-  unchecked.push_back(what.subject + ", because " + what.cause);
-  left_out.push_back(what);
-}
-
 TestRecord NewTestRecord(const TestOptions& options) {
   utsname machine{};
   uname(&machine);
-  struct sysinfo info {};
+  struct sysinfo info{};
   sysinfo(&info);
   TestRecord record;
   record.options = options;
@@ -149,7 +143,7 @@ std::optional<TestRecord> TestRecordFromJson(const Json& json) {
   for (const Json& one : ListAt(At(json, "recovery"), "left_out")) {
     record.recovery.left_out.push_back(UncheckedFromJson(one));
   }
-  CompleteOlderRecord(&record);
+  CompleteOlderRecord(json, &record);
   return record;
 }
 

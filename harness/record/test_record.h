@@ -27,12 +27,10 @@ struct Recovery {
   std::string unwritable = {};           // a key in use that no node could write; "": none
   /// Why the final reads could show nothing, although the store may be well; "": they could.
   std::string untested = {};
-  bool sees_nodes = true;                   // false: a load balancer may hide some of them
-  std::vector<std::string> unchecked = {};  // what else it does not show: "writes, because …"
-  std::vector<Unchecked> left_out = {};     // the same as data
+  bool sees_nodes = true;                // false: a load balancer may hide some of them
+  std::vector<Unchecked> left_out = {};  // what else it does not show
 
-  /// Adds to both lists.
-  void LeaveOut(const Unchecked& what);
+  void LeaveOut(const Unchecked& what) { left_out.push_back(what); }
 };
 
 /// The values of "error_cause" in test.json.
@@ -57,9 +55,9 @@ struct TestRecord {
   std::string started;                                    // UTC
   std::string kernel;
   uint32_t cores = 0;
-  uint64_t memory = 0;    // bytes
-  std::string violation;  // what was found during the run; "": nothing
-  std::string error;      // why the environment failed; "": it did not
+  uint64_t memory = 0;           // bytes
+  std::string violation;         // what was found during the run; "": nothing
+  std::string error;             // why the environment failed; "": it did not
   std::string error_cause = {};  // one of the three above; "" without an error
   bool interrupted = false;
   Recovery recovery;

@@ -159,11 +159,4 @@ CrashName WithFirstPanic(CrashName name, const Json& exit) {
   return name;
 }
 
-CrashName FormerNameOfCrash(const Json& exit) {
-  const std::string log = TextAt(exit, "log");
-  CrashName name = {log.empty() ? "" : MessageOfExit(exit, log), FramesOfExit(exit)};
-  name.frames.resize(std::min(name.frames.size(), kFramesInName));
-  return name;
-}
-
 }  // namespace cleave

@@ -24,7 +24,4 @@ CrashName WithoutEntryPoint(CrashName name);
 /// Go prints the panics of its clean-up below the first one, which is the cause.
 CrashName WithFirstPanic(CrashName name, const Json& exit);
 
-/// The name that earlier releases gave it. Users have accepted the ids that were made from it.
-CrashName FormerNameOfCrash(const Json& exit);
-
 }  // namespace cleave

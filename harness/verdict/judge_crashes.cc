@@ -98,8 +98,7 @@ class ShownCrashes {
       named = failure.mapped();
     }
     if (exit.contains("failure")) failures_[node] = exit;
-    const CrashName whole = NameOfCrash(named),
-                    own = WithFirstPanic(WithoutEntryPoint(whole), named);
+    const CrashName own = WithFirstPanic(WithoutEntryPoint(NameOfCrash(named)), named);
     Json needs = NeedsOfCrash(own, exit);
     const std::string key = LogTemplate(own.message) + DumpJson(needs);
     const bool distinct = distinct_.insert(key).second && distinct_.size() <= kMostDistinctCrashes;
@@ -110,13 +109,8 @@ class ShownCrashes {
     Anomaly& anomaly = anomalies->emplace_back(CrashAnomaly(history, event, exit));
     anomaly.log_line = own.message;
     AddContext({.last_line = own.last_line}, &needs);
-    const auto keep_former = [&](const char* field, const CrashName& former) {
-      if (former.message == own.message && former.frames == own.frames) return;
-      needs[field] = NeedsOfCrash(former, exit);
-      needs[field]["log-line"] = former.message;
-    };
-    keep_former("former", FormerNameOfCrash(named));
-    keep_former("with-entry-point", whole);
+    const std::string sign = MessageOfExit(named, TextAt(named, "log"));
+    if (!sign.empty() && sign != own.message) needs[kSignOfCrash] = sign;
     anomaly.detail["needs"] = std::move(needs);
   }
 

@@ -104,9 +104,9 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
   };
   if (options.max_rto > 0 && failover.writes.length > options.max_rto) {
     add("rto-exceeded", "no write" + ToKeysOf(failover.writes) + " was acknowledged for " +
-                            Duration(failover.writes.length) +
-                            " from " + Duration(failover.writes.begin) +
-                            " on, and --max-rto allows " + Duration(options.max_rto) + ".");
+                            Duration(failover.writes.length) + " from " +
+                            Duration(failover.writes.begin) + " on, and --max-rto allows " +
+                            Duration(options.max_rto) + ".");
   }
   if (options.max_rpo.empty() || failover.lost.value_or(0) == 0) return;
   const LossLimit limit = ParseLossLimit(options.max_rpo);
@@ -220,10 +220,7 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   if (options.max_rto > 0) longest = longest_of_run;
   if (!rows.empty() || longest->writes.length > 0) {
     result.reason += "; writes" + ToKeysOf(longest->writes) + " were down for up to " +
-                     Duration(longest->writes.length);
-    // Programs may read the reason, so only a screen and the report continue it.
-    const std::string note = NoteOnOutage(*longest, timed);
-    if (!note.empty()) result.data["reason-continued"] = note;
+                     Duration(longest->writes.length) + NoteOnOutage(*longest, timed);
     result.data["writes-down-ms"] = static_cast<double>(longest->writes.length) / 1e6;
   }
   if (!rows.empty()) {

@@ -136,7 +136,7 @@ std::string ReasonAfterFailover(const std::string& meanwhile, const std::string&
        R"(nemesis: info leader {"node":"n2"} | p0@n2: w2 ok)",
        R"(nemesis: invoke stop-kill {} | nemesis: info stop-kill {})", "p0@n2: w3 ok", later},
       TestOptions());
-  return result.reason + result.data.value("reason-continued", "");
+  return result.reason;
 }
 
 TEST(LongestOutage, SaysWhyItExceedsTheDowntime) {

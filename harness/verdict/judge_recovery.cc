@@ -29,7 +29,10 @@ std::string RecoveredWords(const Recovery& recovery) {
                                   : "a sample of all ages, " + Grouped(recovery.keys_read) + " of ";
     text += "; final reads covered " + share + Grouped(recovery.keys) + " keys";
   }
-  std::vector<std::string> unchecked = recovery.unchecked;
+  std::vector<std::string> unchecked;
+  unchecked.reserve(recovery.left_out.size() + 1);
+  for (const Unchecked& gap : recovery.left_out)
+    unchecked.push_back(gap.subject + (gap.cause.empty() ? "" : ", because " + gap.cause));
   if (!recovery.sees_nodes) unchecked.emplace_back(kHiddenNodes);
   return text + (unchecked.empty() ? "" : "; not checked: " + Join(unchecked, ", and "));
 }

@@ -7,6 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
+#include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/calm_failure.h"
@@ -189,8 +190,7 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
                                       : VerdictName(result.verdict);
   std::string text = "  " + result.checker + ": " + word;
   // An environment's error quotes logs below its first line. results.json has them.
-  const std::string more = on_screen ? TextAt(result.data, "reason-continued") : "";
-  if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + more + ")";
+  if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
   SummaryLines lines = {{SummaryLine::kPlain, text}};
   AddDoubts(result, 4, &lines);
   AddWarning(result, 4, &lines);

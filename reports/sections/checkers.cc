@@ -26,7 +26,7 @@ std::string RenderCheckers(const ReportInput& input) {
     rows.push_back({"<b>" + Escape(check.name) + "</b>",
                     IsOnlyAFigure(check) ? Span("quiet", "measured")
                                          : VerdictBadge(check.skipped ? "skipped" : check.verdict),
-                    WithCode(check.reason + TextAt(check.data, "reason-continued")),
+                    WithCode(check.reason),
                     check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count)});
   }
   return Table({"Checker", "Verdict", "Reason", "Anomalies"}, rows, "Verdicts of all checkers");

@@ -64,12 +64,13 @@ std::string OperationsTable(const History& history, const std::vector<uint32_t>&
 }
 
 /// A loss blames no operation in its sentence. Its proof ends with the look that missed the write.
-std::vector<uint32_t> WrongOperations(const History& history, const Json& anomaly) {
+std::vector<uint32_t> WrongOperations(const History& history, const std::string& checker,
+                                      const Json& anomaly) {
   const Json& detail = At(anomaly, "detail");
   const std::vector<uint32_t> cited = OperationsOf(anomaly, history);
-  // A write that only some replicas have lost keeps the name of a loss beside its own.
-  const std::string name = TextAt(detail, "former-name", TextAt(anomaly, "name"));
-  const bool missed = AnomalyNamed(name).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
+  const bool missed =
+      CheckNamed(checker).Has(CheckInfo::kReadsBack) ||
+      AnomalyNamed(TextAt(anomaly, "name")).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
   // The search for an order knows best which operation is stuck.
   if (!missed || cited.size() < 2 || detail.contains("accused") || detail.contains("partial"))
     return BlamedOperations(history, detail);
@@ -78,11 +79,11 @@ std::vector<uint32_t> WrongOperations(const History& history, const Json& anomal
 
 /// What the diagram says of the operations of an anomaly. Changes *operations to those that it
 /// draws.
-DiagramNotes NotesOn(const History& history, const Json& anomaly,
+DiagramNotes NotesOn(const History& history, const std::string& checker, const Json& anomaly,
                      std::vector<uint32_t>* operations) {
   const Json& detail = At(anomaly, "detail");
   DiagramNotes notes = FirstPartialOrder(detail, history);
-  const std::vector<uint32_t> blamed = WrongOperations(history, anomaly);
+  const std::vector<uint32_t> blamed = WrongOperations(history, checker, anomaly);
   // An order in which another operation is stuck would point to another culprit.
   const bool misleads = !blamed.empty() && blamed != notes.accused;
   if (misleads) notes.accused = blamed;
@@ -114,7 +115,7 @@ bool IsAboutRealTime(const std::string& checker, const Json& anomaly) {
 std::string DiagramOf(const History& history, const std::string& checker, const Json& anomaly) {
   std::vector<uint32_t> operations = OperationsOf(anomaly, history);
   const std::vector<FaultSpan> faults = FaultsDuring(history, operations);
-  DiagramNotes notes = NotesOn(history, anomaly, &operations);
+  DiagramNotes notes = NotesOn(history, checker, anomaly, &operations);
   if (IsAboutRealTime(checker, anomaly) && !notes.accused.empty() &&
       operations.size() <= kMostDrawnOperations) {
     const auto end = [&history](uint32_t i) { return history.operations()[i].ret; };

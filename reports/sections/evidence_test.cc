@@ -58,10 +58,10 @@ TEST(Evidence, TheDiagramMarksThoseThatTheSentenceBlames) {
 
 TEST(Evidence, TheReadThatMissedALostWriteIsMarkedBesideTheValueThatItShouldHave) {
   const History history = ParseNotation("p0: w1 ok | p0: w2 ok | p2: r=2 | +6000ms | p1: r=1");
-  Json diverged = AnomalyOf("diverged", "", {2, 4, 6});
-  diverged["detail"]["former-name"] = "lost";
-  for (const Json& anomaly : {AnomalyOf("lost", "", {2, 6}), diverged}) {
-    const std::string html = EvidenceOf(history, {anomaly});
+  Json diverged = ResultsWith({AnomalyOf("diverged", "", {2, 4, 6})});
+  diverged["checkers"][0]["checker"] = "read-back";
+  for (const Json& results : {ResultsWith({AnomalyOf("lost", "", {2, 6})}), diverged}) {
+    const std::string html = RenderFirstViolation({"", history, {}, nullptr, results});
     EXPECT_THAT(html, HasSubstr("accused\"><title>read = 1"));
     EXPECT_EQ(html.find(" accused\""), html.rfind(" accused\""));
     EXPECT_THAT(html, HasSubstr(">only 2</text>"));

@@ -10,12 +10,14 @@
 #include <thread>
 
 #include "harness/base/child_process.h"
+#include "harness/base/json_at.h"
 #include "harness/base/random.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/run_files.h"
 #include "harness/commands/suite/stopwatch.h"
+#include "harness/record/crash_words.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/logins/secret_arguments.h"
 #include "harness/record/logins/secrets.h"
@@ -186,9 +188,8 @@ void CleanTexts(const ChildRun& run, const std::string& old_path, RunAttempt* at
   for (SeenAnomaly& seen : attempt->anomalies) {
     clean(seen.sentence, kLongestSentence);
     clean(seen.log_line, kLongestSentence / 2);
-    for (const char* place : {"/last-line", "/former/log-line"}) {
-      const Json::json_pointer line(place);
-      if (!seen.needs.contains(line) || !seen.needs[line].is_string()) continue;
+    for (const char* line : {"last-line", kSignOfCrash}) {
+      if (!At(seen.needs, line).is_string()) continue;
       clean(seen.needs[line].get_ref<std::string&>(), kLongestSentence / 2);
     }
   }

@@ -22,10 +22,6 @@ bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
   });
 }
 
-bool IsOrWasAmong(const SeenAnomaly& seen, const Patterns& patterns) {
-  return IsAmong(seen, patterns) || IsAmong(WithFormerName(seen), patterns);
-}
-
 /// A known anomaly may be ANOMALY@TEXT, so that it does not hide another bug of that name.
 std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectation,
                           const NightRun& run) {
@@ -52,22 +48,20 @@ std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectatio
   return "";
 }
 
-bool HasOtherFormerName(const SeenAnomaly& seen, const char* field) {
-  const SeenAnomaly former = WithFormerName(seen, field);
-  return former.name != seen.name || former.kind != seen.kind || former.needs != seen.needs ||
-         former.log_line != seen.log_line || former.bug.id != seen.bug.id;
+SeenAnomaly WithoutBug(SeenAnomaly seen) {
+  seen.bug = {};
+  return seen;
 }
 
+/// An anomaly that looks like a published bug also has the ids that it would have without that.
 std::string TicketOf(const SeenAnomaly& seen, const Expectation& expectation, const NightRun& run) {
   if (expectation.known.empty()) return "";
   std::string ticket = TicketByNames(seen, expectation, run);
-  for (const char* field : {"former", "with-entry-point"}) {
-    if (!ticket.empty()) break;
-    const auto renamed = [field](const SeenAnomaly& one) { return HasOtherFormerName(one, field); };
-    if (!renamed(seen) && std::ranges::none_of(run.first.anomalies, renamed)) continue;
-    ticket = TicketByNames(WithFormerName(seen, field), expectation, WithFormerNames(run, field));
-  }
-  return ticket;
+  const auto published = [](const SeenAnomaly& one) { return !one.bug.id.empty(); };
+  if (!ticket.empty() || std::ranges::none_of(run.first.anomalies, published)) return ticket;
+  NightRun plain = run;
+  for (SeenAnomaly& one : plain.first.anomalies) one = WithoutBug(one);
+  return TicketByNames(WithoutBug(seen), expectation, plain);
 }
 
 /// Another failure of the run may speak for an accepted anomaly, so each is also taken alone.
@@ -148,7 +142,7 @@ std::optional<Shortfall> ShortfallOf(const Expectation& expectation, const RunAt
 bool ComesWithExpected(const Expectation& expectation, const RunAttempt& attempt,
                        const SeenAnomaly& seen) {
   const auto named = [&expectation](const SeenAnomaly& one) {
-    return IsOrWasAmong(one, expectation.expect) || IsAmong(one, expectation.also);
+    return IsAmong(one, expectation.expect) || IsAmong(one, expectation.also);
   };
   return named(seen) || std::ranges::any_of(attempt.anomalies, [&](const SeenAnomaly& cause) {
            return named(cause) && Explains(cause, seen);
@@ -166,7 +160,7 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   set(RunStatus::kPassed, {}, "");
   std::vector<SeenAnomaly> wrong = attempt.anomalies;
   const bool shown = std::any_of(wrong.begin(), wrong.end(), [&](const SeenAnomaly& seen) {
-    return IsOrWasAmong(seen, expectation.expect);
+    return IsAmong(seen, expectation.expect);
   });
   run->beside_expected.clear();
   const bool affected = IsAffected(expectation.versions, attempt.store_version);
@@ -175,11 +169,11 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
     if (shown && expectation.only_shows) return true;
     // One defect shows as many anomalies, so the expected one may have company.
     if (shown && ComesWithExpected(expectation, attempt, seen)) {
-      if (!IsOrWasAmong(seen, expectation.expect)) run->beside_expected.insert(seen.kind);
+      if (!IsAmong(seen, expectation.expect)) run->beside_expected.insert(seen.kind);
       return true;
     }
-    return IsOrWasAmong(seen, expectation.allow) ||
-           (!affected && IsOrWasAmong(seen, expectation.versions.instead));
+    return IsAmong(seen, expectation.allow) ||
+           (!affected && IsAmong(seen, expectation.versions.instead));
   });
   if (!wrong.empty()) Blame(std::move(wrong), run);
   if (run->status == RunStatus::kFailed) return;

@@ -14,6 +14,7 @@
 #include "harness/commands/suite/suite.h"
 #include "harness/history/anomalies.h"
 #include "harness/record/anomaly_context.h"
+#include "harness/record/crash_words.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -118,10 +119,9 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& r
   const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
   const auto names_it = [&](const std::string& pattern) {
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
-           IsSymptom(pattern, run, seen) || NamesAnomaly(pattern, kIdMark + BroadId(run, seen)) ||
-           NamesAnomaly(pattern, kIdMark + BroadId(run, WithFormerName(seen)));
+           IsSymptom(pattern, run, seen) || NamesAnomaly(pattern, kIdMark + BroadId(run, seen));
   };
-  const std::string lines = seen.log_line + "\n" + WithFormerName(seen).log_line;
+  const std::string lines = seen.log_line + "\n" + TextAt(seen.needs, kSignOfCrash);
   const std::string message =
       seen.log_line.empty() ? seen.sentence + "\n" + seen.explanation : lines;
   // A resumed night has lost the explanation, but remembers what it matched.

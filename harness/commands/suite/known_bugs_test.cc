@@ -57,7 +57,7 @@ TEST_F(FindingIds, OneIdAcceptsABugUnderItsNextName) {
               testing::ElementsAre(testing::ElementsAre("id:lost-writes")));
 }
 
-TEST_F(FindingIds, EachRuleAndEachValueHasItsOwnAndTheFormerOnesStillAccept) {
+TEST_F(FindingIds, EachRuleAndEachValueHasItsOwn) {
   std::vector<SeenAnomaly> all = {{"state-differs", "state-differs in hash", ""},
                                   {"state-differs", "state-differs in members", ""},
                                   {"rule-broken", "rule-broken a at most b", ""},
@@ -68,12 +68,8 @@ TEST_F(FindingIds, EachRuleAndEachValueHasItsOwnAndTheFormerOnesStillAccept) {
       Left({"id:state-differs-in-hash", "id:rule-broken-a-at-most-b-after-kill"}),
       testing::UnorderedElementsAre(testing::ElementsAre("id:state-differs-in-members-after-kill"),
                                     testing::ElementsAre("id:rule-broken-a-below-b-after-kill")));
-  all[1].bug.id = "published-since";
-  Search({all});
-  for (const char* former : {"id:state-differs-after-kill", "id:state-differs", "state-differs"}) {
-    EXPECT_THAT(Left({former, "rule-broken"}), testing::IsEmpty()) << former;
-  }
-  EXPECT_THAT(Left({"id:state-differs-after-pause", "rule-broken"}), testing::SizeIs(2));
+  EXPECT_THAT(Left({"state-differs", "rule-broken"}), testing::IsEmpty());
+  EXPECT_THAT(Left({"id:state-differs-after-kill", "rule-broken"}), testing::SizeIs(2));
   EXPECT_TRUE(RepeatsFailure(Seen("state-differs"), all[0]));
   EXPECT_FALSE(RepeatsFailure(all[1], all[0]));
 }
@@ -117,36 +113,14 @@ TEST_F(FindingIds, HaveNoFormOfTheStory) {
   EXPECT_THAT(Left(), testing::ElementsAre(testing::ElementsAre("id:stale-read-after-kill")));
 }
 
-TEST_F(FindingIds, AFormerIdOfAMissingWriteAcceptsItsLoss) {
-  Search({{SeenAfterKill("stale-read", "not read"), SeenAfterKill("lost")}});
-  EXPECT_THAT(Left({"id:stale-read-never-seen-after-kill"}), testing::IsEmpty());
-  EXPECT_THAT(Left({"id:stale-read-vanished"}), testing::IsEmpty());
-  EXPECT_THAT(Left({"id:stale-read-vanished-after-pause", "id:stale-read-on-one-node",
-                    "id:stale-read-after-kill", "id:stale-read*", "stale-read"}),
-              testing::ElementsAre(testing::ElementsAre("id:lost-write-after-kill")));
-  Search({{SeenAfterKill("stale-read", "vanished")}});
-  EXPECT_THAT(Left({"id:stale-read-vanished-*"}), testing::IsEmpty());
-}
-
-TEST_F(FindingIds, OnlyTheFormerIdOfALagAcceptsAReadThatWasBehind) {
-  Search({{SeenAfterKill("stale-read")}});
-  EXPECT_THAT(Left({"id:stale-read-on-one-node-after-kill"}), testing::IsEmpty());
-  EXPECT_THAT(Left({"id:stale-read-vanished-after-kill"}), testing::SizeIs(1));
-}
-
-TEST_F(FindingIds, ARenamedLostUpdateAnswersToItsFormerName) {
-  const Json results = ParseJson(R"({"verdict": "invalid", "checkers": [{"checker": "linearizable",
-      "verdict": "invalid", "anomalies": [{"name": "stale-read", "kind": "stale read",
-      "detail": {"former-name": "lost-update", "needs": {"faults": ["kill"]}}}]}]})");
-  Search({AttemptOfResults(results).anomalies, {SeenAfterKill("stale-read")}});
-  for (const char* former : {"lost-update", "lost update", "id:lost-update-after-kill"}) {
-    Left({former});
-    EXPECT_EQ(night_.runs[0].status, RunStatus::kKnown) << former;
-    EXPECT_EQ(night_.runs[1].status, RunStatus::kFailed) << former;
-  }
-  expectation_.allow = {"lost-update"};
-  Left();
-  EXPECT_EQ(night_.runs[0].status, RunStatus::kPassed);
+TEST_F(FindingIds, ATicketForLostWritesDoesNotAcceptAWriteThatOneReplicaLacks) {
+  const Json results = ParseJson(R"({"verdict": "invalid", "checkers": [{"checker": "read-back",
+      "verdict": "invalid", "anomalies": [{"name": "diverged", "kind": "diverged",
+      "detail": {"former-name": "lost", "needs": {"faults": ["kill"], "near": ["kill"]}}}]}]})");
+  Search({AttemptOfResults(results).anomalies});
+  EXPECT_THAT(Left({"lost", "lost write", "id:lost-write-after-kill"}),
+              testing::ElementsAre(testing::ElementsAre("id:diverged-after-kill")));
+  EXPECT_THAT(Left({"diverged"}), testing::IsEmpty());
 }
 
 TEST_F(FindingIds, ABroadIdStillAcceptsItsFamilyAndTheSummaryCountsWhatItHides) {

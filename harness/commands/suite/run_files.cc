@@ -74,8 +74,6 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     one.features = NeededFeaturesAt(cited.detail(), one.kind);
     one.needs = At(cited.detail(), "needs");
     if (one.needs.contains("fate")) one.sentence += HeadlineOfStory(cited.detail());
-    const std::string former = TextAt(cited.detail(), "former-name");
-    if (!former.empty() && one.needs.is_object()) one.needs["former-name"] = former;
     one.number = ++number;
     one.check = name;
     one.count = check.anomaly_count;
@@ -86,7 +84,6 @@ void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
     }
     const std::vector<std::string> key = {one.name,
                                           one.kind,
-                                          former,
                                           LogTemplate(one.log_line),
                                           DumpJson(At(one.needs, "frames")),
                                           TextAt(one.needs, "ending"),

@@ -8,6 +8,7 @@
 
 #include "harness/base/hangup.h"
 #include "harness/base/json_at.h"
+#include "harness/controller/phases/audit/audit_record.h"
 #include "harness/controller/phases/final/convergence_reads.h"
 #include "harness/controller/phases/final/last_writes.h"
 #include "harness/controller/phases/final/recovery.h"
@@ -388,7 +389,8 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
   const WritesAtEnd all = {*writes_, locks_, kept};
   co_await EndRecovery(last, setup_.options, writes ? &all : nullptr, unready, &recovery);
   co_await AtRest(last, RunPart::kAfterLastWrites);
-  const bool sound = !outcome_.audit.contains("findings") && !outcome_.audit.contains("failed");
+  const bool sound =
+      !outcome_.audit.contains("findings") && UnfinishedOfAudit(outcome_.audit).empty();
   // The requests of the workload api have their own rule for recovery.
   const bool repeats = !workload.file || DataFormOf(workload) != DataForm::kNone;
   if (writes && last.restarted && sound && repeats && !outcome_.interrupted)

@@ -238,12 +238,6 @@ class CrashNames(Case):
         self.expect("c++ -g bugs.cpp -lglog -o bugs", "./bugs",
                     "check-failed-index-vs-gap-in-the-log-at-cut-main",
                     "voted-twice-in-term-at-vote-main")
-        # The ids of an earlier release had the entry point, and must still accept these crashes.
-        suite = json.loads((self.folder / "suite.json").read_text())
-        former = [one + "-start" for one in self.ids()]
-        suite["known"] = [{"test": "s", "ticket": "T-1", "anomaly": [*former, "did-not-recover"]}]
-        (self.folder / "suite.json").write_text(json.dumps(suite))
-        self.assertIn("T-1", self.cleave(0, "suite", "suite.json", "--output", "again"))
 
 
 class RaceShrinks(Case):

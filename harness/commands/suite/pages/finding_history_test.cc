@@ -158,8 +158,11 @@ TEST(FindingHistory, ATestWithoutAVerdictOrWithoutItsTicketSaysSo) {
 
 TEST(FindingHistory, ThePastOfAnEarlierReleaseIsNoEvidenceForOneFinding) {
   std::vector<Night> nights = Played({{'b', {"gg"}}, {'c', {"gg"}}});
-  nights[0].past["t0"] = TestPastFromJson(ParseJson(R"({"flaky": false,
-    "unfixed": {"start": "2026-10-30 01:17 UTC", "failures": 2, "decided": 2}})"));
+  Json stored = ToJson(nights[0]);
+  stored["version"] = 1;
+  stored["tests"][0]["past"] = ParseJson(R"({"flaky": false,
+    "unfixed": {"start": "2026-10-30 01:17 UTC", "failures": 2, "decided": 2}})");
+  nights[0].past = NightFromJson(ToJson(NightFromJson(stored))).past;
   EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("had already failed on 2026-10-30")));
 }
 

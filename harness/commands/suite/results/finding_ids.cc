@@ -6,6 +6,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/checks.h"
 #include "harness/history/verdict.h"
 #include "harness/record/anomaly_context.h"
 #include "harness/record/calm_failure.h"
@@ -70,14 +71,10 @@ size_t RankOfCycle(const SeenAnomaly& seen) {
 }
 bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) != SIZE_MAX; }
 
-std::string FormerKind(const SeenAnomaly& seen) {
-  if (seen.needs.contains("former-name")) return KindOfName(TextAt(seen.needs, "former-name"), {});
-  return seen.name == "state-differs" ? seen.name : seen.kind;  // Its id did not name the value.
-}
-
-/// A write that only some replicas miss was called lost by earlier releases.
+/// The final reads also miss a write that only some replicas lack.
 bool ShowsMissingWrite(const SeenAnomaly& seen) {
-  return AnomalyNamed(FormerKind(seen)).Has(AnomalyInfo::kLoss);
+  return AnomalyNamed(seen.kind).Has(AnomalyInfo::kLoss) ||
+         CheckNamed(seen.check).Has(CheckInfo::kReadsBack);
 }
 
 /// What the store does without any fault is no consequence of what it does after one.
@@ -163,20 +160,6 @@ struct FindingName {
   IdWords requests, faults;
   bool narrow = true;
 };
-
-/// One release put the form of a stale read's story into its id. It read before the store had
-/// settled, so such a write now counts as lost, or a lagging node has caught up.
-IdWords StemsWithForms(const NightRun& run, const SeenAnomaly& speaker) {
-  const AnomalyInfo kind = AnomalyNamed(speaker.kind);
-  const bool stale = kind.Has(AnomalyInfo::kStale);
-  IdWords stems;
-  if (stale && !IsWriteThatStaysAway(speaker)) stems = {"stale-read-on-one-node"};
-  if ((stale || speaker.kind == "lost write") &&
-      std::ranges::any_of(run.first.anomalies, IsWriteThatStaysAway)) {
-    stems.insert(stems.end(), {"stale-read-never-seen", "stale-read-vanished"});
-  }
-  return stems;
-}
 
 std::string PartOfId(const char* mark, const IdWords& names) {
   return names.empty() ? "" : mark + AsId(Join(names, " and "));
@@ -310,12 +293,8 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
 
 bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen) {
   const FindingName name(run, seen);
-  std::string stem = name.stem;
-  for (const std::string& former : StemsWithForms(run, name.speaker)) {
-    if (id.starts_with(former)) stem = former;
-  }
-  if (!id.starts_with(stem)) return false;
-  std::string_view rest = std::string_view(id).substr(stem.size());
+  if (!id.starts_with(name.stem)) return false;
+  std::string_view rest = std::string_view(id).substr(name.stem.size());
   IdWords faults = NamesOrNone(ContextOf(name.speaker.needs).faults);
   // A fault without its shape stands for every shape.
   for (const std::string& fault : IdWords(faults))
@@ -330,35 +309,11 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   const std::string broad = speaker.bug.id.empty() ? BroadId(run, seen) : speaker.bug.id;
   std::vector<std::string> ids = {broad, broad + "-in-" + AsId(WorkloadOfRun(run)),
                                   FindingId(run, seen)};
-  // A wildcard for stale reads must not accept a loss.
-  for (const std::string& stem : StemsWithForms(run, speaker)) {
-    if (AnomalyNamed(speaker.kind).Has(AnomalyInfo::kStale))
-      ids.push_back(stem + PartOfId(kAfterFaults, NamesOrNone(ContextOf(speaker.needs).near)));
-  }
   if (!seen.bug.id.empty()) return ids;
   const SuspectFeatures features(seen);
   for (const std::string& name : features.names)
     ids.push_back(AsId(features.shape + " with " + name));
   return ids;
-}
-
-SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field) {
-  if (seen.needs.is_object()) seen.needs.erase("follows");
-  if (seen.needs.is_object()) seen.needs.erase("fate");
-  seen.bug = {};  // The signature may be newer than the id that a user has accepted.
-  seen.kind = FormerKind(seen);
-  if (seen.needs.contains("former-name")) seen.name = TextAt(seen.needs, "former-name");
-  const Json former = At(seen.needs, field);
-  if (!former.is_object()) return seen;
-  seen.log_line = TextAt(former, "log-line");
-  seen.needs.erase("ending");
-  seen.needs.update(former);
-  return seen;
-}
-
-NightRun WithFormerNames(NightRun run, const char* field) {
-  for (SeenAnomaly& seen : run.first.anomalies) seen = WithFormerName(seen, field);
-  return run;
 }
 
 }  // namespace cleave

@@ -1,5 +1,5 @@
 // The ids by which a user accepts a finding. A narrow id names the anomaly and what it needed, such
-// as "stale-read-after-partition-leader". The broad ids of older releases name a whole family.
+// as "stale-read-after-partition-leader". A broad id names a whole family.
 #pragma once
 
 #include <string>
@@ -40,10 +40,5 @@ bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnoma
 std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen);
 /// The id of its family, as if no bug had been published: "lost-writes".
 std::string BroadId(const NightRun& run, const SeenAnomaly& seen);
-
-/// These are named as by earlier releases, whose ids must keep working. `field` is the member of
-/// a crash's needs that has such a name.
-SeenAnomaly WithFormerName(SeenAnomaly seen, const char* field = "former");
-NightRun WithFormerNames(NightRun run, const char* field = "former");
 
 }  // namespace cleave

@@ -134,8 +134,8 @@ bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
     return LogTemplate(wanted.log_line) == LogTemplate(seen.log_line);
   }
   if (wanted.kind == "lost write" && IsWriteThatStaysAway(seen)) return true;
-  // The run of an earlier release has a broader kind.
-  if (wanted.kind == WithFormerName(seen).kind) return true;
+  // The stored run of an earlier release does not say which value has differed.
+  if (wanted.kind == "state-differs" && seen.name == wanted.kind) return true;
   const bool cycles = wanted.name.starts_with('G') && seen.name.starts_with('G') &&
                       FamiliesOf(wanted) != 0 && FamiliesOf(seen) != 0;
   if (seen.kind == wanted.kind || cycles) return true;

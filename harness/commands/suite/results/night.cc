@@ -8,11 +8,11 @@
 #include <stdexcept>
 
 #include "harness/base/json_at.h"
+#include "harness/commands/suite/results/older_nights.h"
 
 namespace cleave {
 namespace {
 
-constexpr int kNightVersion = 1;
 constexpr std::array kStatusNames = {"passed", "other-version", "missed", "vacuous",
                                      "known",  "undecided",     "error",  "failed"};
 
@@ -28,6 +28,13 @@ void AnomalyMembers(auto& anomaly, const auto& visit) {
   visit("name", anomaly.name);
   visit("kind", anomaly.kind);
   visit("sentence", anomaly.sentence);
+  visit("log_line", anomaly.log_line);
+  visit("ticket", anomaly.ticket);
+  visit("needs", anomaly.needs);
+  visit("check", anomaly.check);
+  visit("count", anomaly.count);
+  visit("number", anomaly.number);
+  visit("needed-features", anomaly.features);
 }
 
 void BugMembers(auto& bug, const auto& visit) {
@@ -49,10 +56,10 @@ void AttemptMembers(auto& attempt, const auto& visit) {
   visit("p50_ms", attempt.p50);
   visit("p99_ms", attempt.p99);
   visit("recovery_ms", attempt.recovery);
-}
-
-/// Older releases lack these, so they are written only if they are set.
-void LaterAttemptMembers(auto& attempt, const auto& visit) {
+  visit("ok", attempt.ok);
+  visit("warnings", attempt.warnings);
+  visit("unchecked", attempt.unchecked);
+  visit("missing", attempt.missing);
   visit("promise", attempt.promise);
   visit("other_verdict", attempt.other_verdict);
   visit("other_reason", attempt.other_reason);
@@ -136,62 +143,34 @@ void NightMembers(auto& night, const auto& visit) {
 
 void AddAttempt(const RunAttempt& attempt, Json& json) {
   AttemptMembers(attempt, Into(json));
-  json["ok"] = attempt.ok;
-  LaterAttemptMembers(attempt, [&json]<class Value>(const char* name, const Value& value) {
-    if (value != Value()) json[name] = value;
-  });
   if (!attempt.reach.conditions.empty()) json["reach"] = ToJson(attempt.reach);
   if (!attempt.build.parts.empty() || !attempt.build.commit.empty())
     json["build"] = ToJson(attempt.build);
   if (attempt.rto >= 0) json["rto_ms"] = attempt.rto;
   if (attempt.rpo >= 0) json["rpo_writes"] = attempt.rpo;
-  if (!attempt.warnings.empty()) json["warnings"] = attempt.warnings;
-  if (!attempt.unchecked.empty()) json["unchecked"] = attempt.unchecked;
-  if (!attempt.missing.empty()) json["missing"] = attempt.missing;
   if (!attempt.effort.is_null()) json["effort"] = attempt.effort;
   if (attempt.left_out) json["left_out"] = ToJson(*attempt.left_out);
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
-    if (!seen.log_line.empty()) anomalies.back()["log_line"] = seen.log_line;
-    if (!seen.ticket.empty()) anomalies.back()["ticket"] = seen.ticket;
     if (!seen.bug.id.empty()) BugMembers(seen.bug, Into(anomalies.back()["bug"]));
     if (!seen.bug.by_design.empty()) anomalies.back()["bug"]["by_design"] = seen.bug.by_design;
-    if (!seen.needs.is_null()) anomalies.back()["needs"] = seen.needs;
-    if (!seen.check.empty()) anomalies.back()["check"] = seen.check;
-    if (seen.count > 0) anomalies.back()["count"] = seen.count;
-    if (seen.number > 0) anomalies.back()["number"] = seen.number;
-    if (!seen.features.empty()) anomalies.back()["needed-features"] = seen.features;
   }
 }
 
 RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
   AttemptMembers(attempt, OutOf(json));
-  LaterAttemptMembers(attempt, [&json](const char* name, auto& value) {
-    if (json.contains(name)) json.at(name).get_to(value);
-  });
   attempt.reach = RunReachFromJson(At(json, "reach"));
-  if (json.contains("ok")) json.at("ok").get_to(attempt.ok);
   if (json.contains("build")) attempt.build = TestedBuildFromJson(json.at("build"));
   attempt.rto = json.value("rto_ms", -1.0);
   attempt.rpo = json.value("rpo_writes", -1.0);
-  if (json.contains("warnings")) json.at("warnings").get_to(attempt.warnings);
-  attempt.unchecked = json.value("unchecked", Json::array());
   attempt.effort = json.value("effort", Json());
   attempt.left_out = OmissionsFromJson(At(json, "left_out"));
-  attempt.missing = json.value("missing", "");
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
-    attempt.anomalies.back().log_line = seen.value("log_line", "");
-    attempt.anomalies.back().needs = seen.value("needs", Json());
-    attempt.anomalies.back().number = seen.value("number", size_t{0});
-    attempt.anomalies.back().check = TextAt(seen, "check");
-    attempt.anomalies.back().count = CountAt(seen, "count");
-    attempt.anomalies.back().ticket = seen.value("ticket", "");
     if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
     attempt.anomalies.back().bug.by_design = TextAt(At(seen, "bug"), "by_design");
-    attempt.anomalies.back().features = NeededFeaturesAt(seen, attempt.anomalies.back().kind);
   }
   // Nights are downloaded, and a merge writes to this path.
   const std::filesystem::path path = attempt.directory;
@@ -277,11 +256,8 @@ Json ToJson(const NightRun& run) {
   return json;
 }
 
-Night NightFromJson(const Json& json) {
-  if (json.at("version") != kNightVersion) {
-    throw std::runtime_error("its version " + DumpJson(json.at("version")) +
-                             " needs a newer Cleave");
-  }
+Night NightFromJson(const Json& stored) {
+  const Json json = UpgradeNight(stored);
   Night night;
   NightMembers(night, OutOf(json));
   night.cleave_optimised = TextAt(json, "cleave_optimised");
@@ -311,7 +287,8 @@ Night NightFromJson(const Json& json) {
   return night;
 }
 
-NightRun NightRunFromJson(const Json& json) {
+NightRun NightRunFromJson(const Json& stored) {
+  const Json json = UpgradeNightRun(stored);
   NightRun run;
   RunMembers(run, OutOf(json));
   const auto status = json.at("status").get<std::string>();

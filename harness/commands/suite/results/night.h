@@ -19,7 +19,7 @@ namespace cleave {
 struct PublishedBug {
   std::string id = {};  // "etcd-watch-misses-delete"; "": none
   std::string title = {};
-  std::string link = {};  // a URL, or a page among Cleave's files
+  std::string link = {};       // a URL, or a page among Cleave's files
   std::string by_design = {};  // how to test the real promise; "" unless the vendor documents it
 };
 
@@ -162,7 +162,7 @@ struct Night {
   bool out_of_budget = false;  // that is why runs are missing
   std::vector<NightTest> tests;
   std::vector<NightRun> runs;
-  std::vector<std::string> problems;  // of the night as a whole, such as a missing shard
+  std::vector<std::string> problems;          // of the night as a whole, such as a missing shard
   std::map<std::string, TestPast> past = {};  // of each test, from the night of --against
   CommitLog commits = {};
   size_t skipped = 0;  // how many tests --only has left out
@@ -175,11 +175,11 @@ struct Night {
 /// A test that explores has those of its runs, and one more until it has finished.
 std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night);
 
-/// A night's JSON leaves out its runs. The readers throw std::exception for anything that the
-/// writers cannot have written.
+/// A night's JSON leaves out its runs. The readers also take that of older releases, and throw
+/// std::exception for anything that no writer can have written.
 Json ToJson(const Night& night);
 Json ToJson(const NightRun& run);
-Night NightFromJson(const Json& json);
-NightRun NightRunFromJson(const Json& json);
+Night NightFromJson(const Json& stored);
+NightRun NightRunFromJson(const Json& stored);
 
 }  // namespace cleave

@@ -2,7 +2,6 @@
 #include "harness/commands/suite/results/test_past.h"
 
 #include "harness/base/json_at.h"
-#include "harness/commands/suite/results/night.h"
 
 namespace cleave {
 namespace {
@@ -27,10 +26,7 @@ void FindingMembers(auto& finding, const auto& visit) {
   visit("earlier", finding.earlier);
   visit("runs_after", finding.runs_after);
   visit("fixed", finding.fixed);
-}
-
-/// Older releases lack these.
-void LaterFindingMembers(auto& finding, const auto& visit) {
+  visit("last_shown", finding.last_shown);
   visit("dismissed", finding.dismissed);
   visit("dismissals", finding.dismissals);
   visit("nights", finding.nights);
@@ -41,24 +37,13 @@ void LaterFindingMembers(auto& finding, const auto& visit) {
   visit("most_in_run", finding.most_in_run);
 }
 
-void CompleteOlderFinding(const Json& stored, const std::string& arguments, FindingPast* finding) {
-  finding->needs = ReachOfRun({}, arguments);
-  // That is a canary which has missed its anomaly, and whose good runs end early.
-  if (finding->name.starts_with("no ")) finding->needs = {};
-  for (const Json& fault : stored.at("faults"))
-    finding->needs.conditions.insert({RunCondition::kFault, fault.get<std::string>()});
-  finding->nights = 1;
-  finding->runs_older = finding->runs_just_before = finding->runs_before;
-}
-
 Json JsonOfTally(const ReachTally& tally) {
   Json json = {{"runs", tally.runs}, {"unknown", tally.unknown}};
   for (const auto& [condition, runs] : tally.by_condition) json["with"][condition.Key()] = runs;
   return json;
 }
 
-ReachTally TallyFromJson(const Json& json, size_t of_older_release) {
-  if (json.is_null()) return {of_older_release, of_older_release};
+ReachTally TallyFromJson(const Json& json) {
   ReachTally tally = {CountAt(json, "runs"), CountAt(json, "unknown")};
   for (const auto& one : At(json, "with").items())
     one.value().get_to(tally.by_condition[RunCondition::OfKey(one.key())]);
@@ -83,8 +68,7 @@ size_t ReachTally::With(const RunReach& needs) const {
 }
 
 Json ToJson(const TestPast& past) {
-  Json json = {{"flaky", false},
-               {"args", past.arguments},
+  Json json = {{"args", past.arguments},
                {"same_build", JsonOfTestNight(past.latest)},
                {"passed", JsonOfTestNight(past.whole)},
                {"faults", past.whole_faults},
@@ -96,52 +80,30 @@ Json ToJson(const TestPast& past) {
     Json& stored = json["findings"][stem];
     const auto write = [&stored](const char* name, const auto& value) { stored[name] = value; };
     FindingMembers(finding, write);
-    LaterFindingMembers(finding, write);
-    stored["last_shown"] = finding.last_shown;
     stored["needs"] = ToJson(finding.needs);
-    stored["faults"] = Json::array();
-    for (const RunCondition& one : finding.needs.conditions) {
-      if (one.kind == RunCondition::kFault) stored["faults"].push_back(one.name);
-    }
     stored["seen"] = JsonOfTestNight(finding.seen);
     stored["last_build"] = ToJson(finding.last_build);
     stored["began"] = ToJson(finding.began);
     stored["ended"] = ToJson(finding.ended);
-    if (!finding.open()) continue;
-    // summary.json has always had these three keys, which speak of the whole test.
-    if (finding.flaky) json["flaky"] = true;
-    if (!json.contains("broke") || finding.seen.start < TextAt(json["broke"], "start")) {
-      json["broke"] = JsonOfTestNight(finding.seen);
-      json["unfixed"] = JsonOfTestNight(finding.seen);
-    }
   }
+  if (!past.failed_since.start.empty()) json["failed_since"] = JsonOfTestNight(past.failed_since);
   return json;
 }
 
 TestPast TestPastFromJson(const Json& json) {
   TestPast past = {TextAt(json, "args"), TestNightFromJson(At(json, "same_build")),
                    TestNightFromJson(At(json, "passed"))};
-  past.all_runs = TallyFromJson(At(json, "all_runs"), past.whole.decided);
-  past.runs_of_build =
-      TallyFromJson(At(json, "runs_of_build"), std::min(past.whole.decided, past.latest.decided));
+  past.all_runs = TallyFromJson(json.at("all_runs"));
+  past.runs_of_build = TallyFromJson(json.at("runs_of_build"));
   past.last_run = RunReachFromJson(At(json, "last_run"));
-  if (!json.contains("findings")) {
-    past.failed_since = TestNightFromJson(At(json, "unfixed"));
-    return past;
-  }
+  past.failed_since = TestNightFromJson(At(json, "failed_since"));
   json.at("faults").get_to(past.whole_faults);
   for (const auto& one : json.at("findings").items()) {
     const Json& stored = one.value();
     FindingPast& finding = past.findings[one.key()];
     const auto read = [&stored](const char* name, auto& value) { stored.at(name).get_to(value); };
     FindingMembers(finding, read);
-    if (stored.contains("needs")) {
-      LaterFindingMembers(finding, read);
-      finding.needs = RunReachFromJson(stored.at("needs"));
-    } else {
-      CompleteOlderFinding(stored, past.arguments, &finding);
-    }
-    finding.last_shown = TextAt(stored, "last_shown");
+    finding.needs = RunReachFromJson(stored.at("needs"));
     finding.seen = TestNightFromJson(stored.at("seen"));
     finding.last_build = TestedBuildFromJson(stored.at("last_build"));
     finding.began = BuildRangeFromJson(stored.at("began"));

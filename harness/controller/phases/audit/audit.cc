@@ -114,9 +114,8 @@ asio::awaitable<void> Audit::AfterLastWrites(const LastPhase& phase, TestOutcome
     outcome->audit = steps_->Record();
   }
   steps_ = nullptr;  // It holds the dumps.
-  if (!outcome->audit.contains("failed")) co_return;
-  for (const Json& what : outcome->audit["failed"]) {
-    phase.recovery.warn("the audit could not check " + what.get<std::string>());
+  for (const Unchecked& step : UnfinishedOfAudit(outcome->audit)) {
+    phase.recovery.warn("the audit could not check " + step.Words());
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
 
@@ -58,17 +59,12 @@ void AuditRecord::Add(const char* list, Json item) {
   json_[list].push_back(std::move(item));
 }
 
-void AuditRecord::LeaveOut(const char* list, const Unchecked& what) {
-  Add(list, what.Words());
-  Add("unchecked", ToJson(what));
-}
-
 void AuditRecord::Unfinished(const std::string& subject, const std::string& cause) {
-  LeaveOut("failed", {CheckEnding::kUnfinished, subject, cause});
+  Add("unchecked", ToJson(Unchecked{CheckEnding::kUnfinished, subject, cause}));
 }
 
 void AuditRecord::NotOffered(const std::string& subject, const std::string& cause) {
-  LeaveOut("not_offered", {CheckEnding::kDoesNotApply, subject, cause});
+  Add("unchecked", ToJson(Unchecked{CheckEnding::kDoesNotApply, subject, cause}));
 }
 
 void AuditRecord::Found(const std::string& anomaly, const std::string& explanation,
@@ -115,6 +111,15 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
                      {"circumstances", why},
                      {"clues", CluesOf(*group.front())}});
   }
+}
+
+std::vector<Unchecked> UnfinishedOfAudit(const Json& audit) {
+  std::vector<Unchecked> steps;
+  for (const Json& stored : ListAt(audit, "unchecked")) {
+    Unchecked step = UncheckedFromJson(stored);
+    if (step.ending == CheckEnding::kUnfinished) steps.push_back(std::move(step));
+  }
+  return steps;
 }
 
 }  // namespace cleave

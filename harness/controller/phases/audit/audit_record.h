@@ -32,9 +32,11 @@ class AuditRecord {
 
  private:
   void Add(const char* list, Json item);
-  void LeaveOut(const char* list, const Unchecked& what);
 
   Json json_;
 };
+
+/// The steps in such a record that were due, and that failed or ran out of time.
+std::vector<Unchecked> UnfinishedOfAudit(const Json& audit);
 
 }  // namespace cleave

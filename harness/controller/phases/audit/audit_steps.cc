@@ -44,7 +44,7 @@ class StepsOnStore : public AuditSteps {
 
   asio::awaitable<void> Look() override {
     if (plan_.dump) at_rest_ = co_await CompareReplicas(false);
-    if (record_.json().contains("failed")) record_.NoDump();
+    if (!UnfinishedOfAudit(record_.json()).empty()) record_.NoDump();
     if (at_rest_ && !dumps_.empty() && !record_.json().contains("findings")) RequireData();
     if (plan_.integrity) co_await CheckIntegrity();
   }

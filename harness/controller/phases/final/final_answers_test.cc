@@ -60,7 +60,8 @@ TEST_F(FinalAnswersTest, ANodeThatNeverReadsIsNoPassEvenIfReadsAreRare) {
   setup_.workload.generator = gen::Phases({read_on(0), read_on(1), setup_.workload.generator});
   const Recovery recovery =
       RunWith([](const std::string& node, bool reads) { return !reads || node != "n2"; });
-  EXPECT_THAT(recovery.unchecked, testing::Contains(testing::HasSubstr("the data of n2")));
+  EXPECT_THAT(recovery.left_out, testing::Contains(testing::Property(
+                                     &Unchecked::Words, testing::HasSubstr("the data of n2"))));
 }
 
 TEST_F(FinalAnswersTest, AllNodesMustReadTheLastWritesEvenIfReadsAreRare) {
@@ -95,8 +96,8 @@ TEST_F(FinalAnswersTest, ALeaderWithoutAThreadGetsTheFinalReads) {
 TEST_F(FinalAnswersTest, ANodeIsNotCheckedIfOnlyThreadsCanMakeTheFinalReads) {
   setup_.options.concurrency = 2;
   setup_.workload.on_event = [](const Event&) {};
-  EXPECT_THAT(RunWith([](const std::string&, bool) { return true; }).unchecked,
-              testing::Contains(testing::HasSubstr("final reads on n3")));
+  EXPECT_THAT(RunWith([](const std::string&, bool) { return true; }).left_out,
+              testing::Contains(testing::Field(&Unchecked::subject, "final reads on n3")));
 }
 
 TEST_F(FinalAnswersTest, AStoreThatServesLateHasTheWholeRecoveryTime) {

@@ -165,7 +165,6 @@ asio::awaitable<void> WriteAfterRestart(const LastPhase& phase, const TestOption
     if (!what->empty()) *what += " after the restart of the audit";
   }
   for (auto& [node, seen] : again.missing) seen.insert(0, "The audit had restarted the nodes. ");
-  again.unchecked = recovery->unchecked;
   again.left_out = recovery->left_out;
   *recovery = std::move(again);
 }

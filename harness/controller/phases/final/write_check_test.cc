@@ -172,7 +172,9 @@ TEST_F(WriteCheckTest, AKeyInUseMayBeWritableLateAndOnlyThroughOneNode) {
   });
   EXPECT_EQ(refusals, -2);
   EXPECT_EQ(recovery.unwritable, "");
-  EXPECT_THAT(recovery.unchecked, ElementsAre(HasSubstr("whether the last writes were kept")));
+  EXPECT_THAT(recovery.left_out,
+              ElementsAre(testing::Property(&Unchecked::Words,
+                                            HasSubstr("whether the last writes were kept"))));
 }
 
 TEST_F(WriteCheckTest, TheAnswersBeforeTheFirstFaultTellEqualsFromALeaderIfThereAreAny) {
