@@ -57,9 +57,10 @@ Json CutFromOld(const FailoverStage& stage, bool replicas, bool coordinators) {
           {kExceptNodes, spared}};
 }
 
-Cue CueOfFailover(Cue::Awaits awaits, int64_t limit, int64_t delay) {
+Cue CueOfFailover(Cue::Leader leader, int64_t limit, int64_t delay) {
   Cue cue;
-  cue.awaits = awaits;
+  cue.leader = leader;
+  if (leader == Cue::kReplaced) cue.node = "old";
   cue.limit = limit;
   cue.delay = delay;
   return cue;
@@ -75,7 +76,7 @@ void AddFailover(const FailoverStage& stage, const FailoverWay& way, bool lag, S
   const bool replicas = way.from_replicas && !lag;
   const bool coordinators = way.from_coordinators && !stage.coordinators.empty();
   if (replicas || coordinators) start("partition", "", CutFromOld(stage, replicas, coordinators));
-  if (lag) starts[1].after = CueOfFailover(Cue::kNothing, 0, stage.lag);
+  if (lag) starts[1].after = CueOfFailover(Cue::kAnyLeader, 0, stage.lag);
   starts[0].after = CueOfFailover(Cue::kSteady, stage.limit, 0);
   starts[0].value[kCauseOfFailover] = way.cause + (lag ? " + lag" : "");
   schedule->faults.insert(schedule->faults.end(), starts.begin(), starts.end());

@@ -66,7 +66,6 @@ bool LeaderWatch::Replaced(const std::string& old) const {
 }
 
 void LeaderWatch::AwaitSteady() {
-  view_.groups().NextTurn("failovers");
   checking_ = true;
   good_looks_ = 0;
   unsteady_ = "the store has not answered";

@@ -44,10 +44,14 @@ class LeaderWatch {
   void Hurry() { hurried_ = true; }
   /// How often the store has named another leader.
   int changes() const { return changes_; }
+  /// The last node that the store has named; "" if it has named none.
+  const std::string& leader() const { return leader_; }
 
   /// Whether another node than `old` leads, and writes succeed without `old` again.
   bool Replaced(const std::string& old) const;
-  /// Gives the next group its turn. From now on, the watch also asks whether all nodes follow.
+  /// Gives the next replica group its turn.
+  void NextGroup() { view_.groups().NextTurn("failovers"); }
+  /// From now on, the watch also asks whether all nodes follow.
   void AwaitSteady();
   /// "" once there is a leader, all others follow it, and writes succeed.
   std::string WhyNotSteady() const;
@@ -69,7 +73,7 @@ class LeaderWatch {
   const std::chrono::milliseconds shortest_pause_;
   const Mark mark_;
   ServiceWatch service_;
-  const Node* guessed_ = nullptr;  // the last guess
+  const Node* guessed_ = nullptr;                   // the last guess
   std::chrono::steady_clock::time_point troubled_;  // the last fault, or operation without answer
   std::chrono::nanoseconds quickest_ = std::chrono::hours(1);  // of all questions
   StoreShape recorded_;
@@ -82,7 +86,7 @@ class LeaderWatch {
   int good_looks_ = 0, writes_ = 0;  // in a row, and since the first of them
   int faults_ = 0;                   // in force
   int changes_ = 0;
-  bool written_ = false;             // a write has succeeded
+  bool written_ = false;  // a write has succeeded
   bool begun_ = false, ended_ = false, checking_ = false, hurried_ = false;
 };
 

@@ -58,7 +58,7 @@ const Cue* Cues::Next() const {
 void Cues::Begin(int64_t now) {
   for (const ScheduledFault& fault : schedule_.faults) {
     if (!fault.after) continue;
-    if (fault.after->new_leader) watch_->Hurry();
+    if (fault.after->leader == Cue::kNew) watch_->Hurry();
     if (fault.after->needs_snapshot && !snapshots_) {
       snapshots_ = std::make_shared<Snapshots>();
       Spawn(executor_, "the schedule's watch", Snapshots::Watch(snapshots_, target_));
@@ -71,7 +71,11 @@ void Cues::CountFromHere(int64_t now) {
   effect_ = now;
   ok_ = 0;
   happened_.reset();
-  if (watch_ != nullptr) leaders_ = watch_->changes();
+  checking_ = false;
+  if (watch_ != nullptr) {
+    leaders_ = watch_->changes();
+    led_ = watch_->leader();
+  }
   if (snapshots_) {
     ++snapshots_->effects;
     snapshots_->behind.clear();
@@ -115,8 +119,10 @@ void Cues::End() {
   if (watch_ != nullptr && !std::exchange(ended_, true)) {
     watch_->End();
     const std::string waited = Waiting();
-    if (!waited.empty())
-      watch_->Record("schedule", {{"waited", waited}, {"needed", Next()->new_leader}});
+    if (!waited.empty()) {
+      const bool needed = Next()->leader != Cue::kAnyLeader;
+      watch_->Record("schedule", {{"waited", waited}, {"needed", needed}});
+    }
   }
   ended_ = true;
   planned_ = 0;  // Healing must not wait for the time of the schedule's next step.
@@ -146,28 +152,60 @@ std::optional<int64_t> Cues::Due(int64_t now) {
   const Cue* cue = Next();
   if (cue == nullptr) return now;
   if (!cue->HasEvent()) return effect_ + cue->delay;
-  if (!happened_ && cue->new_leader && watch_->changes() > leaders_) happened_ = now;
+  if (!happened_ && schedule_.failovers > 0) AwaitFailover(*cue, now);
+  if (!happened_ && schedule_.failovers == 0 && LeaderIsAsAwaited(*cue)) happened_ = now;
   if (!happened_ && !cue->log.empty() && SeenInLogs(*cue)) happened_ = now;
   if (!happened_ && cue->needs_snapshot && NeedsSnapshot(*cue)) happened_ = now;
   if (!happened_ && !cue->action.empty() && actions_->Of(cue->action).runs > action_runs_) {
     const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
     happened_ = now - std::chrono::nanoseconds(age).count();
   }
-  if (!happened_ && cue->awaits != Cue::kNothing) AwaitFailover(*cue, now);
   if (!happened_ && calls_.Happened()) happened_ = now;
+  if (!happened_ && cue->limit > 0 && now >= effect_ + cue->limit) GiveUp(*cue, now);
   if (!happened_) return std::nullopt;
   return *happened_ + cue->delay;
 }
 
-/// A store that does not become steady gets no further fault, because it may not survive one. A
-/// store that elects slowly also prepares slowly for the next election, as Patroni does when it
-/// chooses a synchronous standby. So a new leader gets as much rest as a failover has taken.
+bool Cues::LeaderIsAsAwaited(const Cue& cue) {
+  if (cue.leader == Cue::kAnyLeader) return false;
+  if (cue.leader == Cue::kNew) return watch_->changes() > leaders_;
+  if (cue.leader == Cue::kReplaced) {
+    if (led_.empty()) led_ = watch_->leader();  // The store's first leader replaces nobody.
+    return watch_->Replaced(cue.node.empty() ? led_ : names_.NodeOf(cue.node));
+  }
+  if (!std::exchange(checking_, true)) {
+    if (schedule_.failovers > 0) watch_->NextGroup();
+    watch_->AwaitSteady();
+  }
+  return watch_->WhyNotSteady().empty();
+}
+
+void Cues::GiveUp(const Cue& cue, int64_t now) {
+  happened_ = now;
+  if (watch_ == nullptr || !given_up_.insert(next_).second) return;
+  const std::string waited = "faults[" + std::to_string(next_) +
+                             "] of the schedule did without its event after " +
+                             Duration(cue.limit) + WhyNotYet(cue);
+  watch_->Record("schedule", {{"waited", waited}, {"needed", false}});
+}
+
+std::string Cues::WhyNotYet(const Cue& cue) const {
+  if (!cue.log.empty() && pattern_ && pattern_->gave_up()) {
+    return "; a line was too long to decide: write \"log\" with fewer repetitions, such as .*";
+  }
+  if (cue.AwaitsFailover() && watch_->leader().empty()) return "; the store names no leader";
+  return cue.leader == Cue::kSteady && checking_ ? "; " + watch_->WhyNotSteady() : "";
+}
+
+/// --failovers adds its own rules to the two waits. It chooses the names anew for each failover. A
+/// store that does not become steady gets no further fault, because it may not survive one. A store
+/// that elects slowly also prepares slowly for the next election, as Patroni does when it chooses a
+/// synchronous standby. So a new leader gets as much rest as a failover has taken.
 void Cues::AwaitFailover(const Cue& cue, int64_t now) {
   constexpr int64_t kLongestRest = 30 * kSecond;
-  const bool steady = cue.awaits == Cue::kSteady;
-  if (steady && !std::exchange(checking_, true)) watch_->AwaitSteady();
-  const std::string old = names_.NodeOf("old");
-  const bool done = steady ? watch_->WhyNotSteady().empty() : watch_->Replaced(old);
+  const bool steady = cue.leader == Cue::kSteady;
+  const std::string old = names_.NodeOf(cue.node);
+  const bool done = LeaderIsAsAwaited(cue);
   const bool resting = steady && now < rested_ && failovers_ < schedule_.failovers;
   if ((!done || resting) && now < effect_ + cue.limit && (steady || !failed_)) return;
   happened_ = now;
@@ -186,7 +224,7 @@ void Cues::AwaitFailover(const Cue& cue, int64_t now) {
   failovers_ += done && !steady;
   if (!steady) return;
   over_ = !done || failovers_ >= schedule_.failovers || next_ + 1 == schedule_.faults.size();
-  checking_ = failed_ = false;
+  failed_ = false;
   names_.Forget();
 }
 
@@ -213,9 +251,7 @@ std::string Cues::Waiting() const {
   if (schedule_.failovers > 0) return "";  // The verdict counts them.
   return "faults[" + std::to_string(next_) +
          "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain" +
-         (gave_up ? "; a line was too long to decide: write \"log\" with fewer repetitions, "
-                    "such as .*"
-                  : "");
+         WhyNotYet(*cue);
 }
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "harness/history/event.h"
@@ -77,7 +78,12 @@ class Cues {
   struct Snapshots;
   const Cue* Next() const;
   void CountFromHere(int64_t now);
+  bool LeaderIsAsAwaited(const Cue& cue);
   void AwaitFailover(const Cue& cue, int64_t now);
+  /// Lets the next step do without its event.
+  void GiveUp(const Cue& cue, int64_t now);
+  /// What the store lacks for this event, after "; ". Returns "" if nothing is known.
+  std::string WhyNotYet(const Cue& cue) const;
   bool SeenInLogs(const Cue& cue);
   bool NeedsSnapshot(const Cue& cue) const;
 
@@ -87,12 +93,14 @@ class Cues {
   Target& target_;
   NamedNodes& names_;
   std::shared_ptr<Snapshots> snapshots_;  // null unless a fault waits for one
-  size_t next_ = 0;               // the fault that comes next
-  int rounds_ = 0;                // how often all faults began
+  size_t next_ = 0;                       // the fault that comes next
+  int rounds_ = 0;                        // how often all faults began
   int64_t planned_ = 0, effect_ = 0;
   int64_t ok_ = 0;   // operations that succeeded, of those that count
   int leaders_ = 0;  // LeaderWatch::changes when the events began to count
+  std::string led_;  // LeaderWatch::leader at that time
   std::optional<int64_t> happened_;
+  std::set<size_t> given_up_;  // steps that have done without their events, in any round
   const ActionBoard* actions_ = nullptr;
   int action_runs_ = 0;  // of the awaited action, when the events began to count
   CallCue calls_{executor_, cluster_};

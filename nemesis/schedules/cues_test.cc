@@ -36,6 +36,15 @@ struct Waiting {
     event.node = node;
     event.time = time;
     cues.Take(event);
+    watch.Take(event);
+  }
+
+  /// Returns once the watch has got this answer.
+  void Leads(const std::string& node) {
+    target.leader = node;
+    watch.Take(Event{});
+    const int asked = target.asked;
+    while (target.asked < asked + 2) io.run_one();
   }
 
   const Schedule schedule;
@@ -44,7 +53,11 @@ struct Waiting {
   RecordingTarget target;
   NamedNodes names;
   StoreView view{cluster, target};
-  LeaderWatch watch{io.get_executor(), cluster, target, view, false, false, [](auto&, Json) {}};
+  std::vector<std::string> in_vain;  // as the history has it
+  const LeaderWatch::Mark mark = [this](const std::string& what, const Json& value) {
+    if (what == "schedule") in_vain.push_back(DumpJson(value));
+  };
+  LeaderWatch watch{io.get_executor(), cluster, target, view, true, false, mark};
   Cues cues;
 };
 
@@ -91,6 +104,60 @@ TEST(Cues, ANewLeaderIsAnotherNodeThanBefore) {
   EXPECT_EQ(due_after(std::nullopt), std::nullopt);
   EXPECT_EQ(due_after("n1"), std::nullopt);
   EXPECT_THAT(due_after("n3"), Eq(5));
+}
+
+TEST(Cues, ALeaderIsReplacedOnceAnotherLeadsAndAWriteSucceedsWithoutIt) {
+  Waiting waiting(R"({"leader":"replaced"})");
+  waiting.Leads("n1");
+  waiting.cues.Invoked(1);
+  waiting.Ok("write", "n2", 2);
+  EXPECT_EQ(waiting.cues.Due(3), std::nullopt);
+  waiting.Leads("n3");
+  waiting.Ok("read", "n3", 4);
+  waiting.Ok("write", "n1", 5);
+  EXPECT_EQ(waiting.cues.Due(6), std::nullopt);
+  waiting.Ok("write", "n2", 7);
+  EXPECT_THAT(waiting.cues.Due(8), Eq(8));
+}
+
+TEST(Cues, TheFirstLeaderReplacesOnlyANodeThatIsNamed) {
+  for (const bool named : {false, true}) {
+    Waiting waiting(named ? R"({"leader":"replaced","node":"n1"})" : R"({"leader":"replaced"})");
+    waiting.cues.Invoked(1);
+    EXPECT_THAT(waiting.cues.Waiting(), HasSubstr("; the store names no leader"));
+    waiting.Leads("n2");
+    waiting.Ok("write", "n3", 2);
+    EXPECT_EQ(waiting.cues.Due(3).has_value(), named);
+  }
+}
+
+TEST(Cues, AStoreIsSteadyOnceAllNodesFollowAndWritesSucceed) {
+  Waiting waiting(R"({"leader":"steady"})");
+  const auto write = [&] {
+    for (int i = 0; i < 20; ++i) waiting.Ok("write", "n1", 2);
+  };
+  const auto processes = std::exchange(waiting.cluster.node(2).processes, {});
+  waiting.cues.Invoked(1);
+  EXPECT_EQ(waiting.cues.Due(2), std::nullopt);
+  waiting.Leads("n1");
+  write();
+  EXPECT_EQ(waiting.cues.Due(3), std::nullopt);
+  EXPECT_THAT(waiting.cues.Waiting(), HasSubstr("; n3 does not follow n1"));
+  waiting.cluster.node(2).processes = processes;
+  while (waiting.watch.WhyNotSteady() != "too few writes succeed") waiting.io.run_one();
+  EXPECT_EQ(waiting.cues.Due(4), std::nullopt);
+  write();
+  EXPECT_THAT(waiting.cues.Due(5), Eq(5));
+}
+
+TEST(Cues, AStepDoesWithoutItsEventAfterItsLimitAndSaysSo) {
+  Waiting waiting(R"({"ok":1,"within-ms":2000,"ms":5})");
+  waiting.cues.Invoked(kSecond);
+  EXPECT_EQ(waiting.cues.Due(3 * kSecond - 1), std::nullopt);
+  EXPECT_THAT(waiting.cues.Due(3 * kSecond), Eq(3 * kSecond + 5 * kMillisecond));
+  ASSERT_EQ(waiting.in_vain.size(), 1U);
+  EXPECT_THAT(waiting.in_vain[0], HasSubstr("faults[1] of the schedule did without its event"));
+  EXPECT_THAT(waiting.in_vain[0], HasSubstr(R"("needed":false)"));
 }
 
 TEST(Cues, ANodeNeedsASnapshotOnlyIfTheStoreSaysSoAfterTheFaultBefore) {

@@ -183,6 +183,9 @@ void ValidateSchedule(const Schedule& schedule, int nodes, const std::string& na
   for (size_t i = 0; i < schedule.faults.size(); ++i) {
     const ScheduledFault& fault = schedule.faults[i];
     const std::string place = "faults[" + std::to_string(i) + "]";
+    if (fault.after && fault.after->AwaitsFailover() && nodes < 2) {
+      fail(place + ".after", "a wait for a failover needs two nodes or more");
+    }
     const std::string watched = fault.after ? fault.after->node : "";
     const bool known = std::count(names.begin(), names.end(), watched) > 0;
     if (!watched.empty() && !known && !schedule.names.contains(watched)) {

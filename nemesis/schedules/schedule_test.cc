@@ -37,11 +37,20 @@ TEST(Schedule, WritesNamesEventsAndRepetition) {
   const std::string text = R"({"nodes": 3, "names": {"a":"leader"}, "repeat": true, "faults": [
   {"after":{"ok":5,"f":"write","node":"n1","ms":0.5},"f":"start-kill","value":{"nodes":["a"]}},
   {"after":{"leader":"new"},"f":"stop-kill"},
+  {"after":{"leader":"steady"},"f":"start-kill"},
+  {"after":{"leader":"replaced","node":"a","ms":1,"within-ms":2.5},"f":"stop-kill"},
   {"after":{"log":"up","ms":200},"f":"start-pause"},
   {"after":{"ms":0},"f":"stop-pause"}
 ]}
 )";
   EXPECT_EQ(ToText(ParseSchedule(text, "s")), text);
+}
+
+TEST(Schedule, OneNodeCannotFailOver) {
+  const Schedule schedule =
+      ParseSchedule(R"({"faults":[{"after":{"leader":"steady"},"f":"start-kill"}]})", "s");
+  EXPECT_THROW(ValidateSchedule(schedule, 1, "s"), ScheduleError);
+  EXPECT_NO_THROW(ValidateSchedule(schedule, 2, "s"));
 }
 
 TEST(Schedule, OnlyANodeCanStandForTheLeader) {
@@ -110,8 +119,12 @@ TEST(Schedule, ErrorsOfEventsSayWhatIsPossible) {
       {R"({"ok":0})", "\"ok\" must be a whole number from 1, not 0"},
       {R"({"ok":1,"log":"x"})", "name only one of"},
       {R"({"f":"write"})", "\"f\" needs \"ok\""},
-      {R"({"leader":"new","node":"n1"})", "\"node\" needs \"ok\", \"log\" or"},
-      {R"({"leader":"old"})", "\"leader\" must be \"new\", not \"old\""},
+      {R"({"leader":"new","node":"n1"})", "\"node\" needs \"ok\", \"log\", "},
+      {R"({"leader":"steady","node":"n1"})", "\"node\" needs \"ok\", \"log\", "},
+      {R"({"ms":1,"within-ms":5})", "\"within-ms\" needs an event"},
+      {R"({"ok":1,"within-ms":0})", "\"within-ms\" must be 1 to 1e9 milliseconds"},
+      {R"({"leader":"old"})",
+       "\"leader\" must be \"new\", \"replaced\" or \"steady\", not \"old\""},
       {R"({"snapshot":"old"})", "\"snapshot\" must be \"needed\", not \"old\""},
       {R"({"log":"("})", "\"log\" is no regular expression: "},
       {R"({"ms":-1})", "\"ms\" must be 0 to 1e9 milliseconds"},

@@ -63,23 +63,26 @@ std::string CallInWords(const CallAim& aim) {
   return aim.count == 1 ? words : words + " x" + std::to_string(aim.count);
 }
 
+std::string EventInWords(const Cue& cue) {
+  const std::string node = cue.node.empty() ? "a node" : cue.node;
+  if (!cue.call.empty()) return "`" + CallInWords(cue.call) + "` on " + node;
+  if (cue.leader == Cue::kNew) return "another node leads";
+  if (cue.leader == Cue::kReplaced) return "another node leads and takes writes";
+  if (cue.leader == Cue::kSteady) return "all nodes follow one leader";
+  if (!cue.action.empty()) return cue.action + " begins";
+  if (cue.needs_snapshot) return node + " needs a snapshot";
+  if (cue.ok > 0) return CountOf(cue.ok, "ok " + (cue.f.empty() ? "operation" : cue.f));
+  return node + " logs \"" + cue.log + "\"";
+}
+
 std::string WhenInWords(const ScheduledFault& fault) {
   if (fault.served) return "at " + PlainSeconds(fault.at) + ", or once the store serves";
   if (!fault.after) return "at " + PlainSeconds(fault.at);
   const Cue& cue = *fault.after;
   if (!cue.HasEvent()) return PlainSeconds(cue.delay) + " later";
-  const std::string node = cue.node.empty() ? "a node" : cue.node;
-  if (!cue.call.empty()) {
-    return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after `" : "after `") +
-           CallInWords(cue.call) + "` on " + node;
-  }
-  const std::string event = cue.new_leader        ? "another node leads"
-                            : !cue.action.empty() ? cue.action + " begins"
-                            : cue.needs_snapshot  ? node + " needs a snapshot"
-                            : cue.ok > 0
-                                ? CountOf(cue.ok, "ok " + (cue.f.empty() ? "operation" : cue.f))
-                                : node + " logs \"" + cue.log + "\"";
-  return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after " : "after ") + event;
+  const std::string event = EventInWords(cue);
+  return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after " : "after ") + event +
+         (cue.limit > 0 ? " (or " + PlainSeconds(cue.limit) + " without that)" : "");
 }
 
 std::string StallsInWords(const Json& value) {

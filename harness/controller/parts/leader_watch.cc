@@ -1,8 +1,11 @@
 // Records the store's leader, and paces the clients during the outages of --failovers.
+#include "nemesis/failovers/leader_watch.h"
+
+#include <algorithm>
+
 #include "harness/controller/parts/parts.h"
 #include "harness/history/convergence.h"
 #include "harness/run/clients/outage_pacer.h"
-#include "nemesis/failovers/leader_watch.h"
 
 namespace cleave {
 namespace {
@@ -26,12 +29,15 @@ bool MayGuessLeader(const TestOptions& options, const Leadership& leader) {
 void SetUpLeaderWatch(const LiveRun& run) {
   TestSetup* const setup = &run.setup;
   const bool failovers = setup->options.failovers > 0;
+  const bool eager = std::ranges::any_of(run.plan.schedule.faults, [](const ScheduledFault& step) {
+    return step.after && step.after->AwaitsFailover();
+  });
   const bool guesses = MayGuessLeader(setup->options, setup->target.Traits().leader);
   setup->view = std::make_shared<StoreView>(setup->cluster, setup->target, guesses);
   setup->view->groups().BeginTurnsAt(setup->options.seed);
   run.nemesis.context().view = setup->view.get();
   const auto watch = std::make_shared<LeaderWatch>(
-      run.io.get_executor(), setup->cluster, setup->target, *setup->view, failovers,
+      run.io.get_executor(), setup->cluster, setup->target, *setup->view, eager,
       setup->options.running,
       [setup](const std::string& what, Json value) { setup->mark(what, std::move(value)); });
   run.cues.Watch(watch.get());

@@ -46,6 +46,8 @@ CORRECT: list[tuple[str, Any]] = [
     ("schedule", {"nodes": 3, "names": {"old": "leader"}, "repeat": False, "faults": [
         {"at": 1, "f": "start-kill", "leader": "n1", "served-ms": 1},
         {"after": {"ok": 1, "f": "read", "node": "n1", "ms": 1}, "f": "stop-kill", "early": True},
+        {"after": {"leader": "steady"}, "f": "start-kill"},
+        {"after": {"leader": "replaced", "node": "n1", "within-ms": 1}, "f": "stop-kill"},
         {"after": {"log": "x"}, "f": "start-kill"}, {"after": {"ms": 1}, "f": "stop-kill"}]}),
     ("suite", {"version": 1, "name": "s", "seeds": 1, "timeout": "1m", "at_least": 0.5,
                "known": {"test": "a", "anomaly": "lost", "ticket": "t"}, "tests": [ROW]}),
@@ -69,6 +71,7 @@ COMBINED: list[tuple[str, Any]] = [
     ("description", STORE | {"exits": [{"code": 1, "signal": "SIGABRT"}]}),
     ("description", MOVE | {"run": ["true"], "load": ["true"]}),
     ("schedule", {"faults": [{"after": {"ok": 1, "log": "x"}, "f": "start-kill"}]}),
+    ("schedule", {"faults": [{"after": {"within-ms": 1}, "f": "start-kill"}]}),
     ("schedule", {"faults": [{"after": {"leader": "new", "node": "n1"}, "f": "start-kill"}]}),
     ("schedule", {"names": {"n1": "leader"}, "faults": []}),
     ("cluster", {"nodes": [NODE], "running": {"unit": "x", "pid_file": "/x"}}),
