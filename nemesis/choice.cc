@@ -6,26 +6,10 @@
 
 #include "harness/base/words.h"
 #include "harness/run/live/store_view.h"
+#include "nemesis/node_words.h"
 
 namespace cleave {
 namespace {
-
-/// As many nodes from the front of `order` as leave each group its majority, and at least one.
-std::vector<int> MinorityOfEachGroup(const FaultContext& context, const std::vector<int>& order) {
-  const StoreShape shape = ShapeOfStore(context);
-  std::vector<int> taken;
-  NodeSet away;
-  for (const int node : order) {
-    const auto added = away.insert(context.cluster.nodes()[node]->name()).first;
-    if (shape.LosesMajority(away) == nullptr) {
-      taken.push_back(node);
-    } else {
-      away.erase(added);
-    }
-  }
-  if (taken.empty()) taken.push_back(order.front());
-  return taken;
-}
 
 std::string ShapeOf(const Json& parameters) {
   for (const char* member : {"shape", "which"}) {
@@ -146,28 +130,20 @@ asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters) {
                      "\": one, minority, majority, all or leader");
   }
   parameters.erase("which");
-  const bool of_group = shape == "leader" || shape == "majority";
+  const bool of_leader = shape == "leader";
   int leader = -1;
-  if (shape == "leader") {
+  if (of_leader) {
     leader = co_await LeaderIndex(context);
     if (leader < 0) parameters["instead-of"] = "leader";
     shape = "one";
   }
   parameters["shape"] = leader >= 0 ? "leader" : shape;
-  std::vector<int> order = ShuffledNodes(context, leader);
-  if (leader < 0) {
-    std::stable_partition(order.begin(), order.end(), [&](int node) {
-      return !LiveProcesses(*context.cluster.nodes()[node]).empty();
-    });
+  NodePool pool = NodePool::Shuffled(context, leader);
+  if (of_leader && leader < 0) {
+    std::erase_if(pool.order, [&](const std::string& node) { return !pool.group.contains(node); });
   }
-  if (of_group && leader < 0) KeepGroupInTurn(context, &order);
-  if (shape == "minority") {
-    order = MinorityOfEachGroup(context, order);
-  } else {
-    order.resize(NodesTaken(shape, static_cast<int>(order.size())));
-  }
-  std::sort(order.begin(), order.end());
-  parameters["nodes"] = NodeNames(context.cluster, order);
+  parameters["nodes"] = Json::array({shape});
+  PutSelectors(pool, &parameters);
   co_return parameters;
 }
 

@@ -18,8 +18,8 @@ asio::awaitable<bool> GiveGroupItsTurn(FaultContext& context, const FaultInfo& f
   bool has_nodes = false, has_leader = false, has_role = false;
   ForEachWord(parameters, [&](const std::string* word) {
     has_nodes = true;
-    has_leader |= *word == "leader";
-    has_role |= IsNodeRole(*word);
+    has_leader |= *word == "leader" || IsSelector(*word);
+    has_role |= IsNodeRole(*word) || IsSelector(*word);
   });
   // The time of a replay is exact, and its groups may not have been learnt yet.
   const bool chooses = !has_nodes || has_role;

@@ -2,67 +2,20 @@
 #include "nemesis/schedules/named_nodes.h"
 
 #include <algorithm>
-#include <set>
 #include <vector>
 
 #include "nemesis/choice.h"
 #include "nemesis/group_turns.h"
 
 namespace cleave {
-
-void ForEachWord(Json* parameters, const std::function<void(std::string* word)>& change) {
-  const std::function<void(Json*)> in_list = [&](Json* list) {
-    if (!list->is_array()) return;
-    for (Json& item : *list) {
-      if (!item.is_string()) {
-        in_list(&item);  // a group
-        continue;
-      }
-      std::string text = item.get<std::string>();
-      const size_t arrow = text.find('>');
-      std::string from = text.substr(0, arrow);
-      change(&from);
-      if (arrow != std::string::npos) {
-        std::string to = text.substr(arrow + 1);
-        change(&to);
-        from += ">" + to;
-      }
-      item = from;
-    }
-  };
-  if (!parameters->is_object()) return;
-  for (const char* member : {"nodes", "groups", "links"}) {
-    if (parameters->contains(member)) in_list(&(*parameters)[member]);
-  }
-}
-
 namespace {
 
 using Nodes = std::map<std::string, std::string>;
 
-/// `named` has the nodes that are left out in any case.
-void PutOthers(size_t nodes, std::set<std::string> named, Json* parameters) {
-  ForEachWord(parameters, [&](std::string* word) { named.insert(*word); });
-  if (!named.contains(kOtherNodes)) return;
-  const auto put = [&](Json& list) {
-    const auto place = std::find(list.begin(), list.end(), Json(kOtherNodes));
-    if (!list.is_array() || place == list.end()) return;
-    list.erase(place);
-    for (size_t i = 1; i <= nodes; ++i) {
-      const std::string node = "n" + std::to_string(i);
-      if (!named.contains(node)) list.push_back(node);
-    }
-  };
-  if (parameters->contains("nodes")) put((*parameters)["nodes"]);
-  if (!parameters->contains("groups")) return;
-  for (Json& group : (*parameters)["groups"]) put(group);
-}
-
-void Substitute(const Nodes& nodes, Json* parameters) {
-  ForEachWord(parameters, [&](std::string* word) {
-    const auto node = nodes.find(*word);
-    if (node != nodes.end()) *word = node->second;
-  });
+NodeSet WordsOf(Json parameters) {
+  NodeSet words;
+  ForEachWord(&parameters, [&words](std::string* word) { words.insert(*word); });
+  return words;
 }
 
 /// The roles and names in the parameters, in their order, each once.
@@ -86,8 +39,7 @@ bool HaveName(const NodeNameRoles& roles, const Json& parameters) {
 }
 
 Json SupposeNodes(const NodeNameRoles& roles, int nodes, Json parameters) {
-  std::set<std::string> mentioned;
-  ForEachWord(&parameters, [&](std::string* word) { mentioned.insert(*word); });
+  const NodeSet mentioned = WordsOf(parameters);
   Nodes supposed;
   int next = 1;
   for (const std::string& word : WordsFor(roles, parameters)) {
@@ -95,10 +47,17 @@ Json SupposeNodes(const NodeNameRoles& roles, int nodes, Json parameters) {
     if (next > nodes) break;
     supposed[word] = "n" + std::to_string(next++);
   }
-  Substitute(supposed, &parameters);
+  PutNames(supposed, &parameters);
   TakeMember(kAsLeader, &parameters);
   TakeMember(kGroupOfFault, &parameters);
-  PutOthers(nodes, {}, &parameters);
+  std::vector<std::string> all;
+  for (int node = 1; node <= nodes; ++node) all.push_back("n" + std::to_string(node));
+  NodePool pool = NodePool::InOrder(all);
+  // The fault takes the most nodes if it names the leader beside its followers.
+  const NodeSet named = WordsOf(parameters);
+  const auto leader = std::ranges::find_first_of(all, named);
+  pool.leader = leader != all.end() ? *leader : "n1";
+  PutSelectors(pool, &parameters);
   return parameters;
 }
 
@@ -109,7 +68,7 @@ asio::awaitable<Json> NamedNodes::PutNodes(FaultContext& context, Json parameter
   if (!leader_.empty()) TradeWithLeader(context.cluster, as_leader.get<std::string>());
   const Json led_by = TakeMember(kLedBy, &parameters);
   if (led_by.is_string()) leader_ = led_by.get<std::string>();
-  Substitute(traded_, &parameters);
+  PutNames(traded_, &parameters);
   std::vector<std::string> words = WordsFor(roles_, parameters);
   if (chosen_.empty() && HaveName(roles_, parameters)) {
     Nodes chosen;
@@ -122,15 +81,23 @@ asio::awaitable<Json> NamedNodes::PutNodes(FaultContext& context, Json parameter
   for (const std::string& word : words) now[word] = word;
   if (!now.empty()) co_await Choose(context, &now);
   now.insert(chosen_.begin(), chosen_.end());
-  Substitute(now, &parameters);
-  std::set<std::string> spared;
-  const Json except = TakeMember(kExceptNodes, &parameters);
-  for (const Json& node : except) spared.insert(node.get<std::string>());
-  for (const auto& [name, role] : context.members) {
-    if (role == kProxyRole) spared.insert(name);
-  }
+  PutNames(now, &parameters);
   TakeMember(kCauseOfFailover, &parameters);
-  PutOthers(context.cluster.nodes().size(), std::move(spared), &parameters);
+  const NodeSet left = WordsOf(parameters);
+  if (left.contains(kFollowerNodes) && leader_.empty()) {
+    co_await AskForLeader(context, true);
+    if (leader_.empty()) throw FaultError(R"(no nodes are "followers": the store names no leader)");
+  }
+  // Only a selector may draw from the seed, or stored schedules would get other choices.
+  NodePool pool;
+  if (std::ranges::any_of(left, IsSelector)) pool = NodePool::Shuffled(context);
+  pool.leader = leader_;
+  for (const auto& node : context.cluster.nodes()) {
+    const auto member = context.members.find(node->name());
+    const bool proxy = member != context.members.end() && member->second == kProxyRole;
+    if (!proxy) pool.others.push_back(node->name());
+  }
+  PutSelectors(pool, &parameters);
   co_return parameters;
 }
 

@@ -1,21 +1,17 @@
 // Schedules may call nodes by what they do: "leader", "follower", or a name of their own.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <string>
 
 #include "harness/run/fault.h"
+#include "nemesis/node_words.h"
 
 namespace cleave {
 
 /// What each name of a schedule stands for: {"old": "leader", "asker": "follower"}.
 using NodeNameRoles = std::map<std::string, std::string>;
 
-/// In "nodes" and "groups": every node that the fault does not name.
-inline constexpr char kOtherNodes[] = "others";
-/// A parameter beside "others": the nodes that it leaves out. It always leaves out proxies.
-inline constexpr char kExceptNodes[] = "except";
 /// A parameter that only tells the history which failover of --failovers a fault begins.
 inline constexpr char kCauseOfFailover[] = "cause";
 /// A parameter of every fault. The node that it names trades names with the node that leads, for
@@ -23,10 +19,6 @@ inline constexpr char kCauseOfFailover[] = "cause";
 inline constexpr char kAsLeader[] = "as-leader";
 /// With this parameter, a generator that has just asked who leads tells the recorded schedule.
 inline constexpr char kLedBy[] = "led-by";
-
-/// Calls `change` with each word that stands for a node. Leaves other types alone: the fault
-/// reports them.
-void ForEachWord(Json* parameters, const std::function<void(std::string* word)>& change);
 
 /// Whether the word is "leader" or "follower".
 bool IsNodeRole(const std::string& word);
@@ -45,8 +37,8 @@ class NamedNodes {
  public:
   explicit NamedNodes(NodeNameRoles roles = {}) : roles_(std::move(roles)) {}
 
-  /// Replaces roles and names in the lists "nodes", "groups" and "links". Throws FaultError if
-  /// nobody has the role, even after the time for an election.
+  /// Replaces roles, names and the words of node_words.h by nodes. "others" leaves out proxies.
+  /// Throws FaultError if nobody has a role, even after the time for an election.
   asio::awaitable<Json> PutNodes(FaultContext& context, Json parameters);
   /// The node with this name, or `word` itself if it is no name that was chosen.
   std::string NodeOf(const std::string& word) const;

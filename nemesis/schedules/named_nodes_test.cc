@@ -60,6 +60,29 @@ TEST_F(NamedHarm, OthersAreTheNodesThatTheFaultDoesNotName) {
   EXPECT_EQ(DumpJson(value["groups"]), R"([["n2"],["n1","n3"]])");
 }
 
+TEST_F(NamedHarm, FollowersNeedALeader) {
+  EXPECT_EQ(DumpJson(harm_.Do("start-pause", R"({"nodes":["followers"]})").value["nodes"]),
+            R"(["n1","n3"])");
+  harm_.Do("stop-pause");
+  harm_.target.leader = std::nullopt;
+  EXPECT_THAT(harm_.Do("start-pause", R"({"nodes":["followers"]})").text,
+              HasSubstr("the store names no leader"));
+}
+
+TEST(NamedNodes, ASelectorInAListChoosesAsTheShapeDoes) {
+  for (const std::string word : {"one", "minority", "majority", "all"}) {
+    Harm listed(5, 7), shaped(5, 7);
+    const Json nodes = shaped.Do("start-pause", R"({"shape":")" + word + "\"}").value.at("nodes");
+    EXPECT_EQ(listed.Do("start-pause", R"({"nodes":[")" + word + "\"]}").value["nodes"], nodes);
+  }
+}
+
+TEST(NamedNodes, ANameHidesASelector) {
+  Harm harm(3, 1, {}, Faults(), {{"all", "leader"}});
+  harm.target.leader = "n3";
+  EXPECT_EQ(harm.Do("start-pause", R"({"nodes":["all"]})").value["nodes"], Json({"n3"}));
+}
+
 TEST_F(NamedHarm, ANodeThatStandsForTheLeaderTradesNamesWithItForGood) {
   EXPECT_EQ(harm_.Do("start-pause", R"({"nodes":["n1"],"as-leader":"n1"})").value["nodes"],
             Json({"n2"}));

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "harness/base/check.h"
+#include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
@@ -202,6 +203,16 @@ void ValidateSchedule(const Schedule& schedule, int nodes, const std::string& na
           return fault.value[kAsLeader] == Json(node);
         })) {
       fail(place + ".value", "\"as-leader\" must be one of " + Join(names));
+    }
+    const auto is_node = [&](const Json& word) {
+      const std::string text = word.is_string() ? word.get<std::string>() : "";
+      return IsNodeRole(text) || schedule.names.contains(text) ||
+             std::ranges::count(names, text) > 0;
+    };
+    const Json& except = At(fault.value, kExceptNodes);
+    if (!except.is_null() &&
+        !(except.is_array() && std::all_of(except.begin(), except.end(), is_node))) {
+      fail(place + ".value", "\"except\" must be a list of nodes, not " + DumpJson(except));
     }
     const FaultInfo* info = FindFault(operation->fault);
     CHECK(info != nullptr) << fault.f << " was read from a schedule";

@@ -163,6 +163,7 @@ TEST(ValidateSchedule, ImpossibleFaultsAreNamedWithTheirPlace) {
   const std::tuple<const char*, const char*, const char*> kWrong[] = {
       {"start-kill", R"({"nodes":["n9"]})", "there is no node \"n9\"; the nodes are n1, n2"},
       {"start-kill", R"({"nodes":"n1"})", "\"nodes\" must be a list"},
+      {"start-pause", R"({"nodes":["all"],"except":["n9"]})", "\"except\" must be a list of nodes"},
       {"start-pause", R"({"shape":"few"})", "there is no selector \"few\""},
       {"start-pause", R"({"shpae":"all"})", "there is no parameter \"shpae\"; there are shape"},
       {"start-partition", R"({"shape":"helves"})", "there is no selector \"helves\""},

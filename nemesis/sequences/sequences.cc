@@ -12,6 +12,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
 #include "nemesis/composed/composed.h"
+#include "nemesis/node_words.h"
 #include "nemesis/package.h"
 #include "nemesis/points/strike.h"
 #include "nemesis/registry.h"
@@ -58,8 +59,8 @@ std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
       {"b", "one"},
       {"all", "all"},
       {"followers", "majority"},
-      {"rest", "majority|all"},  // "a" may be down, too
-      {"few", "minority|halves|majority-minority"}};
+      {"others", "majority|all"},  // "a" may be down, too
+      {"minority", "minority|halves|majority-minority"}};
   if (step.contains("hub")) return {"bridge"};
   if (step.contains("apart")) return {"single-link"};
   if (step.contains("to")) return {"leader-one-way"};
@@ -70,24 +71,18 @@ std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
   return Alternatives(shapes.empty() ? "all" : shapes);
 }
 
-std::set<std::string> NodesCalled(const std::string& names, const std::vector<std::string>& cast,
-                                  const std::string& leader) {
-  const int few = LargestMinority(static_cast<int>(cast.size())) - 1;
-  std::set<std::string> nodes;
-  for (const std::string& name : Alternatives(names, ' ')) {
-    if (name == "leader") nodes.insert(leader);
-    if (name == "old" || name == "all") nodes.insert(cast[0]);
-    if (name == "a") nodes.insert(cast[1 % cast.size()]);
-    if (name == "b") nodes.insert(cast.at(2));
-    if (name == "followers" || name == "all") nodes.insert(cast.begin() + 1, cast.end());
-    if (name == "rest") {
-      nodes.insert(cast.begin(), cast.end());
-      nodes.erase(cast.at(1));
-    }
-    if (name == "few") nodes.insert(cast.end() - few, cast.end());
-  }
-  CHECK(!nodes.empty()) << "no node is called " << names;
-  return nodes;
+NodeSet NodesCalled(const Json& step, const std::vector<std::string>& cast,
+                    const std::string& leader) {
+  Json called = {{"nodes", Alternatives(NamesOfStep(step), ' ')}};
+  if (step.contains(kExceptNodes)) called[kExceptNodes] = step[kExceptNodes];
+  const auto at = [&cast](size_t place) { return cast[place % cast.size()]; };
+  PutNames({{"leader", leader}, {"old", at(0)}, {"a", at(1)}, {"b", at(2)}}, &called);
+  // The nodes with names come last, so a minority has the same further nodes in each step.
+  NodePool pool = NodePool::InOrder({cast.rbegin(), cast.rend()});
+  pool.leader = cast[0];
+  PutSelectors(pool, &called);
+  CHECK(!called["nodes"].empty()) << "no node is called " << NamesOfStep(step);
+  return called["nodes"].get<NodeSet>();
 }
 
 [[noreturn]] void RefuseSequence(const FaultSequence& sequence, const SequenceLimits& limits) {
@@ -221,8 +216,9 @@ Json ParametersOfStep(Json step, const std::vector<std::string>& cast, const std
   step.erase("start");
   const std::string place = PlaceOfStep(step);
   if (place.empty()) return step;
-  const std::set<std::string> called = NodesCalled(NamesOfStep(step), cast, leader);
+  const NodeSet called = NodesCalled(step, cast, leader);
   step.erase(place);
+  step.erase(kExceptNodes);
   Json named = Json::array(), rest = Json::array();
   for (const std::string& node : std::set<std::string>(cast.begin(), cast.end())) {
     (called.contains(node) ? named : rest).push_back(node);

@@ -10,10 +10,9 @@
 // PLACE is "nodes", or says which links are cut: those of the nodes ("isolate"), between them
 // ("apart"), to them ("to"), or all others ("hub").
 //
-// Of the NAMES, "leader" is the present leader, and "all" is every node.
-// The others are chosen together at their first use: "old" is the leader, "followers" are the rest,
-// "a" and "b" are two of these, "rest" is all but "a", and "few" make the largest minority with
-// "old" or "a". Any node stands in for an unknown leader. In every text, "x|y" is a choice.
+// NAMES are words of node_words.h, with spaces between them. "leader" is the present leader. Three
+// names are chosen together at their first use: "old" is the leader, and "a" and "b" are two of its
+// "followers". Any node stands in for an unknown leader. In every text, "x|y" is a choice.
 //
 // The FAULT "action" is any action of --nemesis. Without a PLACE it chooses its own node, and "old"
 // is that node from then on.

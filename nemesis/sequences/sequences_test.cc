@@ -3,7 +3,6 @@
 
 #include <gmock/gmock.h>
 
-
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/live/service_watch.h"
@@ -270,6 +269,17 @@ TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
 TEST_F(Sequences, TheSecondFollowerIsNeitherTheFirstNorTheLeader) {
   const Json step = {{"start", "pause"}, {"nodes", "b"}};
   EXPECT_EQ(ParametersOfStep(step, {"n2", "n3", "n1"}, "n2").at("nodes"), Json::array({"n1"}));
+}
+
+TEST_F(Sequences, AMinorityHasTheSameFurtherNodesInEachStep) {
+  const auto nodes = [](const char* step) {
+    return DumpJson(ParametersOfStep(ParseJson(step), {"n2", "n5", "n1", "n4", "n3"}, "n1"));
+  };
+  EXPECT_EQ(nodes(R"({"nodes":"old minority"})"), R"({"nodes":["n2","n3"]})");
+  EXPECT_EQ(nodes(R"({"nodes":"a minority"})"), R"({"nodes":["n3","n5"]})");
+  EXPECT_EQ(nodes(R"({"nodes":"a minority old"})"), R"({"nodes":["n2","n3","n5"]})");
+  EXPECT_EQ(nodes(R"({"nodes":"followers"})"), R"({"nodes":["n1","n3","n4","n5"]})");
+  EXPECT_EQ(nodes(R"({"nodes":"others","except":["a"]})"), R"({"nodes":["n1","n2","n3","n4"]})");
 }
 
 TEST_F(Sequences, OneThatIsNamedMustBePlayable) {
