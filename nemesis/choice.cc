@@ -12,13 +12,10 @@ namespace cleave {
 namespace {
 
 std::string ShapeOf(const Json& parameters) {
-  for (const char* member : {"shape", "which"}) {
-    const auto shape = parameters.find(member);
-    if (shape == parameters.end()) continue;
-    if (!shape->is_string()) throw FaultError(std::string("\"") + member + "\" must be a string");
-    return shape->get<std::string>();
-  }
-  return "one";
+  const auto shape = parameters.find("shape");
+  if (shape == parameters.end()) return "one";
+  if (!shape->is_string()) throw FaultError(R"("shape" must be a string)");
+  return shape->get<std::string>();
 }
 
 }  // namespace
@@ -116,7 +113,7 @@ const std::vector<std::string>& NodeShapes() {
 
 asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters) {
   if (parameters.is_null()) parameters = Json::object();
-  RequireMembers(parameters, {"shape", "nodes", "which", "instead-of"});
+  RequireMembers(parameters, {"shape", "nodes", "instead-of"});
   if (parameters.contains("nodes")) {
     if (NodesFromJson(context.cluster, parameters["nodes"], "nodes").empty()) {
       throw FaultError("\"nodes\" is empty: name at least one node");
@@ -129,7 +126,6 @@ asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters) {
     throw FaultError("there is no selector \"" + shape +
                      "\": one, minority, majority, all or leader");
   }
-  parameters.erase("which");
   const bool of_leader = shape == "leader";
   int leader = -1;
   if (of_leader) {

@@ -62,9 +62,8 @@ bool FitsEachGroup(const StoreShape& shape, const NodeSet& nodes);
 /// and so does an unknown shape.
 int NodesTaken(std::string_view shape, int nodes);
 
-/// Chooses "nodes" according to "shape" (or its synonym "which"), and prefers nodes on which
+/// Chooses "nodes" according to "shape", as node_words.h describes, and prefers nodes on which
 /// something runs. If the leader is unknown, "leader" becomes "one", with "instead-of": "leader".
-/// "majority" is that of the group in turn, and "minority" leaves each group its majority.
 /// If "nodes" is given, it stays. Throws FaultError.
 asio::awaitable<Json> ChooseNodes(FaultContext& context, Json parameters);
 

@@ -19,7 +19,7 @@ int NodesOfStart(const Schedule& schedule, int nodes, const Json& value) {
   const Json start = SupposeNodes(schedule.names, nodes, value);
   if (!start.is_object()) return 1;
   if (start.contains("nodes")) return static_cast<int>(start.at("nodes").size());
-  return NodesTaken(start.value("shape", start.value("which", "one")), nodes);
+  return NodesTaken(start.value("shape", "one"), nodes);
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ class ClientFault : public Fault {
 
  private:
   Json TakeNumbers(Json* parameters) const {
-    std::vector<std::string_view> known = {"shape", "nodes", "which", "instead-of"};
+    std::vector<std::string_view> known = {"shape", "nodes", "instead-of"};
     for (const Number& number : numbers_) known.emplace_back(number.name);
     RequireMembers(*parameters, known);
     Json numbers = Json::object();

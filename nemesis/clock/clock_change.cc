@@ -70,8 +70,7 @@ std::vector<std::string> ClockChanges() {
 }
 
 Json TakeClockChange(Json* parameters) {
-  RequireMembers(*parameters,
-                 {"shape", "nodes", "which", "instead-of", "change", "ms", "period-ms", "ppm"});
+  RequireMembers(*parameters, {"shape", "nodes", "instead-of", "change", "ms", "period-ms", "ppm"});
   Json change = Json::object();
   for (const char* member : {"change", "ms", "period-ms", "ppm"}) {
     Json value = TakeMember(member, parameters);

@@ -31,7 +31,7 @@ Json CallCue::Aimed(const std::string& f, Json parameters) const {
   }
   const Strikes strikes = FindFault(operation->fault)->strikes;
   if (strikes == Strikes::kPackets || strikes == Strikes::kNothing) return parameters;
-  for (const char* chosen : {"nodes", "shape", "which", "groups", "links"}) {
+  for (const char* chosen : {"nodes", "shape", "groups", "links"}) {
     if (parameters.contains(chosen)) return parameters;
   }
   const Json here = Json::array({awaited_->node()->name()});

@@ -200,7 +200,7 @@ TEST(Kill, ShapesDecideTheNumberOfNodes) {
 
 TEST(Kill, WhichIsASynonymOfShape) {
   Harm harm(5);
-  EXPECT_EQ(harm.Do("start-kill", R"({"which":"majority"})").value["nodes"].size(), 3u);
+  EXPECT_EQ(harm.Do("start-kill", R"({"shape":"majority"})").value["nodes"].size(), 3u);
 }
 
 TEST(Kill, LeaderIsKilled) {

@@ -21,7 +21,7 @@ class Processor : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
     if (parameters.is_null()) parameters = Json::object();
-    RequireMembers(parameters, {"shape", "nodes", "which", "instead-of", "percent"});
+    RequireMembers(parameters, {"shape", "nodes", "instead-of", "percent"});
     Json percent = TakeMember(kPercent.name, &parameters);
     parameters = co_await ChooseNodes(context, std::move(parameters));
     parameters[kPercent.name] = std::move(percent);

@@ -10,6 +10,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
+#include "nemesis/choice.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 
@@ -99,6 +100,19 @@ ScheduledFault ReadFault(const JsonReader& in) {
   return fault;
 }
 
+/// Rewrites what older releases stored or accepted. No other code knows the old forms.
+void UpgradeSchedule(Json* file) {
+  if (!file->is_object()) return;
+  file->erase("seed");  // test.json has it.
+  if (ListAt(*file, "faults").empty()) return;
+  for (Json& step : (*file)["faults"]) {
+    if (!At(step, "value").contains("which")) continue;
+    Json& value = step["value"];
+    Json shape = TakeMember("which", &value);
+    if (!value.contains("shape")) value["shape"] = std::move(shape);
+  }
+}
+
 void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
   if (!parameters->is_structured()) return;
   for (const auto& member : parameters->items()) {
@@ -139,7 +153,7 @@ Schedule ParseSchedule(std::string_view text, const std::string& name) {
   } catch (const std::runtime_error& error) {
     throw ScheduleError(error.what());
   }
-  if (json.is_object()) json.erase("seed");  // old runs wrote it here, too; test.json has it
+  UpgradeSchedule(&json);
   const JsonReader in(json, name, [](const Json& value) { return DumpJson(value); });
   in.RequireKeys({"nodes", "names", "repeat", "from-start", "faults"}, {"faults"});
   Schedule schedule;

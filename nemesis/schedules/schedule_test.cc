@@ -148,6 +148,16 @@ TEST(Schedule, TooDeeplyNestedTextIsRefused) {
   EXPECT_THROW(ParseSchedule(open, "s"), ScheduleError);
 }
 
+TEST(Schedule, TheOldNameOfShapeIsUpgraded) {
+  const Schedule schedule = ParseSchedule(R"({"faults":[
+    {"at":1,"f":"start-kill","value":{"which":"majority"}},
+    {"at":2,"f":"start-pause","value":{"which":"all","shape":"one"}}]})",
+                                          "s");
+  EXPECT_EQ(DumpJson(schedule.faults[0].value), R"({"shape":"majority"})");
+  EXPECT_EQ(DumpJson(schedule.faults[1].value), R"({"shape":"one"})");
+  EXPECT_NO_THROW(ValidateSchedule(schedule, 3, "s"));
+}
+
 TEST(Schedule, AnOldRunWithItsSeedCanBeReplayed) {
   EXPECT_EQ(ParseSchedule(R"({"nodes": 3, "seed": 18000000000000000000, "faults": []})", "s").nodes,
             3);

@@ -65,7 +65,7 @@ void TidyRecordedFault(int nodes, ScheduledFault* fault) {
   if (shape == "leader" && StruckNodes(value).size() == 1) {
     fault->leader = StruckNodes(value)[0].get<std::string>();
   }
-  for (const char* derived : {"shape", "which", "instead-of"}) value.erase(derived);
+  for (const char* derived : {"shape", "instead-of"}) value.erase(derived);
   if (At(value, "one-way") == false) value.erase("one-way");
   bool all = std::cmp_equal(ListAt(value, "nodes").size(), nodes) &&
              std::ranges::count(InfoOf(*fault).shapes, "all") > 0;
