@@ -7,6 +7,7 @@
 #include "harness/run/sleep.h"
 #include "nemesis/actions/action_work.h"
 #include "nemesis/choice.h"
+#include "nemesis/drawing_fault.h"
 #include "nemesis/group_turns.h"
 #include "nemesis/majority.h"
 #include "nemesis/points/point_fault.h"
@@ -218,6 +219,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
     co_await leaders_.Ask(context_, schedule_.faults.size(), patience);
   }
   co_await Record(invocation, parameters);
+  state.entry = schedule_.faults.size() - 1;
   state.parameters = parameters;
   state.active = true;
   if (StrikesAtPoints(*state.info)) {
@@ -227,6 +229,7 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
   }
   state.effective = false;
   Json value = std::move(parameters);
+  TakeMember(kDrawnCourse, &value);  // It is long, and the invocation has it.
   value["evidence"] = co_await InjectAndObserve(state, &failure);
   if (cues_ != nullptr) cues_->calls().Explain(state.info->name, &value["evidence"]);
   // Checkers see only the history, and leases may end at any time while clocks are wrong.
@@ -236,15 +239,22 @@ asio::awaitable<Completion> Nemesis::Start(State& state, const Invocation& invoc
 }
 
 void Nemesis::AttachPointFault(State& state) {
-  const auto amend = [this, &state, entry = schedule_.faults.size() - 1](const Json& parameters,
-                                                                         bool may_end) {
-    schedule_.faults[entry].value = state.parameters = parameters;
+  const auto amend = [this, &state](const Json& parameters, bool may_end) {
+    schedule_.faults[state.entry].value = state.parameters = parameters;
     TryWriteSchedule();
     TellActions();
     if (may_end) fatal_.Starts(*state.row, state.which, parameters);
   };
   const std::string name = state.info->name + (state.which.empty() ? "" : "#" + state.which);
   static_cast<PointFault&>(*state.fault).Attach(&points_, name, amend);
+}
+
+void Nemesis::RecordDrawn(State& state) {
+  auto* const fault = dynamic_cast<DrawingFault*>(state.fault.get());
+  Json drawn = fault != nullptr && !for_audit_ ? fault->TakeDrawn() : Json();
+  if (drawn.is_null()) return;
+  schedule_.faults[state.entry].value[kDrawnCourse] = std::move(drawn);
+  TryWriteSchedule();
 }
 
 asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invocation) {
@@ -258,6 +268,7 @@ asio::awaitable<Completion> Nemesis::Stop(State& state, const Invocation& invoca
   state.effective = state.effective || IsTrue(evidence, "effective");
   fatal_.Heals(state.info->name, state.which);
   evidence.update(co_await HealAndObserve(state, &failure));
+  RecordDrawn(state);
   // An action may end only while its stop waits, and a point may come until then.
   if (IsAction(*state.info) || StrikesAtPoints(*state.info)) {
     state.effective = IsTrue(evidence, "effective");

@@ -82,6 +82,7 @@ class Nemesis : public NemesisDriver {
     Json lasting = {};       // nodes on which it leaves something that nobody can heal
     std::map<Link, LinkTraffic> traffic = {};  // when it began, if it strikes the network
     const FaultInfo* row = info;               // of the last start's selector
+    size_t entry = 0;                          // of the last start in the recorded schedule
 
     /// Takes the row for a start with these parameters, and the Fault that this row needs.
     void Select(const Json& requested);
@@ -100,6 +101,8 @@ class Nemesis : public NemesisDriver {
   void TellActions() const;
   /// Lets a fault at a point complete the entry of the schedule that was recorded last.
   void AttachPointFault(State& state);
+  /// Adds to the entry of a DrawingFault's start what it has drawn.
+  void RecordDrawn(State& state);
   asio::awaitable<Completion> Stop(State& state, const Invocation& invocation);
   asio::awaitable<Evidence> InjectAndObserve(State& state, std::optional<Failure>* failure);
   asio::awaitable<Evidence> HealAndObserve(State& state, std::optional<Failure>* failure);

@@ -5,6 +5,8 @@
 #include "harness/base/words.h"
 #include "harness/run/live/store_view.h"
 #include "nemesis/choice.h"
+#include "nemesis/drawing_fault.h"
+#include "nemesis/leaders/drawn_rounds.h"
 #include "nemesis/leaders/script.h"
 #include "nemesis/storm/storm.h"
 
@@ -14,11 +16,11 @@ namespace {
 constexpr int kFewestNodesOfStorm = 3;
 constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that take requests";
 
-class LeaderStorm : public Fault {
+class LeaderStorm : public DrawingFault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
     RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without", "wide",
-                                "blackouts", "reorders"});
+                                "blackouts", "reorders", kDrawnCourse});
     if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
     if (!parameters.contains("seed")) {
       parameters.emplace("wide", true);
@@ -75,6 +77,8 @@ class LeaderStorm : public Fault {
     co_return evidence;
   }
 
+  Json TakeDrawn() override { return script_ ? ToJson(script_->TakeDrawn()) : Json(); }
+
  private:
   std::unique_ptr<LeaderScript> script_;
   uint64_t before_ = 0;  // packets that earlier storms have held
@@ -109,7 +113,21 @@ LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
     }
     plan.rounds.push_back(number);
   }
+  try {
+    plan.drawn = ReadDrawnRounds(At(parameters, kDrawnCourse));
+  } catch (const UsageError& error) {
+    throw FaultError(error.what());
+  }
   return plan;
+}
+
+void KeepOnlyRounds(const std::vector<int64_t>& numbers, Json* parameters) {
+  (*parameters)["rounds"] = numbers;
+  DrawnRounds drawn = ReadDrawnRounds(TakeMember(kDrawnCourse, parameters));
+  std::erase_if(drawn, [&numbers](const auto& entry) {
+    return std::ranges::count(numbers, entry.second.number) == 0;
+  });
+  if (!drawn.empty()) (*parameters)[kDrawnCourse] = ToJson(drawn);
 }
 
 std::unique_ptr<Fault> NewLeaderStorm() { return std::make_unique<LeaderStorm>(); }

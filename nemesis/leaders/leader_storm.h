@@ -9,6 +9,9 @@ namespace cleave {
 /// Throws FaultError for wrong parameters.
 LeaderStormPlan ReadLeaderStorm(const Json& parameters);
 
+/// Lets the storm with these parameters repeat only the rounds with these numbers.
+void KeepOnlyRounds(const std::vector<int64_t>& numbers, Json* parameters);
+
 /// To inject it, the context needs its `leader_storm`.
 std::unique_ptr<Fault> NewLeaderStorm();
 

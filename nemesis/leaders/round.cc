@@ -171,6 +171,49 @@ void WidenSnapshotRound(const LeaderStormPlan& plan, int nodes, RoundDice& dice,
   round->aimed.clear();
 }
 
+StormBlow BlowWithout(const std::set<std::string>& without, StormBlow blow) {
+  if (without.contains("kill") || blow == StormBlow::kNone) return StormBlow::kNone;
+  const bool left_out =
+      without.contains(blow == StormBlow::kDiskError ? "error-point" : "power-loss");
+  return left_out ? StormBlow::kKill : blow;
+}
+
+/// It changes nothing in a round that was drawn without these ingredients.
+LeaderRound RoundWithout(const std::set<std::string>& without, LeaderRound round) {
+  static constexpr std::pair<const char*, bool LeaderRound::*> kNeeds[] = {
+      {"absence", &LeaderRound::long_absence},
+      {"absence", &LeaderRound::outgrows_tail},
+      {"reset", &LeaderRound::drops_at_return},
+      {"reset", &LeaderRound::drops},
+      {"delay", &LeaderRound::slow},
+      {"one-way", &LeaderRound::one_way},
+      {"false-start", &LeaderRound::false_start},
+      {"pause", &LeaderRound::pauses},
+      {"follower-reads", &LeaderRound::follower_reads},
+      {"kill", &LeaderRound::blackout},
+      {"power-loss", &LeaderRound::blackout},
+      {"silence", &LeaderRound::silence},
+      {"rivals", &LeaderRound::rivals}};
+  const auto lacks = [&without](const char* ingredient) { return without.contains(ingredient); };
+  for (const auto& [ingredient, flag] : kNeeds) round.*flag = round.*flag && !lacks(ingredient);
+  if (lacks("tail")) round.tail = 0;
+  if (lacks("late-answers") || lacks("pause")) round.late_answers = LeaderRound::kNever;
+  for (StormBlow& blow : round.restarts) blow = BlowWithout(without, blow);
+  for (AimedBlow& aim : round.aimed) {
+    aim.blow = BlowWithout(without, aim.blow);
+    if (lacks("crash-point") && aim.blow != StormBlow::kDiskError) aim.blow = StormBlow::kNone;
+  }
+  if (round.CutsAtCrash() && (lacks("order") || round.aimed[0].blow == StormBlow::kNone)) {
+    round.long_absence = false;
+  }
+  if (!round.long_absence) round.aimed.clear();
+  if (lacks("order")) round.order.reset();
+  if (!round.order) return round;
+  round.order->blow = BlowWithout(without, round.order->blow);
+  round.order->pauses = round.order->pauses && !lacks("pause");
+  return round;
+}
+
 }  // namespace
 
 LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t place) {
@@ -178,6 +221,8 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   if (place >= nodes && !plan.rounds.empty()) {
     round.number = plan.rounds[(place - nodes) % std::ssize(plan.rounds)];
   }
+  const auto drawn = plan.drawn.find({round.number, nodes});
+  if (drawn != plan.drawn.end()) return RoundWithout(plan.without, drawn->second);
   RoundDice dice(plan, round.number);
   round.seed = dice.Seed();
   if (round.number <= nodes) return round;

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -86,20 +87,26 @@ struct LeaderRound {
   bool operator==(const LeaderRound&) const = default;
 };
 
+/// By the round's number, and the number of nodes among which it is played.
+using DrawnRounds = std::map<std::pair<int64_t, int>, LeaderRound>;
+
 struct LeaderStormPlan {
   uint64_t seed = 0;
   bool snapshots = false;
   std::set<std::string> without = {};  // of kStormIngredients
   std::vector<int64_t> rounds = {};    // only these numbers, again and again; empty: all
-  /// A stored schedule that lacks a flag must go on playing the rounds that it was shrunk to.
+  /// Older schedules have only these flags to say which rounds they were shrunk to. A change of the
+  /// draw needs no further flag, because newer ones have `drawn`.
   bool wide = false;
   bool blackouts = false;  // more of them, because the run has slow disks
   bool reorders = false;   // Some rounds draw their order, and absences overwrite old keys.
+  DrawnRounds drawn = {};  // by an earlier run; the seed draws only the others
 };
 
 /// The round at this place, from 0 on. The first `nodes` rounds are plain. They show which
 /// majorities serve, and how long an election takes, while the store is still unharmed. Any other
 /// round depends only on the seed and its number, and leaving out one ingredient changes no other.
+/// A round that was drawn earlier stays as it is, but also loses the ingredients that are left out.
 LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t place);
 
 }  // namespace cleave

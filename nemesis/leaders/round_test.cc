@@ -5,6 +5,7 @@
 
 #include "nemesis/choice.h"
 #include "nemesis/leaders/absence_length.h"
+#include "nemesis/leaders/drawn_rounds.h"
 #include "nemesis/leaders/leader_storm.h"
 #include "nemesis/leaders/switched_links.h"
 
@@ -170,6 +171,65 @@ TEST(LeaderRounds, SomeAbsencesEndWithTheirFirstCrashUnlessKillsAreAvoided) {
   };
   EXPECT_EQ(course({}), "...A..A..cccA..tttcccA");
   EXPECT_EQ(course({"kill"}), "...A..A..A..A..tttA..A");
+}
+
+/// The parameters of a storm with another seed and no flags, which hold 200 rounds of `plan`.
+Json RecordOfRounds(const LeaderStormPlan& plan) {
+  DrawnRounds drawn;
+  for (int place = 3; place < 200; ++place) drawn[{place + 1, 3}] = DrawLeaderRound(plan, 3, place);
+  return {{"seed", plan.seed + 1},
+          {"without", plan.without},
+          {"drawn", ParseJson(DumpJson(ToJson(drawn)))}};
+}
+
+TEST(LeaderRounds, ARecordedOneIsPlayedWhateverTheSeedWouldDrawNow) {
+  std::vector<std::set<std::string>> left_out = {{}, {"crash-point", "power-loss"}};
+  for (const char* ingredient : kStormIngredients) left_out.push_back({ingredient});
+  for (const bool snapshots : {false, true}) {
+    for (const std::set<std::string>& without : left_out) {
+      const LeaderStormPlan plan = {
+          .seed = 7, .snapshots = snapshots, .without = without, .wide = true, .reorders = true};
+      const LeaderStormPlan replay = ReadLeaderStorm(RecordOfRounds(plan));
+      for (int place = 3; place < 200; ++place) {
+        ASSERT_EQ(DrawLeaderRound(replay, 3, place), DrawLeaderRound(plan, 3, place)) << place;
+      }
+    }
+  }
+}
+
+TEST(LeaderRounds, ARecordedOneLosesTheIngredientsThatAReplayLeavesOut) {
+  const LeaderStormPlan all = {.seed = 7, .wide = true, .reorders = true};
+  LeaderStormPlan replay = ReadLeaderStorm(RecordOfRounds(all)), fresh = all;
+  for (const std::string ingredient : kStormIngredients) {
+    if (ingredient == "order") continue;  // The seed would draw a usual round in its place.
+    replay.without = fresh.without = {ingredient};
+    for (int place = 3; place < 200; ++place) {
+      ASSERT_EQ(DrawLeaderRound(replay, 3, place), DrawLeaderRound(fresh, 3, place))
+          << ingredient << " " << place;
+    }
+  }
+}
+
+TEST(LeaderRounds, AShrunkStormHoldsOnlyItsRoundsAndDrawsForOtherSizes) {
+  Json parameters = RecordOfRounds({.seed = 7});
+  KeepOnlyRounds({17, 40}, &parameters);
+  const LeaderStormPlan shrunk = ReadLeaderStorm(parameters);
+  EXPECT_EQ(shrunk.drawn.size(), 2U);
+  EXPECT_EQ(DrawLeaderRound(shrunk, 3, 4), DrawLeaderRound({.seed = 7}, 3, 39));
+  EXPECT_EQ(DrawLeaderRound(shrunk, 5, 5), DrawLeaderRound({.seed = 8}, 5, 16));
+}
+
+TEST(LeaderRounds, AWrongRecordIsRefused) {
+  const auto read = [](const std::string& member) {
+    return ReadLeaderStorm(
+        ParseJson(R"({"drawn": [{"round": 4, "members": 3, "seed": 1, )" + member + "}]}"));
+  };
+  EXPECT_EQ(DrawLeaderRound(read(R"("tail": 2)"), 3, 3).tail, 2);
+  for (const char* member :
+       {R"("tial": 2)", R"("tail": -1)", R"("slow": 1)", R"("restarts": ["kill"])",
+        R"("aimed": [1, 2, 3])", R"("late-answers": "soon")", R"("order": {})"}) {
+    EXPECT_THROW(read(member), FaultError) << member;
+  }
 }
 
 TEST(LeaderRounds, WrongParametersAreRefused) {

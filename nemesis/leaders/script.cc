@@ -133,7 +133,9 @@ asio::awaitable<void> LeaderScript::Reunite() {
 
 asio::awaitable<void> LeaderScript::Play() {
   const StormTime began = StormClock::now() - context_.epoch;
-  round_ = DrawLeaderRound(plan_, static_cast<int>(members().size()), played_);
+  const int size = static_cast<int>(members().size());
+  round_ = DrawLeaderRound(plan_, size, played_);
+  if (round_.number > size) drawn_[{round_.number, size}] = round_;
   random_ = Random(round_.seed);
   absent_ = Absent();
   steps_.clear();

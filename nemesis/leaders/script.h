@@ -35,6 +35,8 @@ class LeaderScript {
   /// Why the storm has proved nothing so far; "" if it has.
   std::string WhyNoEffect() const;
   void AddEvidence(Evidence* evidence) const;
+  /// The rounds that have begun since the last call, without the plain first ones.
+  DrawnRounds TakeDrawn() { return std::exchange(drawn_, {}); }
 
  private:
   /// The nodes among which the rounds are played now.
@@ -132,6 +134,7 @@ class LeaderScript {
 
   int64_t played_ = 0, served_ = 0;  // rounds
   LeaderRound round_;
+  DrawnRounds drawn_;
   Random random_{0};  // of the round
   std::vector<std::string> steps_;
   StormClock::time_point cut_at_, served_at_;

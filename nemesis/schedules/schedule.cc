@@ -11,6 +11,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/drawing_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 
@@ -116,7 +117,7 @@ void UpgradeSchedule(Json* file) {
 void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
   if (!parameters->is_structured()) return;
   for (const auto& member : parameters->items()) {
-    if (member.key() != "lines") PutNodes(roles, &member.value());
+    if (member.key() != "lines" && member.key() != kDrawnCourse) PutNodes(roles, &member.value());
   }
   if (!parameters->is_array()) return;
   Json put = Json::array();

@@ -59,7 +59,7 @@ int64_t KeepRounds(const Original& original, int64_t begin, int64_t end, Schedul
     kept.push_back(DrawLeaderRound(plan, nodes, place).number);
   }
   if (kept.empty()) return 0;
-  start->value["rounds"] = kept;
+  KeepOnlyRounds(kept, &start->value);
   return times[nodes] - start->at;
 }
 
@@ -232,7 +232,9 @@ Scenarios FewerRounds(const Original&, const Scenario& scenario) {
       return list.back().schedule.faults[i].value;
     };
     for (size_t place = 0; place < plan.rounds.size() && plan.rounds.size() > 1; ++place) {
-      changed("round " + std::to_string(plan.rounds[place]))["rounds"].erase(place);
+      std::vector<int64_t> kept = plan.rounds;
+      kept.erase(kept.begin() + static_cast<ptrdiff_t>(place));
+      KeepOnlyRounds(kept, &changed("round " + std::to_string(plan.rounds[place])));
     }
     // These say the most about the cause.
     for (const std::string ingredient : {"kill", "power-loss", "absence", "tail"}) {

@@ -116,8 +116,9 @@ class Reordered(StormCase):
     """With the seed 1, round 7 gives the old leader back to a follower. Round 8 restarts a voter
     after its vote, and round 9 pauses the leader before the cut."""
 
-    def repeat(self, code, store, rounds, *arguments):
+    def repeat(self, code, store, rounds, *arguments, **changes):
         storm = {"shape": "leaders", "seed": 1, "wide": True, "reorders": True, "rounds": rounds}
+        storm |= changes
         schedule = self.write("storm.json", {"faults": [
             {"at": 0.5, "f": "start-storm", "value": storm}]})
         return self.run_store(code, store, "--schedule", schedule, "--time-limit", "3m",
@@ -139,6 +140,12 @@ class Reordered(StormCase):
         store = self.raft(QUICK, *PLANTED["unsaved-vote"])
         store["facts"] = [{"log": "(?P<role>follower|candidate|leader) in term (?P<term>[0-9]+)"}]
         self.assertIn("two-leaders", self.repeat(1, store, [8]))
+        self.assertIn("whose links closed after 2 messages", self.stored("rounds.jsonl"))
+        # The recorded round does the same with a seed that draws no order at all.
+        storm = json.loads(self.stored("schedule.json"))["faults"][0]["value"]
+        self.assertEqual([drawn["round"] for drawn in storm["drawn"]], [8])
+        self.assertIn("two-leaders", self.repeat(1, store, [8], drawn=storm["drawn"], seed=2,
+                                                 reorders=False))
         self.assertIn("whose links closed after 2 messages", self.stored("rounds.jsonl"))
 
 
