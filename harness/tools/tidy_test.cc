@@ -118,7 +118,7 @@ TEST(Tidy, NoExceptionIsDiscarded) {
       {"harness/commands/shrink/original.cc", 1},
       {"nemesis/actions/action.cc", 1},
       {"nemesis/actions/action_work.cc", 1},
-      {"nemesis/schedules/cues.cc", 1},
+      {"nemesis/snapshot_wait.cc", 1},
       {"nemesis/disk/damage.cc", 1},
       {"nemesis/process/kill.cc", 2},
       {"targets/described/start_fields.cc", 1},
@@ -339,10 +339,10 @@ TEST(Tidy, TheTopLevelHoldsWhatTheDesignNames) {
 }
 
 TEST(Tidy, EveryFolderExplainsItself) {
-  for (const char* folder : {"harness/history", "harness/record", "harness/run", "harness/cluster",
-                             "harness/plan", "harness/project", "harness/verdict",
-                             "harness/controller", "harness/commands",
-                             "nemesis", "checkers", "workloads", "targets", "reports"}) {
+  for (const char* folder :
+       {"harness/history", "harness/record", "harness/run", "harness/cluster", "harness/plan",
+        "harness/project", "harness/verdict", "harness/controller", "harness/commands", "nemesis",
+        "checkers", "workloads", "targets", "reports"}) {
     EXPECT_TRUE(fs::exists(kRoot / folder / "README.md")) << folder;
   }
 }

@@ -1,41 +1,19 @@
 // See cues.h. Operations are counted as they are recorded. Logs are read whenever the schedule is
-// asked, and a coroutine keeps asking the store which nodes need a snapshot.
+// asked.
 #include "nemesis/schedules/cues.h"
 
 #include <algorithm>
 
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
-#include "harness/run/spawn.h"
 #include "nemesis/points/point_book.h"
 
 namespace cleave {
 namespace {
 
-constexpr std::chrono::milliseconds kStorePoll{20};
 constexpr int64_t kLongestPostponement = 10 * kSecond;
 
 }  // namespace
-
-struct Cues::Snapshots {
-  bool wanted = true;
-  int effects = 0;                  // how often the events began to count
-  std::vector<std::string> behind;  // nodes that have needed a snapshot since then
-
-  static asio::awaitable<void> Watch(std::shared_ptr<Snapshots> self, Target& target) {
-    asio::steady_timer timer(co_await asio::this_coro::executor);
-    while (self->wanted) {
-      try {
-        const int before = self->effects;
-        std::vector<std::string> nodes = co_await target.NeedSnapshot();
-        if (self->effects == before) self->behind = std::move(nodes);
-      } catch (const std::exception&) {  // nobody answers
-      }
-      timer.expires_after(kStorePoll);
-      co_await timer.async_wait(asio::use_awaitable);
-    }
-  }
-};
 
 Cues::Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cluster,
            Target& target, NamedNodes& names)
@@ -45,10 +23,6 @@ Cues::Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cl
       target_(target),
       names_(names) {}
 
-Cues::~Cues() {
-  if (snapshots_) snapshots_->wanted = false;
-}
-
 const Cue* Cues::Next() const {
   if (next_ >= schedule_.faults.size()) return nullptr;
   const std::optional<Cue>& after = schedule_.faults[next_].after;
@@ -57,12 +31,7 @@ const Cue* Cues::Next() const {
 
 void Cues::Begin(int64_t now) {
   for (const ScheduledFault& fault : schedule_.faults) {
-    if (!fault.after) continue;
-    if (fault.after->leader == Cue::kNew) watch_->Hurry();
-    if (fault.after->needs_snapshot && !snapshots_) {
-      snapshots_ = std::make_shared<Snapshots>();
-      Spawn(executor_, "the schedule's watch", Snapshots::Watch(snapshots_, target_));
-    }
+    if (fault.after && fault.after->leader == Cue::kNew) watch_->Hurry();
   }
   CountFromHere(now);
 }
@@ -76,10 +45,7 @@ void Cues::CountFromHere(int64_t now) {
     leaders_ = watch_->changes();
     led_ = watch_->leader();
   }
-  if (snapshots_) {
-    ++snapshots_->effects;
-    snapshots_->behind.clear();
-  }
+  snapshot_.Restart();
   const Cue* cue = Next();
   if (!ended_) calls_.Await(cue, cue != nullptr ? names_.NodeOf(cue->node) : "");
   if (cue != nullptr && !cue->action.empty()) action_runs_ = actions_->Of(cue->action).runs;
@@ -155,7 +121,8 @@ std::optional<int64_t> Cues::Due(int64_t now) {
   if (!happened_ && schedule_.failovers > 0) AwaitFailover(*cue, now);
   if (!happened_ && schedule_.failovers == 0 && LeaderIsAsAwaited(*cue)) happened_ = now;
   if (!happened_ && !cue->log.empty() && SeenInLogs(*cue)) happened_ = now;
-  if (!happened_ && cue->needs_snapshot && NeedsSnapshot(*cue)) happened_ = now;
+  if (!happened_ && cue->needs_snapshot && snapshot_.Over(names_.NodeOf(cue->node)))
+    happened_ = now;
   if (!happened_ && !cue->action.empty() && actions_->Of(cue->action).runs > action_runs_) {
     const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
     happened_ = now - std::chrono::nanoseconds(age).count();
@@ -235,12 +202,6 @@ bool Cues::SeenInLogs(const Cue& cue) {
     return lines_.Match(*pattern_, node->log_directory());
   }
   return false;
-}
-
-bool Cues::NeedsSnapshot(const Cue& cue) const {
-  const std::vector<std::string>& nodes = snapshots_->behind;
-  if (cue.node.empty()) return !nodes.empty();
-  return std::count(nodes.begin(), nodes.end(), names_.NodeOf(cue.node)) > 0;
 }
 
 std::string Cues::Waiting() const {

@@ -1,7 +1,6 @@
 // Sees when the events happen that the faults of a schedule wait for.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +16,7 @@
 #include "nemesis/schedules/new_lines.h"
 #include "nemesis/schedules/schedule.h"
 #include "nemesis/schedules/service_cue.h"
+#include "nemesis/snapshot_wait.h"
 
 namespace cleave {
 
@@ -28,7 +28,6 @@ class Cues {
   /// Everything must outlive the run of `executor`.
   Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cluster, Target& target,
        NamedNodes& names);
-  ~Cues();
   Cues(const Cues&) = delete;
   Cues& operator=(const Cues&) = delete;
 
@@ -75,7 +74,6 @@ class Cues {
   std::string Waiting() const;
 
  private:
-  struct Snapshots;
   const Cue* Next() const;
   void CountFromHere(int64_t now);
   bool LeaderIsAsAwaited(const Cue& cue);
@@ -85,16 +83,15 @@ class Cues {
   /// What the store lacks for this event, after "; ". Returns "" if nothing is known.
   std::string WhyNotYet(const Cue& cue) const;
   bool SeenInLogs(const Cue& cue);
-  bool NeedsSnapshot(const Cue& cue) const;
 
   const asio::any_io_executor executor_;
   const Schedule& schedule_;
   Cluster& cluster_;
   Target& target_;
   NamedNodes& names_;
-  std::shared_ptr<Snapshots> snapshots_;  // null unless a fault waits for one
-  size_t next_ = 0;                       // the fault that comes next
-  int rounds_ = 0;                        // how often all faults began
+  SnapshotWait snapshot_{executor_, target_};
+  size_t next_ = 0;  // the fault that comes next
+  int rounds_ = 0;   // how often all faults began
   int64_t planned_ = 0, effect_ = 0;
   int64_t ok_ = 0;   // operations that succeeded, of those that count
   int leaders_ = 0;  // LeaderWatch::changes when the events began to count

@@ -164,12 +164,14 @@ TEST(Cues, ANodeNeedsASnapshotOnlyIfTheStoreSaysSoAfterTheFaultBefore) {
   Waiting waiting(R"({"snapshot":"needed","node":"n2"})");
   const auto due_after = [&](std::vector<std::string> behind) {
     waiting.target.behind = std::move(behind);
-    const int asked = waiting.target.asked;
-    while (waiting.target.asked < asked + 2) waiting.io.run_one();
+    waiting.cues.Due(4);
+    waiting.io.restart();
+    waiting.io.run();
     return waiting.cues.Due(5);
   };
-  due_after({"n2"});
   waiting.cues.Invoked(1);
+  due_after({"n2"});
+  waiting.cues.TakesEffect(2);
   EXPECT_EQ(waiting.cues.Due(5), std::nullopt);
   EXPECT_EQ(due_after({"n1"}), std::nullopt);
   EXPECT_THAT(due_after({"n1", "n2"}), Eq(5));

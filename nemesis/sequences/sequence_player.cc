@@ -177,6 +177,7 @@ class SequencePlayer {
     limit_ = -1;
     named_at_ = -1;
     last_writes_.reset();
+    if (stage_.snapshot) stage_.snapshot->Restart();
     answer_ = nullptr;
     next_question_ = 0;
   }
@@ -270,7 +271,7 @@ class SequencePlayer {
   bool WaitIsOver(const Json& step, int64_t now) {
     const std::string event = step.value("wait", "");
     const double within = step.value("within", 0.0);
-    const bool blind = event == "snapshot" && !stage_.needs_snapshot;
+    const bool blind = event == "snapshot" && !stage_.snapshot;
     const bool down = event == "service" && !Serves(false);
     const int64_t limit = pace_.Patience(down ? "" : event, blind ? within / 2 : within, since_);
     // Another group's write says nothing about this one.
@@ -291,8 +292,7 @@ class SequencePlayer {
       if (!last_writes_) last_writes_.emplace();
       return last_writes_->RestingAfter(cast_[1]) >= kEnoughLastWrites;
     }
-    if (event == "snapshot")
-      return !Ask(stage_.needs_snapshot, kSecond / 5, now).value_or("").empty();
+    if (event == "snapshot") return stage_.snapshot->Over();
     const bool named = leads_ && !stage_.guesses_leader;
     if (event == "leader" && named) {
       const std::string leader = Ask(stage_.leader, pace_.Poll(), now).value_or("");
@@ -347,7 +347,7 @@ class SequencePlayer {
     return std::ranges::any_of(watch_.nodes(), answered) || Serves(true);
   }
 
-  const SequenceStage stage_;
+  SequenceStage stage_;
   SequenceOrder order_;
   StorePace pace_;
   const int64_t op_timeout_;
@@ -374,8 +374,8 @@ class SequencePlayer {
   std::optional<int64_t> disturbed_at_;  // by the last fault, or by the start of the store
   bool just_asked_ = false;
   bool names_leavers_ = false;  // the last change of members has not chosen its own node
-  bool leads_ = false;    // the store has named `leader_`
-  bool elected_ = false;  // it has done so just now
+  bool leads_ = false;          // the store has named `leader_`
+  bool elected_ = false;        // it has done so just now
   bool has_cast_ = false, done_ = false;
 };
 

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@
 #include "harness/record/request/test_options.h"
 #include "harness/run/generator.h"
 #include "harness/run/target.h"
+#include "nemesis/snapshot_wait.h"
 
 namespace cleave {
 
@@ -31,12 +33,12 @@ struct SequenceStage {
   using Question = std::function<void(std::function<void(const std::string&)>)>;
   std::vector<std::string> nodes;
   Question leader;
-  Question needs_snapshot;  // may be empty
+  std::optional<SnapshotWait> snapshot;  // empty if the store cannot tell
   std::function<bool(const std::string& node)> running;
   std::function<void(Json value)> record;  // an event of the kind below
-  std::vector<std::string> avoid;  // see TargetInfo
+  std::vector<std::string> avoid;          // see TargetInfo
   std::vector<StoreAction> actions = {};
-  std::function<bool()> hunting = nullptr;  // see PointBook::busy
+  std::function<bool()> hunting = nullptr;     // see PointBook::busy
   std::vector<std::string> coordinators = {};  // an isolated node loses these too
   bool leader_only = false;                    // followers refuse all requests
   int64_t time_to_settle = 0;                  // nanoseconds; see MembershipRules

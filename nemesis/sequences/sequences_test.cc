@@ -8,6 +8,7 @@
 #include "harness/run/live/service_watch.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
+#include "nemesis/recording_cluster.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
 #include "nemesis/sequences/sequence_player.h"
@@ -46,6 +47,8 @@ class Sequences : public testing::Test {
     Context context{0, {kNemesis}, {kNemesis}};
     for (; context.time < options_.time_limit; context.time += kSecond / 20) {
       Serve(player, context.time);
+      io_.restart();
+      io_.run();
       const Step step = player.generator->Next(context, player.generator);
       if (step.kind == Step::Kind::kDone) return true;
       if (step.kind == Step::Kind::kOp) Inject(player, step.op, context.time);
@@ -90,6 +93,7 @@ class Sequences : public testing::Test {
     }
   }
 
+  asio::io_context io_;
   TestOptions options_;
   SequenceStage stage_;
   ServiceWatch away_{Faults()};
@@ -138,6 +142,19 @@ TEST_F(Sequences, ANewLeaderThatCannotWriteEndsTheWaitEverSooner) {
   // The election takes a third of a second, and three beats of half a second follow.
   EXPECT_NEAR(strikes_.at(1).at - strikes_.at(0).at, 3.9, 0.6);
   EXPECT_NEAR(strikes_.at(11).at - strikes_.at(10).at, 1.9, 0.6);
+}
+
+TEST_F(Sequences, ANodeStaysAwayOnlyUntilItNeedsASnapshot) {
+  RecordingTarget target;
+  target.behind = {"n1"};
+  stage_.snapshot.emplace(io_.get_executor(), target);
+  options_.sequences = {"snapshot-leads"};
+  options_.nemesis = {"partition", "kill"};
+  options_.rounds = 1;
+  ASSERT_TRUE(Play());
+  EXPECT_EQ(target.asked, 2);  // The first look has no answer yet.
+  EXPECT_EQ(strikes_.at(1).op.f, "stop-partition");
+  EXPECT_LT(strikes_[1].at - strikes_[0].at, 0.2);
 }
 
 TEST_F(Sequences, FaultsOutlastASlowElection) {

@@ -29,23 +29,18 @@ class SequencesPart : public RunPart {
   const PlayedSequences played_;
 };
 
-asio::awaitable<void> AskStore(const FaultContext& context, bool for_leader, std::string group,
-                               NodeAnswer answer) {
+asio::awaitable<void> AskWhoLeads(const FaultContext& context, std::string group,
+                                  NodeAnswer answer) {
   // The runner may be recording another event now, and a new leader is one too.
   co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
   std::string node;
   try {
-    if (for_leader) {
-      const std::optional<std::string> leader = co_await context.Leader();
-      node = leader.value_or("");
-      // A fault in the background may have passed the turn on.
-      const ShapeWatch& groups = context.view->groups();
-      const ReplicaGroup* const own = groups.shape().Find(group);
-      if (own != nullptr && own != &groups.turn()) node = own->leader;
-    } else {
-      const std::vector<std::string> behind = co_await context.target.NeedSnapshot();
-      if (!behind.empty()) node = behind[0];
-    }
+    const std::optional<std::string> leader = co_await context.Leader();
+    node = leader.value_or("");
+    // A fault in the background may have passed the turn on.
+    const ShapeWatch& groups = context.view->groups();
+    const ReplicaGroup* const own = groups.shape().Find(group);
+    if (own != nullptr && own != &groups.turn()) node = own->leader;
   } catch (const std::exception&) {
     node.clear();  // nobody answers
   }
@@ -79,15 +74,11 @@ void SetUpSequences(const LiveRun& run) {
   const auto executor = run.io.get_executor();
   if (!HasSequences(info, setup->options)) return;
   const auto group = std::make_shared<std::string>();  // of the sequence that is playing
-  const auto question = [executor, &context, group](bool for_leader) -> SequenceStage::Question {
-    return [executor, &context, group, for_leader](NodeAnswer answer) {
-      Spawn(executor, "a question to the store",
-            AskStore(context, for_leader, *group, std::move(answer)));
-    };
-  };
   SequenceStage stage;
   for (const auto& node : setup->cluster.nodes()) stage.nodes.push_back(node->name());
-  stage.leader = question(true);
+  stage.leader = [executor, &context, group](NodeAnswer answer) {
+    Spawn(executor, "a question to the store", AskWhoLeads(context, *group, std::move(answer)));
+  };
   stage.next_turn = [&context, group](const std::string& sequence) {
     ShapeWatch& groups = context.view->groups();
     groups.NextTurn(sequence);
@@ -97,7 +88,7 @@ void SetUpSequences(const LiveRun& run) {
     return SequenceStage::Turn{next.name, members, groups.within()};
   };
   stage.shape = [&context] { return ShapeOfStore(context); };
-  if (info.knows_snapshots) stage.needs_snapshot = question(false);
+  if (info.knows_snapshots) stage.snapshot.emplace(executor, context.target);
   stage.running = [setup](const std::string& node) {
     return FindNode(setup->cluster, node).Running();
   };
