@@ -1,6 +1,6 @@
 """Whole runs on the hosts and containers of lab.sh. lab_test.cc in harness/tests starts them:
 
-    CLEAVE=build/release/cleave harness/cluster/remote/lab/lab.sh ssh python3 THIS_FILE Hosts.test_guide
+    CLEAVE=build/release/cleave THIS_FOLDER/lab.sh ssh python3 THIS_FILE Hosts.test_guide
 
 After each test, the machines must be as they were before.
 """
