@@ -417,7 +417,12 @@ asio::awaitable<bool> RunningTest::Settle(const LastPhase& last) {
                                 "their answers to the final reads differed for all of the "
                                 "recovery time"});
   }
-  co_return open.empty();
+  // A weak model may put an earlier write last, so its judge may accept what all nodes agree on.
+  // Then only the last writes can show that the store drops some.
+  const auto agreed = [](const OpenRead& read) { return read.answered && !read.differs; };
+  const bool may_reorder =
+      !setup_.fresh_reads && table_.form() == DataForm::kKeys && !workload.file;
+  co_return may_reorder ? std::ranges::all_of(open, agreed) : open.empty();
 }
 
 asio::awaitable<void> RunningTest::NoteLastLeader(bool only_new) {

@@ -89,6 +89,15 @@ class SettlingTest : public TestTest {
   Json old_;
 };
 
+TEST_F(SettlingTest, NodesThatAgreeOnAnOlderValueMustStillKeepTheLastWrites) {
+  setup_.fresh_reads = false;
+  setup_.options.recovery_time = kMillisecond;
+  setup_.workload.write_again = [](int64_t n) { return std::vector{MakeOp("write", n)}; };
+  misses_ = 1'000'000;
+  const std::string lost = Run().recovery.unwritable;
+  EXPECT_TRUE(lost.starts_with("the store acknowledged a write that n")) << lost;
+}
+
 TEST_F(SettlingTest, NoReadIsRepeatedIfNoWriteIsMissing) {
   Run();
   EXPECT_EQ(Count("read", "ok"), 3);

@@ -250,6 +250,7 @@ asio::awaitable<void> WriteCheck::Run(const LastPhase& phase, KeptWrites* kept,
   for (Call& call : calls_) {
     call.before.merge(std::exchange(call.passed, {}));
     call.errors.clear();
+    if (!call.worked) left_out_.insert(call.kind);
   }
   // A node that the final reads have waited for in vain gets no second wait.
   const bool compares = !HasUnfinished(*recovery);

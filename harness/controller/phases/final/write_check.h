@@ -38,8 +38,8 @@ class WriteCheck {
   int64_t TakeNumbers(int64_t count) { return std::exchange(number_, number_ + count); }
   /// The nodes through which a write was ok in Run.
   const std::set<const Node*>& writable() const { return writable_; }
-  /// The functions that have written in the main phase, and that Run does not call. Also the
-  /// workload's optional reads.
+  /// The writing functions that Run does not call, which include those that were never ok in the
+  /// main phase. Also the workload's optional reads.
   const std::set<std::string>& left_out() const { return left_out_; }
 
  private:

@@ -147,6 +147,14 @@ TEST_F(WriteCheckTest, AFunctionThatNeverWorkedIsLeftToTheVacuousCheck) {
   EXPECT_THAT(RunWith([](const std::string&, bool) { return false; }).missing, IsEmpty());
 }
 
+TEST_F(WriteCheckTest, AFunctionThatTheRunNeverCalledIsListed) {
+  setup_.workload.write_again = [](int64_t n) {
+    return std::vector{MakeOp("write", n), MakeOp("delete")};
+  };
+  EXPECT_THAT(RunWith([](const std::string&, bool) { return true; }).left_out,
+              testing::Contains(testing::Field(&Unchecked::subject, "calls of delete")));
+}
+
 TEST_F(WriteCheckTest, ARunningStoreThatCanBeReachedHasNoExcuse) {
   setup_.options.running = true;
   asio::io_context io;
