@@ -8,6 +8,7 @@
 #include "checkers/function_named.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
+#include "harness/history/checks.h"
 #include "harness/history/reading/versioned_values.h"
 #include "harness/history/records/record_table.h"
 #include "harness/history/records/record_words.h"
@@ -17,8 +18,8 @@ namespace {
 
 bool HasRegisters(std::string_view checker) {
   const auto is_level = [&](const ConsistencyLevelInfo& level) { return checker == level.checker; };
-  return checker == "linearizable" || checker.ends_with("-register") || checker == "causal" ||
-         checker == "long-fork" || std::ranges::any_of(ConsistencyLevels(), is_level);
+  return CheckNamed(checker).Has(CheckInfo::kInitialValue) ||
+         std::ranges::any_of(ConsistencyLevels(), is_level);
 }
 
 bool FitsACounter(const Json& value) {
@@ -34,9 +35,10 @@ class EarlyValues {
         values_(history.values()),
         ops_(history.operations()),
         read_init_(FunctionNamed(history, "read-init")),
-        versioned_(result.checker == "versioned-register"),
-        many_(result.checker == "multi-register"),
-        by_key_((result.checker == "linearizable" || versioned_) && !result.anomalies.empty()) {
+        versioned_(CheckNamed(result.checker).Has(CheckInfo::kVersions)),
+        many_(CheckNamed(result.checker).Has(CheckInfo::kManyRegisters)),
+        by_key_((CheckNamed(result.checker).Has(CheckInfo::kPerKey) || versioned_) &&
+                !result.anomalies.empty()) {
     if (!by_key_) return;
     for (const Anomaly& anomaly : result.anomalies) written_[anomaly.key] = kNever;
     for (const Operation& op : ops_) {
@@ -133,8 +135,8 @@ class EarlyValues {
 }  // namespace
 
 bool TakesInitial(std::string_view checker, const std::string& initial) {
-  if (checker.ends_with("counter")) return FitsACounter(TryParseJson(initial));
-  if (checker == "kv-append") return TryParseJson(initial).is_string();
+  if (CheckNamed(checker).Has(CheckInfo::kInitialCount)) return FitsACounter(TryParseJson(initial));
+  if (CheckNamed(checker).Has(CheckInfo::kInitialText)) return TryParseJson(initial).is_string();
   return HasRegisters(checker);
 }
 

@@ -10,6 +10,7 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/history/checks.h"
 
 namespace cleave {
 namespace {
@@ -40,13 +41,14 @@ std::string WhyNothingWasChecked(const History& history) {
 }
 
 /// Whether the object accepts this update in every state, and the answer tells nothing about it.
-bool IsBlindUpdate(const History& history, const Operation& op, std::string_view checker) {
+bool IsBlindUpdate(const History& history, const Operation& op, const CheckInfo& info) {
   const ValueTable& values = history.values();
   const FunctionId f = op.function;
   if (f == kDelete) return !DeleteFoundKey(values, op.output).has_value();
   // A write of several registers may have reads among its parts.
   if (f == kWrite || f == kPut) {
-    return checker != "multi-register" || PlainAnswer(values, {f, false, op.input, op.output});
+    return !info.Has(CheckInfo::kManyRegisters) ||
+           PlainAnswer(values, {f, false, op.input, op.output});
   }
   const std::string& name = history.FunctionName(f);
   const bool adds = f == kAppend || f == kAdd || f == kEnqueue || name == "push" ||
@@ -59,13 +61,14 @@ bool IsBlindUpdate(const History& history, const Operation& op, std::string_view
 std::string WhyNothingWasObserved(const History& history, std::string_view checker) {
   // Versions can contradict each other without a read, and so can the updates of other checkers.
   const auto levels = ConsistencyLevels();
+  const CheckInfo info = CheckNamed(checker);
   const bool needs_reads =
-      checker == "linearizable" ||
-      (FindModel(checker) != nullptr && checker != "versioned-register") ||
+      info.Has(CheckInfo::kPerKey) ||
+      (FindModel(checker) != nullptr && !info.Has(CheckInfo::kVersions)) ||
       std::ranges::any_of(levels, [&](const auto& level) { return checker == level.checker; });
   const auto observes = [&](const Operation& op) {
     return op.has_observed || op.mismatch ||
-           (op.outcome == Outcome::kOk && !IsBlindUpdate(history, op, checker));
+           (op.outcome == Outcome::kOk && !IsBlindUpdate(history, op, info));
   };
   if (!needs_reads || std::ranges::any_of(history.operations(), observes)) return "";
   return "only writes were ok" + QuoteCommonestError(history) + ", so nothing observed the store";
@@ -85,11 +88,12 @@ std::string WhyNoTokenWasChecked(const History& history) {
 
 void DoubtIfNothingWasChecked(const History& history, CheckResult* result) {
   const std::string& name = result->checker;
-  if (name == "stats" || name == "availability" || name == "vacuous") return;
+  if (CheckNamed(name).Has(CheckInfo::kCountsOnly)) return;
   const bool valid = result->verdict == Verdict::kValid;
   if (!valid && result->verdict != Verdict::kUnknown) return;
   std::string why = WhyNothingWasChecked(history);
-  if (why.empty() && valid && name == "fenced-mutex") why = WhyNoTokenWasChecked(history);
+  if (why.empty() && valid && CheckNamed(name).Has(CheckInfo::kTokens))
+    why = WhyNoTokenWasChecked(history);
   if (why.empty() && valid) why = WhyNothingWasObserved(history, name);
   if (why.empty()) return;
   result->verdict = Verdict::kUnknown;

@@ -8,6 +8,7 @@
 #include "checkers/predicates/predicates.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/transactions/level_methods.h"
+#include "harness/history/checks.h"
 #include "harness/history/convergence.h"
 
 namespace cleave {
@@ -20,75 +21,92 @@ struct SamePromise {
 constexpr SamePromise kSamePromises[] = {{"linearizable", "strict-serializable"},
                                          {"sequential", "strong-session-serializable"}};
 
-/// A checker that always asks the same question. Every level that implies one of `weakest` promises
-/// what it asks.
-struct Question {
-  const char* checker;
-  bool transactions;
-  NameSet weakest;
-  bool delivers = false;  // it also judges kAtLeastOnce
+/// What a checker can say about promises.
+struct PromiseRow {
+  enum Trait : uint8_t {
+    kTransactions = 1,  // it uses the words for transactions
+    kExactIfFresh = 2,  // without stale reads, it decides linearizability
+  };
+
+  /// Those that it can judge, before InWordsOf gives them its own names.
+  NameSet levels = {"linearizable"};
+  uint8_t traits = 0;
+  /// What it asks, if that is one consequence of a promise, and not all of it.
+  std::string proves = {};
+  /// The checkers that take its place if the promise forbids stale reads, or allows them.
+  std::string fresh = {}, lagging = {};
 };
 
-const std::vector<Question>& Questions() {
-  static const std::vector<Question> all = {
-      // If a level allows stale reads, the checker allows them too. No level here allows a read of
-      // an add that failed.
-      {"set",
-       false,
-       {"read-committed", "read-your-writes", "monotonic-reads", "monotonic-writes",
-        "writes-follow-reads"}},
-      // Whether an element comes out once does not depend on real time.
-      {"queue", false, {"serializable"}, true},
-      {"total-queue", false, {"serializable"}, true},
-      {"log", false, {"serializable"}, true},
-      // Transfers lose no update, and a read sees all that a transaction it saw had seen.
-      {"bank", true, {"parallel-snapshot-isolation"}},
-      {"long-fork", true, {"prefix"}},
-      {"g2", true, {"serializable"}},
-      {"unique-ids", false, {"serializable"}},
-      // A session sees the writes of another one in their order.
-      {"sequential", false, {"sequential"}},
-  };
-  return all;
+NameSet WithLevels(NameSet levels, std::initializer_list<std::string> more) {
+  levels.insert(more);
+  return levels;
 }
 
-/// The checkers that ask for one consequence of a promise, and not for all of it.
-const std::map<std::string, std::string> kProvenProperties = {
-    {"set", "no acknowledged add is lost"},
-    {"eventual-set", "final reads have the acknowledged adds"},
-    {"counter", "reads lie within the sums of the adds"},
-    {"eventual-counter", "final reads lie within the sums of the adds"},
-    {"queue", "no element comes out twice or from nowhere"},
-    {"total-queue", "each element comes out once, in any order"},
-    {"log", "polls agree with the sends and with each other"},
-    {"bank", "the total is conserved and balances follow the transfers"},
-    {"long-fork", "writes are kept and reads agree on their order"},
-    {"g2", "no two inserts of one key succeed"},
-    {"lock", "no two clients hold a lock at once"},
-    {"sequential", "each client's writes are kept and appear in their order"},
-    {"monotonic", "rows are kept and values rise with their timestamps"},
-    {"causal", "a session sees its own past"},
-    {"unique-ids", "no identifier is handed out twice"},
-    {"listing", "each listing shows the changes before it"},
-    {"conditions", "a cas succeeds exactly if its condition holds"},
-};
+std::map<std::string, PromiseRow> PromiseRows() {
+  using enum PromiseRow::Trait;
+  const NameSet all = ImpliedModels({"strict-serializable"}), strongest = {"linearizable"};
+  const NameSet serial = StrongerModels({"serializable"});
+  // If a level allows stale reads, the checker allows them too. No level here allows a read of an
+  // add that failed.
+  const NameSet of_sets = StrongerModels({"read-committed", "read-your-writes", "monotonic-reads",
+                                          "monotonic-writes", "writes-follow-reads"});
+  // Whether an element comes out once does not depend on real time.
+  const NameSet of_queues = WithLevels(serial, {kAtLeastOnce});
+  const std::vector<std::string> of_sql = LevelsOfSql();
+  return {
+      {"linearizable", {WithLevels(all, {kReadAfterWrite})}},
+      {"rw-register", {all, kTransactions}},
+      {"append", {all, kTransactions}},
+      {"sql", {NameSet(of_sql.begin(), of_sql.end()), kTransactions}},
+      {"eventual-register", {NameSet()}},
+      {kReadAfterWrite, {WithLevels({}, {kReadAfterWrite})}},
+      {"listing",
+       {WithLevels(strongest, {kReadAfterWrite}), 0, "each listing shows the changes before it"}},
+      {"conditions", {strongest, 0, "a cas succeeds exactly if its condition holds"}},
+      {"set", {of_sets, kExactIfFresh, "no acknowledged add is lost"}},
+      {"eventual-set", {of_sets, 0, "final reads have the acknowledged adds", "set"}},
+      {"counter", {strongest, 0, "reads lie within the sums of the adds", "", "eventual-counter"}},
+      {"eventual-counter", {of_sets, 0, "final reads lie within the sums of the adds", "counter"}},
+      {"queue", {of_queues, 0, "no element comes out twice or from nowhere"}},
+      {"total-queue", {of_queues, 0, "each element comes out once, in any order"}},
+      {"log",
+       {WithLevels(of_queues, {kExactlyOnce}), 0,
+        "polls agree with the sends and with each other"}},
+      // Transfers lose no update, and a read sees all that a transaction it saw had seen.
+      {"bank",
+       {StrongerModels({"parallel-snapshot-isolation"}), kTransactions,
+        "the total is conserved and balances follow the transfers"}},
+      {"long-fork",
+       {StrongerModels({"prefix"}), kTransactions,
+        "writes are kept and reads agree on their order"}},
+      {"g2", {serial, kTransactions, "no two inserts of one key succeed"}},
+      {"unique-ids", {serial, 0, "no identifier is handed out twice"}},
+      // A session sees the writes of another one in their order.
+      {"sequential",
+       {StrongerModels({"sequential"}), 0,
+        "each client's writes are kept and appear in their order"}},
+      {"lock", {strongest, 0, "no two clients hold a lock at once"}},
+      {"monotonic", {strongest, 0, "rows are kept and values rise with their timestamps"}},
+      {"causal", {strongest, 0, "a session sees its own past"}},
+      // The destination is the state of the source at the end, or at some moment.
+      {"migration", {WithLevels(strongest, {"prefix"})}},
+  };
+}
+
+const PromiseRow& PromiseRowOf(const std::string& checker) {
+  static const std::map<std::string, PromiseRow> kRows = PromiseRows();
+  static const PromiseRow kUsual;
+  const auto row = kRows.find(checker);
+  return row == kRows.end() ? kUsual : row->second;
+}
 
 std::string CanonicalChecker(std::string_view name) {
   const CheckerInfo* const info = FindChecker(name);
   return info == nullptr ? "" : info->name;
 }
 
-/// The checker that judges the same data by kEventual; "" if there is none.
-std::string EventualChecker(const std::string& checker) {
-  if (checker.starts_with("eventual-")) return checker;
-  return CanonicalChecker("eventual-" + (checker == "linearizable" ? "register" : checker));
-}
-
 bool OfTransactions(const std::string& checker) {
-  return checker == "append" || checker == "rw-register" || checker == "sql" ||
-         std::any_of(Questions().begin(), Questions().end(), [&](const Question& question) {
-           return question.transactions && question.checker == checker;
-         });
+  return (PromiseRowOf(checker).traits & PromiseRow::kTransactions) != 0;
 }
 
 std::string InWordsOf(const std::string& checker, const std::string& level) {
@@ -112,41 +130,19 @@ const ConsistencyLevelInfo* OfSessions(const std::string& level) {
   return nullptr;
 }
 
-/// The levels that a checker can judge, before InWordsOf gives them the checker's own names.
+/// The checkers of sessions have their levels in their own table.
 NameSet LevelsOf(const std::string& checker) {
-  if (checker == "eventual-register") return {};
-  if (checker == "eventual-counter" || checker == "eventual-set") return LevelsOf("set");
-  if (checker == kReadAfterWrite) return {kReadAfterWrite};
-  if (checker == "listing") return {"linearizable", kReadAfterWrite};
-  if (checker == "append" || checker == "linearizable" || checker == "rw-register") {
-    NameSet levels = ImpliedModels({"strict-serializable"});
-    if (checker == "linearizable") levels.insert(kReadAfterWrite);
-    return levels;
-  }
-  for (const Question& question : Questions()) {
-    if (question.checker != checker) continue;
-    NameSet levels = StrongerModels(question.weakest);
-    if (question.delivers) levels.insert(kAtLeastOnce);
-    if (checker == "log") levels.insert(kExactlyOnce);
-    return levels;
-  }
   for (const ConsistencyLevelInfo& info : ConsistencyLevels()) {
     if (info.checker == checker) return {ModelName(info.name)};
   }
-  if (checker == "sql") {
-    const std::vector<std::string> levels = LevelsOfSql();
-    return {levels.begin(), levels.end()};
-  }
-  // The destination is the state of the source at the end, or at some moment.
-  if (checker == "migration") return {"linearizable", "prefix"};
-  return {"linearizable"};
+  return PromiseRowOf(checker).levels;
 }
 
 /// The checker that decides whether registers keep a level: one for single operations, or
 /// rw-register. `checker` is the one that the workload names.
 std::string CheckerOfRegisters(const std::string& checker, const std::string& level) {
   if (level == checker || level == kReadAfterWrite) return level;  // These have their own.
-  if (checker == "rw-register" && !OfSingleObjects(level)) return checker;
+  if (OfTransactions(checker) && !OfSingleObjects(level)) return checker;
   const ConsistencyLevelInfo* const info = OfSessions(level);
   return info == nullptr ? "rw-register" : info->checker;
 }
@@ -173,26 +169,28 @@ NameSet PromisesOf(std::string_view name) {
   if (const auto found = known.find(checker); found != known.end()) return found->second;
   NameSet levels;
   for (const std::string& level : LevelsOf(checker)) levels.insert(InWordsOf(checker, level));
-  if (!EventualChecker(checker).empty()) levels.insert({kEventual, kConvergent});
+  if (!CheckNamed(checker).eventual.empty()) levels.insert({kEventual, kConvergent});
   return known[checker] = levels;
 }
 
 PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string>& levels) {
   const std::string checker = CanonicalChecker(name);
   PromisedCheck followed{checker, {}};
-  const NameSet judged = PromisesOf(checker == "counter" ? "eventual-counter" : checker);
+  const CheckInfo info = CheckNamed(checker);
+  const PromiseRow& row = PromiseRowOf(checker);
+  const NameSet judged = PromisesOf(row.lagging.empty() ? checker : row.lagging);
   for (const std::string& level : levels) {
     followed.levels.push_back(InWordsOf(checker, ModelName(level)));
     if (!judged.contains(followed.levels.back())) return {};
   }
   if (std::ranges::any_of(levels, OnlyConverges)) {
-    return levels.size() > 1 ? PromisedCheck{} : PromisedCheck{EventualChecker(checker), levels};
+    return levels.size() > 1 ? PromisedCheck{} : PromisedCheck{std::string(info.eventual), levels};
   }
-  if (checker == "counter" || checker == "eventual-counter") {
-    followed.checker = ForbidsStaleReads(followed.levels) ? "counter" : "eventual-counter";
+  if (!row.fresh.empty() || !row.lagging.empty()) {
+    const std::string& other = ForbidsStaleReads(followed.levels) ? row.fresh : row.lagging;
+    if (!other.empty()) followed.checker = other;
   }
-  if (checker == "eventual-set" && ForbidsStaleReads(followed.levels)) followed.checker = "set";
-  if (checker != "linearizable" && checker != "rw-register") return followed;
+  if (!info.Has(CheckInfo::kRegisters)) return followed;
   NameSet checkers;
   for (const std::string& level : followed.levels) {
     checkers.insert(CheckerOfRegisters(checker, level));
@@ -204,16 +202,16 @@ PromisedCheck FollowPromise(std::string_view name, const std::vector<std::string
 
 std::string ProvenBy(std::string_view checker, const std::vector<std::string>& levels,
                      bool with_group) {
-  if (with_group && CanonicalChecker(checker) == "log") {
+  if (with_group) {
     return std::string(AllowsDuplicates(levels) ? "the group skips"
                                                 : "the group skips or repeats") +
            " no message, and that polls agree with the sends";
   }
   if (std::ranges::any_of(levels, OnlyConverges)) return "";
   const bool strict = levels.empty() || ForbidsStaleReads(levels);
-  if (strict && CanonicalChecker(checker) == "set") return "";  // It then decides linearizability.
-  const auto property = kProvenProperties.find(CanonicalChecker(checker));
-  return property == kProvenProperties.end() || AllowsDuplicates(levels) ? "" : property->second;
+  const PromiseRow& row = PromiseRowOf(CanonicalChecker(checker));
+  if (strict && (row.traits & PromiseRow::kExactIfFresh) != 0) return "";
+  return AllowsDuplicates(levels) ? "" : row.proves;
 }
 
 bool ForbidsStaleReads(const std::vector<std::string>& levels) {

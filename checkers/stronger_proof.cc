@@ -5,6 +5,7 @@
 
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
+#include "harness/history/checks.h"
 
 namespace cleave {
 
@@ -20,7 +21,9 @@ void TryStrongerProof(std::string_view checker, const History& history, CheckOpt
                       std::chrono::milliseconds timeout, CheckResult* result) {
   if (result->verdict != Verdict::kUnknown || !history.real_time()) return;
   const auto is_level = [&](const ConsistencyLevelInfo& level) { return checker == level.checker; };
-  if (checker != "rw-register" && std::ranges::none_of(ConsistencyLevels(), is_level)) return;
+  const CheckInfo info = CheckNamed(checker);
+  const bool transactions = info.Has(CheckInfo::kRegisters) && !info.Has(CheckInfo::kPerKey);
+  if (!transactions && std::ranges::none_of(ConsistencyLevels(), is_level)) return;
   // Writes alone are always linearizable, which proves nothing about the store.
   if (result->data.contains("reads") && result->data["reads"] == 0) return;
 
@@ -29,7 +32,7 @@ void TryStrongerProof(std::string_view checker, const History& history, CheckOpt
   const CheckResult proof =
       RunChecker(*FindChecker(LinearizabilityChecker(history)), history, options);
   if (proof.verdict != Verdict::kValid) return;
-  const std::string level = checker == "rw-register" ? "strict-serializable" : "linearizable";
+  const std::string level = transactions ? "strict-serializable" : "linearizable";
   result->verdict = Verdict::kValid;
   result->reason = "it is " + level + ", which implies every weaker level: " + proof.reason;
   result->data["holds"] = Json::array({level});

@@ -6,6 +6,7 @@
 // between retries grow, because each read of a set adds all its elements to the history.
 #include "workloads/agreement.h"
 
+#include "harness/history/checks.h"
 #include "harness/history/convergence.h"
 #include "harness/run/convergence_stages.h"
 #include "harness/run/generators/generator_parts.h"
@@ -287,8 +288,7 @@ class Agreement : public ConvergenceReads, public std::enable_shared_from_this<A
 
 bool CanConverge(const Workload& workload) {
   if (workload.file != nullptr || workload.checkers.empty()) return false;
-  const std::string& checker = workload.checkers.front();
-  return checker == "linearizable" || checker == "set" || checker == "counter";
+  return CheckNamed(workload.checkers.front()).HasEventualTwin();
 }
 
 void AimAtConvergence(const WorkloadOptions& options, std::string_view promise, int64_t patience,

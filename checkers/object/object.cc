@@ -15,6 +15,7 @@
 #include "checkers/register/register_ops.h"
 #include "checkers/strings/string_check.h"
 #include "checkers/words.h"
+#include "harness/history/checks.h"
 #include "harness/history/reading/history_editor.h"
 
 namespace cleave {
@@ -279,7 +280,8 @@ CheckResult CheckObject(std::string_view name, const History& history,
   const ModelInfo* info = FindModel(name);
   if (info == nullptr) throw std::invalid_argument("there is no model " + std::string(name));
   const ValueId initial = FindJsonText(history.values(), options.initial);
-  if (initial == kNoValue && !name.ends_with("register") && TakesInitial(name, options.initial)) {
+  if (initial == kNoValue && !CheckNamed(name).Has(CheckInfo::kInitialValue) &&
+      TakesInitial(name, options.initial)) {
     // A counter or a string builds on its initial value, even if no operation shows that value.
     History with_initial = history;
     HistoryEditor(&with_initial).AddValue(ParseJson(options.initial));

@@ -5,6 +5,7 @@
 
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
+#include "harness/history/checks.h"
 #include "harness/history/convergence.h"
 #include "harness/plan/known_models.h"
 #include "nemesis/registry.h"
@@ -213,7 +214,8 @@ WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {
   const std::string& level = options.consistency;
   if (OnlyConverges(level) || level == kReadAfterWrite) {
     workload.missing.emplace_back("cas");  // These levels promise nothing of its condition.
-  } else if (!level.empty() && FollowPromise("linearizable", {level}).checker != "linearizable") {
+  } else if (!level.empty() &&
+             !CheckNamed(FollowPromise("linearizable", {level}).checker).Has(CheckInfo::kPerKey)) {
     workload.missing.emplace_back("delete");
     workload.missing.emplace_back("create");
   }

@@ -9,11 +9,19 @@ inline constexpr char kEtagsCheck[] = "etags";
 
 /// The promise that an anomaly of `check` breaks in the run for the promise `own`; "" for none.
 inline std::string_view S3PromiseBrokenBy(std::string_view check, std::string_view own) {
-  if (check == "conditions" || check == "listing") return own;
-  if (check == kEtagsCheck) return "if-match";
-  if (check == "read-after-write" || check == "whole-values") return "read-after-write";
+  struct Row {
+    std::string_view check, promise;
+  };
   // The final reads of a folder are listings, which may lack an object that a GET would find.
-  if (check == "read-back") return own == "listing-after-write" ? own : "durability";
+  const Row rows[] = {{"conditions", own},
+                      {"listing", own},
+                      {kEtagsCheck, "if-match"},
+                      {"read-after-write", "read-after-write"},
+                      {"whole-values", "read-after-write"},
+                      {"read-back", own == "listing-after-write" ? own : "durability"}};
+  for (const Row& row : rows) {
+    if (row.check == check) return row.promise;
+  }
   return "";
 }
 

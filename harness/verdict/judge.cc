@@ -298,10 +298,11 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
     // A violation of the promise says nothing about another question.
     if (Join(levels) == promised && options.anomalies.empty()) violation = run.test->violation;
     // A run that stopped at a violation has tested something, and had no time for all its faults.
-    if (!violation.empty() && !run.test->options.keep_going) std::erase(checkers, "vacuous");
+    if (!violation.empty() && !run.test->options.keep_going)
+      std::erase_if(checkers, IsVacuityCheck);
     // A shrunk list of requests is short on purpose.
     const TestOptions& given = run.test->options;
-    if (!given.requests.empty() && given.nemesis.empty()) std::erase(checkers, "vacuous");
+    if (!given.requests.empty() && given.nemesis.empty()) std::erase_if(checkers, IsVacuityCheck);
   }
   Judges judges =
       run.workload ? JudgesOf(run.workload, {checkers.begin() + 1, checkers.end()}, levels, options)

@@ -10,6 +10,7 @@
 #include "checkers/run/creates.h"
 #include "checkers/shapes/forms.h"
 #include "harness/base/words.h"
+#include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/refused_requests.h"
 #include "harness/verdict/s3_answers.h"
@@ -155,7 +156,8 @@ void TellInS3Requests(const History& history, const TestOptions& options,
   bool first = true;
   for (CheckResult& result : *results) {
     if (!told.contains(result.checker)) continue;
-    const S3Requests requests(history, options, result.checker == "listing");
+    const S3Requests requests(history, options,
+                              CheckNamed(result.checker).Has(CheckInfo::kListings));
     const std::string refused = first ? RefusedKindOfRequest(history, requests) : "";
     if (!refused.empty()) result.data[kRefusedRequests] = refused;
     first = false;

@@ -14,6 +14,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/screen_size.h"
 #include "harness/base/words.h"
+#include "harness/history/checks.h"
 #include "reports/screen/summary.h"
 #include "reports/screen/wrapped.h"
 
@@ -101,7 +102,7 @@ SummaryLines FoldPassedChecks(SummaryLines lines) {
     if (passed(line)) names.push_back(line.check);
   }
   // In this list, the check's name would read as the verdict of that name.
-  const bool enough = std::erase(names, "vacuous") > 0;
+  const bool enough = std::erase_if(names, IsVacuityCheck) > 0;
   std::erase_if(lines, passed);
   lines.push_back({SummaryLine::kPlain,
                    "  passed checks: " + Join(names) + (enough ? "; the run tested enough" : "")});

@@ -210,7 +210,7 @@ void AddAdviceOnStaleReads(const Judgement& judgement, const History& history,
                            SummaryLines* lines) {
   const bool several_nodes = history.node_names().size() > 2;  // The first name is "".
   if (judgement.verdict != Verdict::kInvalid || judgement.results.empty() || !several_nodes) return;
-  if (judgement.results.front().checker == "listing") return;  // It has no weaker model.
+  if (CheckNamed(judgement.results.front().checker).Has(CheckInfo::kListings)) return;
   const auto without_fault = [](const Anomaly& anomaly) {
     return AnomalyNamed(KindOfName(anomaly.name, anomaly.detail)).Has(AnomalyInfo::kStale) &&
            NoFaultPreceded(At(anomaly.detail, "needs"));

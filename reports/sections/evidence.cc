@@ -109,7 +109,8 @@ bool IsAboutRealTime(const std::string& checker, const Json& anomaly) {
   if (AnomalyNamed(TextAt(anomaly, "name")).Has(AnomalyInfo::kGone | AnomalyInfo::kDivergence))
     return true;
   const Json& detail = At(anomaly, "detail");
-  return detail.contains("missed") || (checker == "linearizable" && detail.contains("accused"));
+  return detail.contains("missed") ||
+         (CheckNamed(checker).Has(CheckInfo::kPerKey) && detail.contains("accused"));
 }
 
 std::string DiagramOf(const History& history, const std::string& checker, const Json& anomaly) {

@@ -9,13 +9,14 @@
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
 #include "checkers/words.h"
+#include "harness/history/checks.h"
 
 namespace cleave {
 namespace {
 
 /// Whether the checker judges single registers, at any level.
 bool JudgesRegisters(std::string_view checker) {
-  return checker == "linearizable" || checker == "rw-register" ||
+  return CheckNamed(checker).Has(CheckInfo::kRegisters) ||
          std::ranges::any_of(ConsistencyLevels(), [&](const ConsistencyLevelInfo& level) {
            return checker == level.checker;
          });

@@ -6,6 +6,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
+#include "harness/history/checks.h"
 #include "harness/verdict/guess/guess_model.h"
 #include "workloads/registry.h"
 
@@ -55,27 +56,29 @@ std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun&
   std::vector<std::string> notes;
   if (judges.own) return notes;
   const std::string checker = FindChecker(judges.checkers.front())->name;
+  const CheckInfo info = CheckNamed(checker);
   if (model.empty() && (!run.test || FindWorkload(run.test->options.workload) == nullptr)) {
     notes.push_back("guessed --model " + checker);
   }
-  if (!model.empty() && (verdict == Verdict::kUnknown || checker == "queue")) {
+  if (!model.empty() && (verdict == Verdict::kUnknown || info.Has(CheckInfo::kIgnoresLoss))) {
     const std::string guess = GuessModel(run.history);
-    if (checker == "queue" && guess == "total-queue") {
+    if (info.Has(CheckInfo::kIgnoresLoss) && guess == "total-queue") {
       notes.emplace_back("it has a drain, but only --model total-queue looks for lost elements");
     } else if (!guess.empty() && FindChecker(guess) != FindChecker(model) &&
                FindUnread(guess, run.history).why.empty()) {
       notes.push_back("its functions suggest --model " + guess);
     }
   }
-  if (verdict == Verdict::kInvalid && (checker == "counter" || checker == "set") &&
+  if (verdict == Verdict::kInvalid && info.HasEventualTwin() && !info.Has(CheckInfo::kRegisters) &&
       judges.promise.empty() && MarksFinalReads(run.history)) {
-    notes.push_back("if all but its final reads may lag, give --model eventual-" + checker);
+    notes.push_back("if all but its final reads may lag, give --model " +
+                    std::string(info.eventual));
   } else if (verdict == Verdict::kInvalid && !run.test && judges.promise.empty()) {
     for (const LenientTool& tool : kLenientTools) {
       if (tool.Allows(judgement.results.front())) notes.emplace_back(tool.note);
     }
   }
-  if (checker.ends_with("mutex") && checker != "fenced-mutex" && ReturnsTokens(run.history)) {
+  if (info.Has(CheckInfo::kMutex) && ReturnsTokens(run.history)) {
     notes.emplace_back("if its acquires return fencing tokens, --model fenced-mutex checks them");
   }
   return notes;

@@ -10,6 +10,7 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/stronger_proof.h"
+#include "harness/history/checks.h"
 #include "harness/history/records/record_roles.h"
 #include "workloads/own/workload_file.h"
 
@@ -81,7 +82,7 @@ class UnusedInputFinder {
     return RunChecker(*FindChecker(checker), history_, options).verdict;
   }
 
-  bool JudgesLock() const { return checker_.ends_with("mutex") || checker_ == "lock"; }
+  bool Has(CheckInfo::Trait trait) const { return CheckNamed(checker_).Has(trait); }
 
   void OptionsOfModels() {
     const CheckOptions &options = given_.options, usual;
@@ -94,17 +95,17 @@ class UnusedInputFinder {
            InitialMatters(initial),
            "record the operations that made the initial state, or give --initial null");
     }
-    if (options.permits != usual.permits && checker_ != "semaphore") {
-      const bool matters =
-          invalid_ && JudgesLock() && VerdictWith("semaphore", options) != Verdict::kInvalid;
+    if (options.permits != usual.permits && !Has(CheckInfo::kPermits)) {
+      const bool matters = invalid_ && Has(CheckInfo::kLocks) &&
+                           VerdictWith("semaphore", options) != Verdict::kInvalid;
       Idle("--permits", model, matters, "give --model semaphore");
     }
-    if (options.bank_total && checker_ != "bank") Idle("--bank-total", model);
-    if (options.negative_balances && checker_ != "bank") Idle("--negative-balances", model);
-    if (options.group_size != usual.group_size && checker_ != "long-fork") {
+    if (options.bank_total && !Has(CheckInfo::kBalances)) Idle("--bank-total", model);
+    if (options.negative_balances && !Has(CheckInfo::kBalances)) Idle("--negative-balances", model);
+    if (options.group_size != usual.group_size && !Has(CheckInfo::kGroupSize)) {
       Idle("--group-size", model);
     }
-    if (checker_ != "append" && checker_ != "rw-register") OptionsOfTransactions(model);
+    if (!Has(CheckInfo::kElleOptions)) OptionsOfTransactions(model);
   }
 
   /// These options only forbid more, and nothing that a linearizable history has.
@@ -134,9 +135,7 @@ class UnusedInputFinder {
 
   bool InitialMatters(const Json& initial) const {
     if (MeansEmpty(initial)) return false;
-    const bool collection = checker_.ends_with("set") || checker_.ends_with("queue") ||
-                            checker_ == "list" || checker_ == "stack" || checker_ == "append";
-    if (!collection) return true;
+    if (!Has(CheckInfo::kCollection)) return true;
     // Reads should show the first elements, and elements that nobody shows explain no anomaly.
     if (initial.is_structured()) return valid_ || Mentions(initial);
     // A single value is no collection, but it may be the element that came from nowhere.
@@ -223,7 +222,7 @@ class UnusedInputFinder {
       if (takes ? MeansEmpty(initial) : !InitialMatters(initial)) return;
       return DoubtField(field, "--initial VALUE if all keys begin with one value");
     }
-    if (!takes || !(named || checker_.ends_with("counter") || IsCited(field.value))) return;
+    if (!takes || !(named || Has(CheckInfo::kInitialCount) || IsCited(field.value))) return;
     if (VerdictWith(checker_, options) == result_.verdict) return;
     DoubtField(field, "--initial '" + values_.ToShortText(field.value) + "'");
   }
@@ -235,16 +234,16 @@ class UnusedInputFinder {
     const int64_t number = values_.IsInt(field.value) ? values_.AsInt(field.value) : -1;
     std::string checker = checker_, option;
     if (IsOneOf(field.name, " permits capacity ") && number > 1 && options.permits == 1 &&
-        (JudgesLock() || checker_ == "semaphore")) {
+        (Has(CheckInfo::kLocks) || Has(CheckInfo::kPermits))) {
       checker = "semaphore";
       options.permits = static_cast<uint32_t>(std::min<int64_t>(number, UINT32_MAX));
       option = "--model semaphore --permits " + value;
     } else if (IsOneOf(field.name, " total totalamount banktotal ") && number >= 0 &&
-               !options.bank_total && checker_ == "bank") {
+               !options.bank_total && Has(CheckInfo::kBalances)) {
       options.bank_total = number;
       option = "--bank-total " + value;
     } else if (IsOneOf(field.name, " negativebalances allownegativebalances ") && value == "true" &&
-               checker_ == "bank") {
+               Has(CheckInfo::kBalances)) {
       options.negative_balances = true;
       option = "--negative-balances";
     }

@@ -9,6 +9,7 @@
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/night.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/checks.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/anomaly_context.h"
@@ -294,14 +295,14 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
   std::erase_if(needs.conditions, [&](const RunCondition& one) {
     if (one.kind == kArguments) return run.reach.Has(kStore);
     if (one.kind == kCheck) return one.name != seen.check;
-    if (one.kind == kRule) return seen.check != "rules";
+    if (one.kind == kRule) return !CheckNamed(seen.check).Has(CheckInfo::kTestsRules);
     if (one.kind == kSelector) return !faults.contains(RequestedFault(one.name).fault);
     return one.kind == kFault || (one.kind == kFailover && faults.empty());
   });
   for (const std::string& node : NamesOrNone(ContextOf(seen.needs).nodes)) needs.nodes.insert(node);
   if (const auto client = needs.files.find(kClientFiles); client != needs.files.end()) {
     // These keys serve only their own checks.
-    if (seen.check != "audit") client->second.erase(R"("audit")");
+    if (!CheckNamed(seen.check).Has(CheckInfo::kAudits)) client->second.erase(R"("audit")");
     if (SeverityOf(seen.name) != Severity::kBrokenInvariant) client->second.erase(R"("facts")");
   }
   // The margin is for noise, and for the cost of a fix. A run that went on after its anomaly has
