@@ -30,7 +30,7 @@ std::string BelowViolation(const ReportInput& input, const RunSummary& summary,
   const size_t others = AnomaliesOf(input.results).size() - 1;
   return BannerLine(
       WithCode(WithShortKeys(summary.example.empty() ? summary.consequence : summary.example)) +
-      " The anomaly is called <b>" + Escape(TextAt(first.anomaly, "name", "anomaly")) + "</b>." +
+      " The anomaly is called <b>" + Escape(first.anomaly.name) + "</b>." +
       (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
 }
 
@@ -46,19 +46,20 @@ std::string KnownCausesHtml(const RunSummary& summary) {
 
 /// The reasons of the checks that decided the verdict. Of a valid one, that is the first check,
 /// unless the summary says what the run has done.
-std::string Reasons(const StoredResults& results, const RunSummary& summary) {
+std::string Reasons(const Judgement& results, const RunSummary& summary) {
   std::string html;
-  const std::string &verdict = results.verdict, &promise = results.promise;
-  const bool valid = verdict == "valid";
-  if (valid && !promise.empty() && (summary.load.empty() || !results.checked.empty())) {
-    const bool adds = summary.load.empty() && !results.checked.empty();
+  const Verdict verdict = results.verdict;
+  const std::string& promise = results.promise;
+  const bool valid = verdict == Verdict::kValid;
+  if (valid && !promise.empty() && (summary.load.empty() || !results.proven.empty())) {
+    const bool adds = summary.load.empty() && !results.proven.empty();
     html = BannerLine("The promise was " + Escape(promise) + "." +
-                      (adds ? " The run checked only that " + Escape(results.checked) + "." : ""));
+                      (adds ? " The run checked only that " + Escape(results.proven) + "." : ""));
   }
-  for (const StoredCheck& check : results.checks) {
+  for (const CheckResult& check : results.results) {
     if (check.verdict != verdict || (valid && !summary.load.empty())) continue;
     html +=
-        BannerLine("<b>" + Escape(check.name) + "</b>: " + WithCode(Shorten(check.reason, 800)));
+        BannerLine("<b>" + Escape(check.checker) + "</b>: " + WithCode(Shorten(check.reason, 800)));
     if (valid) break;
   }
   // The reasons of any other verdict say this already.
@@ -72,7 +73,7 @@ std::string Reasons(const StoredResults& results, const RunSummary& summary) {
 }
 
 /// All that a reader should know before trusting the verdict.
-std::string Warnings(const ReportInput& input, const StoredResults& results) {
+std::string Warnings(const ReportInput& input, const Judgement& results) {
   constexpr size_t kMostWarnings = 20;
   std::string html;
   size_t count = 0;
@@ -80,9 +81,9 @@ std::string Warnings(const ReportInput& input, const StoredResults& results) {
     if (text.empty() || ++count > kMostWarnings) return;
     html += "<p class=\"note\">" + Escape(Shorten(text, 2000)) + "</p>";
   };
-  for (const std::string& warning : results.health_warnings) add("Warning: " + warning);
+  for (const std::string& warning : results.HealthWarnings()) add("Warning: " + warning);
   // A run that has failed often stops too early, so what it has not tested is no news.
-  std::ranges::for_each(results.Warnings(/*untested=*/results.verdict != "invalid"), add);
+  std::ranges::for_each(results.Warnings(/*untested=*/results.verdict != Verdict::kInvalid), add);
   if (input.test) std::ranges::for_each(input.test->warnings, add);
   std::ranges::for_each(input.history.warnings(), add);
   if (count <= kMostWarnings) return html;
@@ -127,10 +128,10 @@ std::string TitleOfReport(const ReportInput& input) {
 }
 
 std::string BannerOfReport(const ReportInput& input) {
-  const StoredResults results(input.results);
-  const std::string verdict = results.verdict.empty() ? "not judged" : results.verdict;
+  const Judgement& results = input.results;
+  const std::string verdict = results.Word("not judged");
   const std::optional<FirstViolation> first = FirstViolationOf(input);
-  const bool violated = first && verdict == "invalid";
+  const bool violated = first && results.verdict == Verdict::kInvalid;
   const RunSummary summary = SummaryOfRun(input);
   const std::string anchor = first ? "<a id=\"" + AnchorOfAnomaly(first->number) + "\"></a>" : "";
   return "<div class=\"banner " + Escape(verdict) + "\">" + anchor + "<p class=\"what\">" +

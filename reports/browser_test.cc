@@ -158,10 +158,10 @@ class Browser : public ::testing::Test {
   std::string Load(const SampleOptions& options, const char* probe, int width = 1280) {
     const SampleRun run = MakeSampleRun(options);
     WriteSampleLogs(options, directory_);
-    std::string page =
-        RenderReport({written_in_.empty() ? directory_.path() : directory_ / written_in_,
-                      run.history, run.test, run.schedule, run.results},
-                     limits_);
+    std::string page = RenderReport(
+        {written_in_.empty() ? directory_.path() : directory_ / written_in_, run.history, run.test,
+         run.schedule, JudgementFromJson(run.results, run.history)},
+        limits_);
     if (probe != nullptr) {
       page = std::regex_replace(page, std::regex("<meta http-equiv=[^>]*>"), "",
                                 std::regex_constants::format_first_only);

@@ -41,8 +41,8 @@ namespace {
 
 TEST(ExampleSection, RendersATable) {
   const SampleRun run = MakeSampleRun({.operations = 300});
-  const std::string html =
-      RenderBusiestKeys({"", run.history, run.test, run.schedule, run.results});
+  const std::string html = RenderBusiestKeys(
+      {"", run.history, run.test, run.schedule, JudgementFromJson(run.results, run.history)});
   EXPECT_THAT(html, ::testing::HasSubstr(">&quot;k15&quot;</td>"));
 }
 

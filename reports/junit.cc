@@ -3,6 +3,7 @@
 // characters that XML forbids.
 #include "harness/base/words.h"
 #include "harness/history/verdict.h"
+#include "harness/history/verdict_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/report.h"
@@ -17,20 +18,23 @@ std::string Property(const std::string& name, const Json& value) {
          EscapeXml(value.is_string() ? value.get<std::string>() : DumpJson(value)) + "\"/>\n";
 }
 
-std::string EvidenceText(const StoredCheck& check) {
+std::string EvidenceText(const CheckResult& check, const History& history) {
   std::string text = check.reason + "\n";
-  for (const CitedAnomaly& cited : check.anomalies) {
-    text += "\n" + (cited.name.empty() ? "anomaly" : cited.name) + ": " + cited.explanation + "\n";
-    for (const Json& op : ListAt(*cited.anomaly, "operations")) {
-      text += "  event " + DumpJson(At(op, "index")) + ", process " + DumpJson(At(op, "process")) +
-              ": " + Shorten(TextAt(op, "text"), 300) + " (" + TextAt(op, "outcome") + ")\n";
+  for (const Anomaly& anomaly : check.anomalies) {
+    text += "\n" + anomaly.name + ": " + anomaly.explanation + "\n";
+    for (const uint32_t i : anomaly.operations) {
+      const Operation& op = history.operations()[i];
+      text += "  event " + std::to_string(op.call) + ", process " +
+              DumpJson(history.ProcessJson(op.process)) + ": " +
+              Shorten(DescribeCited(history, i, anomaly.detail), 300) + " (" +
+              OutcomeName(op.outcome) + ")\n";
     }
   }
   return text;
 }
 
 /// The first anomaly in a sentence, with the reason for the verdict.
-std::string Message(const StoredCheck& check) {
+std::string Message(const CheckResult& check) {
   if (check.anomalies.empty()) return check.reason;
   return WhatHappened(check.anomalies[0].explanation) + " (" + check.reason + ")";
 }
@@ -49,45 +53,46 @@ bool EndedByOps(const ReportInput& input) {
 }
 
 /// The element that says this verdict; "" if the test case has passed.
-std::string ElementOf(const StoredCheck& check, bool ended_by_ops) {
-  if (check.skipped) return "skipped";
-  if (check.verdict == "valid") return "";
-  if (check.verdict == "vacuous") return ended_by_ops ? "skipped" : "failure";
-  return check.verdict == "invalid" ? "failure" : "error";
+std::string ElementOf(const CheckResult& check, bool ended_by_ops) {
+  if (check.ending() == CheckEnding::kDoesNotApply) return "skipped";
+  if (check.verdict == Verdict::kValid) return "";
+  if (check.verdict == Verdict::kVacuous) return ended_by_ops ? "skipped" : "failure";
+  return check.verdict == Verdict::kInvalid ? "failure" : "error";
 }
 
 /// The check's warning, its doubts, and what it has left out; "" if there is none of these.
-std::string OutputOfCase(const StoredCheck& check) {
+std::string OutputOfCase(const CheckResult& check) {
   std::vector<std::string> lines;
   const std::string warning = WarningOfCheck(check.data);
   if (!warning.empty()) lines.push_back("warning: " + warning);
   for (const std::string& doubt : DoubtsOfCheck(check.data)) lines.push_back("note: " + doubt);
-  for (const Unchecked& one : check.unchecked) lines.push_back("not checked: " + one.Words());
+  for (const Unchecked& one : GapsOf(check)) lines.push_back("not checked: " + one.Words());
   if (lines.empty()) return "";
   return "      <system-out>" + EscapeXml(Join(lines, "\n")) + "</system-out>\n";
 }
 
 /// What the anomalies of this check look like, with a space before each sentence.
-std::string KnownCausesText(const StoredCheck& check, const RunSummary& summary) {
+std::string KnownCausesText(const CheckResult& check, const RunSummary& summary) {
   std::string text;
   for (const KnownCause& one : summary.known) {
-    if (std::ranges::count(check.anomalies, one.kind, &CitedAnomaly::kind) > 0)
+    if (std::ranges::count(check.anomalies, one.kind,
+                           [](const Anomaly& own) { return KindOf(own); }) > 0)
       text += " " + one.Words() + " " + one.link;
   }
   return text;
 }
 
-std::string TestCase(const StoredCheck& check, const std::string& suite, const std::string& element,
-                     const RunSummary& summary) {
-  const std::string verdict = check.verdict.empty() ? "unknown" : check.verdict;
+std::string TestCase(const CheckResult& check, const std::string& suite, const std::string& element,
+                     const RunSummary& summary, const History& history) {
   std::string xml = "    <testcase classname=\"" + EscapeXml(suite) + "\" name=\"" +
-                    EscapeXml(check.name) + "\" time=\"0\"";
+                    EscapeXml(check.checker) + "\" time=\"0\"";
   const std::string warning = OutputOfCase(check);
   if (element.empty())
     return xml + (warning.empty() ? "/>\n" : ">\n" + warning + "    </testcase>\n");
-  return xml + ">\n      <" + element + " type=\"" + EscapeXml(verdict) + "\" message=\"" +
+  return xml + ">\n      <" + element + " type=\"" + VerdictName(check.verdict) + "\" message=\"" +
          EscapeXml(Message(check) + KnownCausesText(check, summary)) + "\">" +
-         EscapeXml(EvidenceText(check)) + "</" + element + ">\n" + warning + "    </testcase>\n";
+         EscapeXml(EvidenceText(check, history)) + "</" + element + ">\n" + warning +
+         "    </testcase>\n";
 }
 
 /// A test case that ended without a verdict.
@@ -104,21 +109,21 @@ void JUnitDocument::Add(const ReportInput& input) {
   Counts counts;
   const std::string suite = SuiteName(input);
   const bool ended_by_ops = EndedByOps(input);
-  const RunSummary summary = SummaryFromJson(At(input.results, "summary"));
-  for (const StoredCheck& check : StoredResults(input.results).checks) {
+  const RunSummary summary = input.results.summary.value_or(RunSummary());
+  for (const CheckResult& check : input.results.results) {
     const std::string element = ElementOf(check, ended_by_ops);
     ++counts.tests;
     counts.failures += element == "failure";
     counts.errors += element == "error";
     counts.skipped += element == "skipped";
-    cases += TestCase(check, suite, element, summary);
+    cases += TestCase(check, suite, element, summary, input.history);
   }
   if (counts.tests == 0) {  // an empty suite would look like a success
     counts.tests = counts.errors = 1;
     cases = ErrorCase(suite, "the run was not judged");
   }
-  std::string properties = Property("verdict", At(input.results, "verdict")) +
-                           Property("promise", At(input.results, "promise"));
+  std::string properties = input.results.judged ? Property("verdict", input.results.Word()) : "";
+  if (!input.results.promise.empty()) properties += Property("promise", input.results.promise);
   if (input.test) {
     const Json test = ToJson(*input.test);
     for (const auto& [name, value] : test["options"].items()) {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/history/notation.h"
 #include "reports/report.h"
 #include "reports/testing/sample_run.h"
 
@@ -13,7 +14,7 @@ using ::testing::Not;
 
 std::string JUnit(const Json& results, std::optional<TestRecord> test = {}) {
   const History history = HistoryBuilder().Finish();
-  return RenderJUnit({"", history, test, nullptr, results});
+  return RenderJUnit({"", history, test, nullptr, JudgementFromJson(results, history)});
 }
 
 Json One(const char* verdict, const std::string& reason) {
@@ -23,13 +24,14 @@ Json One(const char* verdict, const std::string& reason) {
 
 TEST(JUnit, InvalidIsAFailureWithItsEvidence) {
   Json results = One("invalid", "key x");
-  results["checkers"][0]["anomalies"] = {
-      {{"name", "stale-read"},
-       {"explanation", "A read was too old.\nEvent 7."},
-       {"operations", {{{"index", 7}, {"process", 3}, {"text", "read = 1"}, {"outcome", "ok"}}}}}};
-  const std::string xml = JUnit(results);
+  results["checkers"][0]["anomalies"] = {{{"name", "stale-read"},
+                                          {"explanation", "A read was too old.\nEvent 7."},
+                                          {"operations", {{{"index", 2}}}}}};
+  const History history = ParseNotation("p0: w2 ok | p3: r=1");
+  const std::string xml =
+      RenderJUnit({"", history, {}, nullptr, JudgementFromJson(results, history)});
   EXPECT_THAT(xml, HasSubstr("failures=\"1\" errors=\"0\""));
-  EXPECT_THAT(xml, HasSubstr("event 7, process 3: read = 1 (ok)"));
+  EXPECT_THAT(xml, HasSubstr("event 2, process 3: read = 1 (ok)"));
   EXPECT_THAT(xml, HasSubstr("message=\"A read was too old. (key x)\""));
 }
 
@@ -58,12 +60,14 @@ TEST(JUnit, AFaultThatHadNoTimeBeforeTheLastOperationIsNoFailure) {
   test.options.ops = 1;
   const History history = builder.Finish();
   const std::string xml =
-      RenderJUnit({"", history, test, nullptr, One("vacuous", "kill never started")});
+      RenderJUnit({"", history, test, nullptr,
+                   JudgementFromJson(One("vacuous", "kill never started"), history)});
   EXPECT_THAT(xml, HasSubstr("failures=\"0\" errors=\"0\" skipped=\"1\""));
   EXPECT_THAT(xml, HasSubstr("<skipped type=\"vacuous\" message=\"kill never started\""));
   test.options.ops = 2;  // the time limit came first
-  EXPECT_THAT(RenderJUnit({"", history, test, nullptr, One("vacuous", "")}),
-              HasSubstr("failures=\"1\""));
+  EXPECT_THAT(
+      RenderJUnit({"", history, test, nullptr, JudgementFromJson(One("vacuous", ""), history)}),
+      HasSubstr("failures=\"1\""));
 }
 
 TEST(JUnit, ValidIsASuccess) {
@@ -94,8 +98,10 @@ TEST(JUnit, ARunThatWasJudgedByAnotherPromiseNamesOnlyThatOne) {
 TEST(JUnit, SeveralHistoriesShareADocumentAndAnUnreadableOneIsAnError) {
   const History history = HistoryBuilder().Finish();
   JUnitDocument document;
-  document.Add({"", history, {}, nullptr, One("valid", ""), "good.edn"});
-  document.Add({"", history, {}, nullptr, One("invalid", "key x"), "bad.edn"});
+  document.Add(
+      {"", history, {}, nullptr, JudgementFromJson(One("valid", ""), history), "good.edn"});
+  document.Add(
+      {"", history, {}, nullptr, JudgementFromJson(One("invalid", "key x"), history), "bad.edn"});
   document.AddError("torn.edn", "torn.edn:2: malformed");
   const std::string xml = document.Render();
   // The schema of Jenkins allows no "skipped" here.

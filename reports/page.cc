@@ -42,9 +42,8 @@ Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {
 
 Json AnomaliesForPage(const ReportInput& input) {
   Json anomalies = Json::array();
-  for (const CitedAnomaly& cited : AnomaliesOf(input.results)) {
-    anomalies.push_back({{"name", TextAt(*cited.anomaly, "name", "anomaly")},
-                         {"operations", OperationsOf(*cited.anomaly, input.history)}});
+  for (const auto& [check, anomaly] : AnomaliesOf(input.results)) {
+    anomalies.push_back({{"name", anomaly->name}, {"operations", anomaly->operations}});
   }
   return anomalies;
 }
@@ -123,7 +122,7 @@ std::string RenderPage(const ReportInput& input, const ReportLimits& limits, Tim
   contents[timeline - Sections().begin()].insert(
       0, operations.note + UndrawnFaultsNote(input.history, limits.faults));
   Frame frame;
-  frame.title = TextAt(input.results, "verdict", "not judged") + ": " + TitleOfReport(input);
+  frame.title = std::string(input.results.Word("not judged")) + ": " + TitleOfReport(input);
   frame.navigation = LinkToSuite(input.run_directory);
   frame.body =
       BannerOfReport(input) +

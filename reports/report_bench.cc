@@ -10,7 +10,8 @@ namespace {
 void BM_Report(benchmark::State& state) {
   const SampleRun run =
       MakeSampleRun({.operations = static_cast<size_t>(state.range(0)), .verdict = "invalid"});
-  const ReportInput input{"", run.history, run.test, run.schedule, run.results};
+  const ReportInput input{"", run.history, run.test, run.schedule,
+                          JudgementFromJson(run.results, run.history)};
   size_t size = 0;
   for (auto _ : state) size = RenderReport(input).size();
   state.counters["MB"] = static_cast<double>(size) / 1e6;

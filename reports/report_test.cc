@@ -18,7 +18,8 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 std::string Render(const SampleRun& run, const std::filesystem::path& directory = "") {
-  return RenderReport({directory, run.history, run.test, run.schedule, run.results});
+  return RenderReport({directory, run.history, run.test, run.schedule,
+                       JudgementFromJson(run.results, run.history)});
 }
 
 class Hostile : public ::testing::TestWithParam<std::string> {};
@@ -134,8 +135,10 @@ TEST(Report, SurvivesFilesOfTheWrongShape) {
         Json{{"checkers", {1, {{"anomalies", {2, {{"operations", 3}}}}}}},
              {"faults", {4}},
              {"verdict", 6}}}) {
-    EXPECT_THAT(RenderReport({"", history, {}, json, json}), HasSubstr("</html>"));
-    EXPECT_THAT(RenderJUnit({"", history, {}, json, json}), HasSubstr("</testsuites>"));
+    EXPECT_THAT(RenderReport({"", history, {}, json, JudgementFromJson(json, history)}),
+                HasSubstr("</html>"));
+    EXPECT_THAT(RenderJUnit({"", history, {}, json, JudgementFromJson(json, history)}),
+                HasSubstr("</testsuites>"));
   }
 }
 
@@ -146,7 +149,7 @@ TEST(Report, HistoryWithoutTimesIsDrawnByPosition) {
   event.type = EventType::kOk;
   ASSERT_EQ(builder.Add(event), std::nullopt);
   const History history = builder.Finish();
-  const std::string page = RenderReport({"", history, {}, nullptr, nullptr});
+  const std::string page = RenderReport({"", history, {}, nullptr, Judgement::None()});
   EXPECT_THAT(page, HasSubstr("\"clock\":\"position\""));
   EXPECT_THAT(page, Not(HasSubstr("id=\"charts\"")));
 }
@@ -160,7 +163,8 @@ TEST(Report, AHistoryOfAnotherToolHasNoSectionsOfARun) {
   HistoryBuilder builder;
   builder.Add({.value = kNull});
   const History history = builder.Finish();
-  const std::string page = RenderReport({"", history, {}, nullptr, nullptr, "<skew>.edn"});
+  const std::string page =
+      RenderReport({"", history, {}, nullptr, Judgement::None(), "<skew>.edn"});
   std::filesystem::current_path(before);
   EXPECT_THAT(page, HasSubstr("<p class=\"what\">&lt;skew&gt;.edn</p>"));
   for (const char* absent : {"id=\"logs\"", "id=\"faults\"", "id=\"run\"", "test.json",
@@ -171,7 +175,8 @@ TEST(Report, AHistoryOfAnotherToolHasNoSectionsOfARun) {
 
 TEST(Report, AFileThatCannotBeWrittenIsNamed) {
   const SampleRun run = MakeSampleRun({.operations = 10});
-  const ReportInput input{"", run.history, run.test, run.schedule, run.results};
+  const ReportInput input{"", run.history, run.test, run.schedule,
+                          JudgementFromJson(run.results, run.history)};
   try {
     WriteReport(input, "/nonexistent/report.html");
     FAIL();

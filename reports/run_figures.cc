@@ -63,7 +63,7 @@ void ReadAvailability(const Json& data, RunFigures* figures) {
 
 /// Counts the anomalies of a checker by name. Some checkers count them themselves; others explain
 /// the first few, and say how many there are.
-void ReadAnomalies(const StoredCheck& check, std::map<std::string, uint64_t>* anomalies) {
+void ReadAnomalies(const CheckResult& check, std::map<std::string, uint64_t>* anomalies) {
   const Json& counted = At(check.data, "anomalies");
   if (counted.is_object() && !counted.empty()) {
     for (const auto& [name, count] : counted.items()) (*anomalies)[name] += CountAt(counted, name);
@@ -71,9 +71,9 @@ void ReadAnomalies(const StoredCheck& check, std::map<std::string, uint64_t>* an
   }
   std::map<std::string, uint64_t> listed;
   uint64_t sum = 0;
-  for (const CitedAnomaly& anomaly : check.anomalies) {
-    const uint64_t alike = StandsFor(anomaly.detail());
-    listed[anomaly.name.empty() ? "anomaly" : anomaly.name] += alike;
+  for (const Anomaly& anomaly : check.anomalies) {
+    const uint64_t alike = StandsFor(anomaly.detail);
+    listed[anomaly.name] += alike;
     sum += alike;
   }
   const uint64_t all = check.anomaly_count;
@@ -83,16 +83,16 @@ void ReadAnomalies(const StoredCheck& check, std::map<std::string, uint64_t>* an
 
 /// The strongest levels that the checkers could prove. If there is none, a violation says at least
 /// that the promised one did not hold.
-std::string LevelOf(const StoredResults& results) {
-  for (const StoredCheck& check : results.checks) {
+std::string LevelOf(const Judgement& results) {
+  for (const CheckResult& check : results.results) {
     std::string names;
     for (const Json& level : ListAt(check.data, "holds")) {
       if (level.is_string()) names += (names.empty() ? "" : ", ") + level.get<std::string>();
     }
     if (!names.empty()) return names;
   }
-  const StoredCheck* judge = results.JudgeOfData();
-  if (judge == nullptr || judge->verdict != "invalid" || results.promise.empty()) return "";
+  const CheckResult* judge = results.JudgeOfData();
+  if (judge == nullptr || judge->verdict != Verdict::kInvalid || results.promise.empty()) return "";
   // A check that names a broken promise of its own has judged no level.
   return TextAt(judge->data, "broken").empty() ? "not " + results.promise : "";
 }
@@ -146,6 +146,7 @@ std::vector<double> FaultFigures::Recovery() const {
 
 void RunFigures::Add(const RunFigures& more) {
   runs += more.runs;
+  passed += more.passed;
   for (const auto& [verdict, count] : more.verdicts) verdicts[verdict] += count;
   for (const auto& [level, count] : more.levels) levels[level] += count;
   for (const auto& [name, count] : more.anomalies) anomalies[name] += count;
@@ -169,17 +170,17 @@ const FaultFigures* RunFigures::Find(const std::string& fault) const {
   return nullptr;
 }
 
-RunFigures FiguresOf(const Json& results) {
+RunFigures FiguresOf(const Judgement& results) {
   RunFigures figures;
   figures.runs = 1;
-  const StoredResults run(results);
-  figures.verdicts[run.verdict] = 1;
-  figures.levels[LevelOf(run)] = 1;
-  for (const StoredCheck& check : run.checks) {
-    if (check.verdict == "invalid") ReadAnomalies(check, &figures.anomalies);
+  figures.verdicts[results.Word()] = 1;
+  figures.passed = results.verdict == Verdict::kValid ? 1 : 0;
+  figures.levels[LevelOf(results)] = 1;
+  for (const CheckResult& check : results.results) {
+    if (check.verdict == Verdict::kInvalid) ReadAnomalies(check, &figures.anomalies);
     if (check.data.contains("lost")) figures.acknowledged += CountAt(check.data, "acknowledged");
   }
-  ReadAvailability(DataOf(results, "availability"), &figures);
+  ReadAvailability(results.DataOf("availability"), &figures);
   for (const Json& stored : ListAt(FailoverData(results), "rows")) {
     const Json row = WithoutAmbiguousFigures(stored);
     const double down = NumberAt(row, "writes-down-ms");
@@ -238,8 +239,7 @@ std::string WrongWords(const RunFigures& figures) {
     }
   }
   if (!text.empty()) return text;
-  const auto valid = figures.verdicts.find("valid");
-  return valid != figures.verdicts.end() && valid->second == figures.runs ? "nothing" : "–";
+  return figures.passed > 0 && figures.passed == figures.runs ? "nothing" : "–";
 }
 
 }  // namespace cleave

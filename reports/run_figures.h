@@ -40,7 +40,7 @@ struct FaultFigures {
 
 /// One run, or several of the same kind.
 struct RunFigures {
-  size_t runs = 0;
+  size_t runs = 0, passed = 0;
   std::map<std::string, size_t> verdicts, levels;  // how many runs have each; "" is an unknown one
   std::map<std::string, uint64_t> anomalies;       // by name
   uint64_t acknowledged = 0;                       // elements, if the checker counted lost ones
@@ -54,8 +54,8 @@ struct RunFigures {
   const FaultFigures* Find(const std::string& fault) const;
 };
 
-/// Reads results.json, which may have any structure. What is missing there is missing here.
-RunFigures FiguresOf(const Json& results);
+/// The data of the checks may have any structure. What is missing there is missing here.
+RunFigures FiguresOf(const Judgement& results);
 
 /// The median of values of runs or strikes, of which there must be one at least.
 double MedianOf(std::vector<double> values);

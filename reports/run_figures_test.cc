@@ -30,10 +30,10 @@ Json Availability(const Json& faults) {
             {"faults", faults}}}};
 }
 
-Json Results(const char* verdict, const Json& checker, const Json& faults = Json::array()) {
-  return {{"verdict", verdict},
-          {"promise", "linearizable"},
-          {"checkers", {checker, Availability(faults)}}};
+Judgement Results(const char* verdict, const Json& checker, const Json& faults = Json::array()) {
+  return JudgementFromJson({{"verdict", verdict},
+                            {"promise", "linearizable"},
+                            {"checkers", {checker, Availability(faults)}}});
 }
 
 Json Register(const Json& holds) {
@@ -100,8 +100,8 @@ TEST(RunFigures, SeveralRunsAddUp) {
 TEST(RunFigures, ResultsOfAnyShapeAreRead) {
   const Json odd = {{"checker", "availability"}, {"data", {{"faults", {7, {{"fault", 7}}}}}}};
   for (const Json& json : {Json(), Json(7), Json::array({1}), Json{{"checkers", {1, odd}}}}) {
-    EXPECT_THAT(FiguresOf(json).answers_per_second, IsEmpty());
-    EXPECT_THAT(FiguresOf(json).faults, IsEmpty());
+    EXPECT_THAT(FiguresOf(JudgementFromJson(json)).answers_per_second, IsEmpty());
+    EXPECT_THAT(FiguresOf(JudgementFromJson(json)).faults, IsEmpty());
   }
 }
 

@@ -21,9 +21,9 @@ std::string AsSentence(const std::string& text) {
   return Uppercase(text.substr(0, 1)) + text.substr(std::min<size_t>(1, text.size())) + ".";
 }
 
-bool IsMigration(const StoredResults& results) { return results.Find("migration") != nullptr; }
+bool IsMigration(const Judgement& results) { return results.Find("migration") != nullptr; }
 
-std::string WhatWasTested(const ReportInput& input, const StoredResults& results) {
+std::string WhatWasTested(const ReportInput& input, const Judgement& results) {
   const TestRecord& test = *input.test;
   const TestOptions& options = test.options;
   // A migration's version names both stores, and would fill a line.
@@ -67,8 +67,7 @@ std::string LoadOfRun(const ReportInput& input) {
   if (others > 0) parts.push_back(CountOf(others, "other fault"));
   const std::string load = CountOf(input.history.operations().size(), "operation") + " met " +
                            (parts.empty() ? "no fault" : JoinWithAnd(parts)) + ".";
-  const uint64_t changes =
-      EffortFromJson(At(input.results, "effort")).value_or(RunEffort()).leader_changes;
+  const uint64_t changes = input.results.effort.value_or(RunEffort()).leader_changes;
   if (changes == 0) return load;
   return load + " Cleave saw " + CountOf(changes, "leader change") + ".";
 }
@@ -84,16 +83,16 @@ std::string NounOfLevel(const std::string& level) {
   return level + (adjective ? " consistency" : "");
 }
 
-std::string HeadlineOfPass(const ReportInput& input, const StoredResults& results) {
-  const StoredCheck* const judge = results.JudgeOfData();
+std::string HeadlineOfPass(const ReportInput& input, const Judgement& results) {
+  const CheckResult* const judge = results.JudgeOfData();
   if (!input.test || judge == nullptr) return "No check found an anomaly.";
   if (judge->data.contains("compared-rows")) {
     return "All " + CountOf(CountAt(judge->data, "compared-rows"), "compared row") +
            " arrived at the destination.";
   }
   const std::string& store = input.test->target;
-  if (!results.checked.empty()) return "The run checked only that " + results.checked + ".";
-  if (results.promise.empty() || judge->skipped)
+  if (!results.proven.empty()) return "The run checked only that " + results.proven + ".";
+  if (results.promise.empty() || judge->ending() == CheckEnding::kDoesNotApply)
     return "No check found an anomaly in " + store + ".";
   const std::string adjective = AdjectiveOfLevel(results.promise);
   return store +
@@ -101,12 +100,12 @@ std::string HeadlineOfPass(const ReportInput& input, const StoredResults& result
          ".";
 }
 
-std::string HeadlineOfVerdict(const ReportInput& input, const StoredResults& results) {
-  if (results.verdict == "valid") return HeadlineOfPass(input, results);
-  if (results.verdict == "invalid") return "A check has failed.";
-  if (results.verdict == "unknown") return "The checkers could not decide.";
-  if (results.verdict == "vacuous") return "This run proves nothing and must not count as a pass.";
-  return "This run has not been judged.";
+std::string HeadlineOfVerdict(const ReportInput& input, const Judgement& results) {
+  if (!results.judged) return "This run has not been judged.";
+  if (results.verdict == Verdict::kValid) return HeadlineOfPass(input, results);
+  if (results.verdict == Verdict::kInvalid) return "A check has failed.";
+  if (results.verdict == Verdict::kUnknown) return "The checkers could not decide.";
+  return "This run proves nothing and must not count as a pass.";
 }
 
 /// The weakest level that the check has refuted, if that says more than the promise; else "".
@@ -122,7 +121,7 @@ std::string WeakerBrokenLevel(const Json& data, const std::string& promise) {
   return levels.empty() ? "" : levels.front();
 }
 
-std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
+std::string BrokenLevel(const CheckResult& judge, const std::string& promise) {
   const std::string weaker = WeakerBrokenLevel(judge.data, promise);
   const std::string level = weaker.empty() ? promise : weaker, even = weaker.empty() ? "" : "even ";
   const std::string adjective = AdjectiveOfLevel(level);
@@ -130,7 +129,7 @@ std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
       adjective.empty() ? "violates " + even + NounOfLevel(level) : "is not " + even + adjective;
   std::string text = "The history " + broken;
   const uint64_t keys = CountAt(judge.data, "keys"), invalid = CountAt(judge.data, "invalid-keys");
-  const bool per_key = CheckNamed(judge.name).Has(CheckInfo::kPerKey);
+  const bool per_key = CheckNamed(judge.checker).Has(CheckInfo::kPerKey);
   if (per_key && keys > 1 && invalid > 0)
     text += " in " + Grouped(invalid) + " of " + Grouped(keys) + " keys";
   const Json& holds = ListAt(judge.data, "holds");
@@ -140,18 +139,18 @@ std::string BrokenLevel(const StoredCheck& judge, const std::string& promise) {
 }
 
 /// Only one check judges the consistency model.
-std::string ConsequenceOf(const ReportInput& input, const StoredResults& results,
-                          const StoredCheck& check) {
+std::string ConsequenceOf(const ReportInput& input, const Judgement& results,
+                          const CheckResult& check) {
   const std::string store = input.test ? input.test->target : "The store";
-  const CheckInfo info = CheckNamed(check.name);
+  const CheckInfo info = CheckNamed(check.checker);
   if (!info.consequence.empty()) return store + " " + std::string(info.consequence) + ".";
   if (info.Has(CheckInfo::kComparesRows)) return "The migration damaged the data.";
   const std::string broken = TextAt(check.data, "broken");
   if (!broken.empty()) return store + " broke its promise of " + broken + ".";
   std::string promise = results.promise;
-  if (promise.empty() && info.Has(CheckInfo::kPerKey)) promise = check.name;
+  if (promise.empty() && info.Has(CheckInfo::kPerKey)) promise = check.checker;
   if (&check != results.JudgeOfData() || promise.empty())
-    return "The check " + check.name + " failed.";
+    return "The check " + check.checker + " failed.";
   return BrokenLevel(check, promise);
 }
 
@@ -174,18 +173,18 @@ std::string HeadlineOfLoss(uint64_t count, const Json& detail, bool diverged) {
   return text + (when.empty() ? "" : (count == 1 ? " " : ", for example ") + when) + ".";
 }
 
-void SummarizeViolation(const ReportInput& input, const StoredResults& results,
+void SummarizeViolation(const ReportInput& input, const Judgement& results,
                         const FirstViolation& first, RunSummary* summary) {
-  const StoredCheck& check = *results.Find(first.checker);
-  const CheckInfo info = CheckNamed(check.name);
-  const Json& detail = At(first.anomaly, "detail");
-  const std::string happened = Shorten(WhatHappened(TextAt(first.anomaly, "explanation")), 400);
+  const CheckResult& check = *results.Find(first.checker);
+  const CheckInfo info = CheckNamed(check.checker);
+  const Json& detail = first.anomaly.detail;
+  const std::string happened = Shorten(WhatHappened(first.anomaly.explanation), 400);
   summary->anomaly = first.number + 1;
   summary->consequence = ConsequenceOf(input, results, check);
   summary->headline = TextAt(At(detail, "story"), "brief", TextAt(detail, "headline", happened));
   // The reason of an older release is all that tells whether it has counted keys or writes.
   if (info.Has(CheckInfo::kReadsBack) && detail.contains("written-keys")) {
-    const bool diverged = AnomalyNamed(TextAt(first.anomaly, "name")).Has(AnomalyInfo::kDivergence);
+    const bool diverged = AnomalyNamed(first.anomaly.name).Has(AnomalyInfo::kDivergence);
     summary->headline = HeadlineOfLoss(check.anomaly_count, detail, diverged);
     if (diverged) summary->consequence = "A node that lacks acknowledged writes has served reads.";
     summary->example = happened;
@@ -198,17 +197,17 @@ void SummarizeViolation(const ReportInput& input, const StoredResults& results,
 }  // namespace
 
 RunSummary Summarize(const ReportInput& input) {
-  const StoredResults results(input.results);
+  const Judgement& results = input.results;
   RunSummary summary;
   summary.headline = HeadlineOfVerdict(input, results);
-  if (results.verdict == "invalid") {
+  if (results.verdict == Verdict::kInvalid) {
     if (const auto first = FirstViolationOf(input))
       SummarizeViolation(input, results, *first, &summary);
   }
-  for (const StoredCheck& check : results.checks) {
-    for (const Unchecked& gap : check.unchecked) {
+  for (const CheckResult& check : results.results) {
+    for (const Unchecked& gap : GapsOf(check)) {
       // A migration has checked its clients' writes. Only the recovery adds none of its own.
-      const bool of_recovery = CheckNamed(check.name).Has(CheckInfo::kRecovery);
+      const bool of_recovery = CheckNamed(check.checker).Has(CheckInfo::kRecovery);
       if (IsMigration(results) && of_recovery && gap.subject == "writes") continue;
       summary.unchecked.push_back(gap.Words());
     }
@@ -222,8 +221,7 @@ RunSummary Summarize(const ReportInput& input) {
 }
 
 RunSummary SummaryOfRun(const ReportInput& input) {
-  const Json& stored = At(input.results, "summary");
-  return stored.is_object() ? SummaryFromJson(stored) : Summarize(input);
+  return input.results.summary ? *input.results.summary : Summarize(input);
 }
 
 std::vector<std::string> ChangedOptions(const TestOptions& options) {

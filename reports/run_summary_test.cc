@@ -14,7 +14,8 @@ std::string ConsequenceOfLevels(const std::string& promise, const std::string& b
       "checkers": [{"checker": "append", "verdict": "invalid", "data": {"not": [")" +
                                  broken + R"("]},
                     "anomalies": [{"name": "G2-item", "explanation": "A cycle."}]}]})");
-  return Summarize({"", ParseNotation("p0: w1 ok"), {}, nullptr, results}).consequence;
+  return Summarize({"", ParseNotation("p0: w1 ok"), {}, nullptr, JudgementFromJson(results)})
+      .consequence;
 }
 
 TEST(RunSummary, NamesTheWeakestBrokenLevel) {
@@ -33,8 +34,8 @@ TEST(RunSummary, AMigrationCountsItsRowsAndDoesNotCallItsWritesUnchecked) {
       {"checker": "migration", "verdict": "valid", "data": {"compared-rows": 756},
        "unchecked": [{"subject": "the table tickets"}]},
       {"checker": "recovery", "verdict": "valid", "unchecked": [{"subject": "writes"}]}]})");
-  const RunSummary summary =
-      Summarize({"", ParseNotation("p0: w1 ok"), TestRecord(), nullptr, results});
+  const RunSummary summary = Summarize(
+      {"", ParseNotation("p0: w1 ok"), TestRecord(), nullptr, JudgementFromJson(results)});
   EXPECT_EQ(summary.headline, "All 756 compared rows arrived at the destination.");
   EXPECT_THAT(summary.unchecked, testing::ElementsAre("the table tickets"));
   EXPECT_EQ(ToJson(SummaryFromJson(ToJson(summary))), ToJson(summary));
@@ -42,7 +43,7 @@ TEST(RunSummary, AMigrationCountsItsRowsAndDoesNotCallItsWritesUnchecked) {
 
 TEST(RunSummary, TheBannerCountsAMismatchApartFromTheFailures) {
   const History history = ParseNotation("p0: c1>2 mismatch | p0: c1>2 mismatch | p0: w1 fail down");
-  EXPECT_THAT(BannerOfReport({"", history, {}, nullptr, nullptr}),
+  EXPECT_THAT(BannerOfReport({"", history, {}, nullptr, Judgement::None()}),
               testing::ContainsRegex(">2<[^0-9]*cas met another value[^0-9]*>1<[^0-9]*fail"));
 }
 

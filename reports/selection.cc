@@ -125,14 +125,14 @@ void MarkKey(const History& history, uint32_t around, size_t neighbours,
 
 }  // namespace
 
-Selection SelectOperations(const History& history, const Json& results, size_t most) {
+Selection SelectOperations(const History& history, const Judgement& results, size_t most) {
   const size_t count = history.operations().size();
   std::vector<bool> marked(count, count <= most);
   Selection selection{{{0, count}}, {}, true};
   if (count > most) {
     std::vector<WindowCentre> centres = {{0}, {count}};
-    for (const CitedAnomaly& anomaly : AnomaliesOf(results)) {
-      const std::vector<uint32_t> cited = OperationsOf(*anomaly.anomaly, history);
+    for (const auto& [check, anomaly] : AnomaliesOf(results)) {
+      const std::vector<uint32_t>& cited = anomaly->operations;
       if (cited.empty()) continue;
       for (const uint32_t i : EvenSample(cited, most)) marked[i] = true;
       for (const uint32_t i : EvenSample(cited, kMostCentres))
@@ -148,12 +148,12 @@ Selection SelectOperations(const History& history, const Json& results, size_t m
   return selection;
 }
 
-std::vector<size_t> SelectFaults(const History& history, const Json& results,
+std::vector<size_t> SelectFaults(const History& history, const Judgement& results,
                                  const std::vector<FaultSpan>& faults, size_t most) {
   constexpr size_t kBefore = 8;  // faults that began last before a cited operation
   std::vector<bool> near(faults.size());
-  for (const CitedAnomaly& anomaly : AnomaliesOf(results)) {
-    for (const uint32_t i : EvenSample(OperationsOf(*anomaly.anomaly, history), kMostCentres)) {
+  for (const auto& [check, anomaly] : AnomaliesOf(results)) {
+    for (const uint32_t i : EvenSample(anomaly->operations, kMostCentres)) {
       const Operation& op = history.operations()[i];
       const Position end = op.ret == kNever ? op.call : op.ret;
       const auto earlier = [end](const FaultSpan& fault) { return fault.asked.position < end; };

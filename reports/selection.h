@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/history/faults/fault_spans.h"
+#include "harness/record/results.h"
 
 namespace cleave {
 
@@ -24,11 +25,11 @@ struct Selection {
 /// the anomalies of `results`, the events of the nemesis, and both ends of the run. It adds the
 /// operations that reach into a window, and the nearest ones on each anomaly's key.
 /// O(operations × anomalies) at worst.
-Selection SelectOperations(const History& history, const Json& results, size_t most);
+Selection SelectOperations(const History& history, const Judgement& results, size_t most);
 
 /// Selects at most `most` faults, as ascending indices. The faults nearest to an anomaly come
 /// first, then those that failed or never healed, then the others, evenly spread over the run.
-std::vector<size_t> SelectFaults(const History& history, const Json& results,
+std::vector<size_t> SelectFaults(const History& history, const Judgement& results,
                                  const std::vector<FaultSpan>& faults, size_t most);
 
 /// The limit of a table that grows with the run.

@@ -26,7 +26,7 @@ const SampleRun& LongSample() {
 
 ReportInput LongInput() {
   const SampleRun& run = LongSample();
-  return {"", run.history, run.test, run.schedule, run.results};
+  return {"", run.history, run.test, run.schedule, JudgementFromJson(run.results, run.history)};
 }
 
 bool IsSelected(const Selection& selection, size_t operation) {
@@ -55,20 +55,23 @@ History ThousandFaults() {
   return builder.Finish();
 }
 
-Json AnomalyInRound901() {
-  return ParseJson(R"({"checkers": [{"anomalies": [{"operations": [{"index": 21628}]}]}]})");
+Judgement AnomalyInRound901() {
+  return JudgementFromJson(
+      ParseJson(R"({"checkers": [{"anomalies": [{"operations": [{"index": 21628}]}]}]})"),
+      ThousandFaults());
 }
 
 TEST(LongReport, KeepsTheOperationsAroundAnomaliesAndFaults) {
   const History& history = LongSample().history;
-  const Selection selection = SelectOperations(history, LongSample().results, 6000);
+  const Judgement results = LongInput().results;
+  const Selection selection = SelectOperations(history, results, 6000);
   EXPECT_TRUE(selection.every_fault);
   EXPECT_LT(selection.operations.size(), 7000u);
   const auto operations = history.operations();
   std::vector<std::pair<int64_t, int64_t>> wanted = {{0, 10}};  // an event, and a distance
   for (const FaultEvent& event : history.faults()) wanted.emplace_back(event.position, 20);
-  for (const CitedAnomaly& anomaly : AnomaliesOf(LongSample().results)) {
-    for (const uint32_t i : OperationsOf(*anomaly.anomaly, history)) {
+  for (const auto& [check, anomaly] : AnomaliesOf(results)) {
+    for (const uint32_t i : anomaly->operations) {
       wanted.emplace_back(operations[i].call, 400);
     }
   }
@@ -95,7 +98,7 @@ TEST(LongReport, ListsTheFaultsThatMatterAndSaysThatThereAreMore) {
   const History history = ThousandFaults();
   EXPECT_THAT(SelectFaults(history, AnomalyInRound901(), FaultSpans(history), 9),
               ::testing::ElementsAre(333, 894, 895, 896, 897, 898, 899, 900, 901));
-  const std::string page = RenderReport({"", history, {}, {}, {}}, {.faults = 500});
+  const std::string page = RenderReport({"", history, {}, {}, Judgement::None()}, {.faults = 500});
   EXPECT_THAT(page, HasSubstr("shows 300 of 1,000 rows"));
   EXPECT_THAT(page, HasSubstr("draw only 500 of 1,000 faults"));
   EXPECT_THAT(page, HasSubstr(Figure("1,000", "faults")));

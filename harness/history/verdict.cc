@@ -6,20 +6,11 @@
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/history.h"
+#include "harness/history/result_parts.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
-
-/// A check that could not finish and names no step has left out all of its subject.
-std::vector<Unchecked> GapsOf(const CheckResult& result) {
-  std::vector<Unchecked> gaps = result.unchecked;
-  const bool named = std::ranges::count(gaps, CheckEnding::kUnfinished, &Unchecked::ending) > 0;
-  if (result.ending() == CheckEnding::kUnfinished && !named) {
-    gaps.push_back({CheckEnding::kUnfinished, result.checker, WhatHappened(result.reason)});
-  }
-  return gaps;
-}
 
 /// The ids by which a suite accepts a whole family.
 Json NamesOfFamilies(unsigned families) {
@@ -86,6 +77,19 @@ CheckEnding CheckResult::ending() const {
   return applies ? CheckEnding::kProved : CheckEnding::kDoesNotApply;
 }
 
+std::string KindOf(const Anomaly& anomaly) {
+  return anomaly.kind.empty() ? KindOfName(anomaly.name, anomaly.detail) : anomaly.kind;
+}
+
+std::vector<Unchecked> GapsOf(const CheckResult& result) {
+  std::vector<Unchecked> gaps = result.unchecked;
+  const bool named = std::ranges::count(gaps, CheckEnding::kUnfinished, &Unchecked::ending) > 0;
+  if (result.ending() == CheckEnding::kUnfinished && !named) {
+    gaps.push_back({CheckEnding::kUnfinished, result.checker, WhatHappened(result.reason)});
+  }
+  return gaps;
+}
+
 Json ToJson(const CheckResult& result, const History& history) {
   Json json = {{"checker", result.checker},
                {"verdict", VerdictName(result.verdict)},
@@ -107,7 +111,7 @@ Json ToJson(const CheckResult& result, const History& history) {
     if (anomaly.key != kNoKey)
       entry["key"] = history.values().ToShortJson(history.keys()[anomaly.key]);
     if (!anomaly.detail.is_null()) entry["detail"] = anomaly.detail;
-    entry["kind"] = anomaly.kind.empty() ? KindOfName(anomaly.name, anomaly.detail) : anomaly.kind;
+    entry["kind"] = KindOf(anomaly);
     entry["families"] = NamesOfFamilies(FamiliesOf(anomaly.name, entry["kind"]));
     if (!anomaly.log_line.empty()) entry["log-line"] = anomaly.log_line;
     anomalies.push_back(std::move(entry));

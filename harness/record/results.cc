@@ -6,16 +6,11 @@
 #include <sstream>
 
 #include "harness/history/checks.h"
+#include "harness/record/cited_operations.h"
 #include "harness/record/older_runs.h"
 
 namespace cleave {
 namespace {
-
-std::vector<Unchecked> UncheckedAt(const Json& json) {
-  std::vector<Unchecked> all;
-  for (const Json& one : ListAt(json, "unchecked")) all.push_back(UncheckedFromJson(one));
-  return all;
-}
 
 std::vector<std::string> TextsAt(const Json& json, std::string_view list) {
   std::vector<std::string> texts;
@@ -23,22 +18,29 @@ std::vector<std::string> TextsAt(const Json& json, std::string_view list) {
   return texts;
 }
 
-StoredCheck ReadStoredCheck(const Json& json) {
-  StoredCheck check = {TextAt(json, "checker"), TextAt(json, "verdict"), TextAt(json, "reason"),
-                       At(json, "data")};
-  check.skipped = TextAt(json, "ending") == EndingName(CheckEnding::kDoesNotApply);
-  check.reason += RestOfOlderReason(json);
+Anomaly AnomalyFromJson(const Json& json, const History& history) {
+  return {.name = TextAt(json, "name", "anomaly"),
+          .explanation = TextAt(json, "explanation"),
+          .operations = OperationsOf(json, history),
+          .detail = At(json, "detail"),
+          .kind = json.contains("kind") ? TextAt(json, "kind") : KindOfOlderAnomaly(json),
+          .log_line = TextAt(json, "log-line")};
+}
+
+CheckResult CheckResultFromJson(const Json& json, const History& history) {
+  CheckResult check;
+  check.checker = TextAt(json, "checker");
+  check.verdict = VerdictNamed(TextAt(json, "verdict")).value_or(Verdict::kUnknown);
+  check.reason = TextAt(json, "reason") + RestOfOlderReason(json);
   check.anomaly_count = CountAt(json, "anomaly-count");
-  check.unchecked = UncheckedAt(json);
-  const Json& anomalies = ListAt(json, "anomalies");
+  check.data = At(json, "data");
+  check.applies = TextAt(json, "ending") != EndingName(CheckEnding::kDoesNotApply);
+  for (const Json& gap : ListAt(json, "unchecked"))
+    check.unchecked.push_back(UncheckedFromJson(gap));
   // Releases that wrote no "ending" have the store's own words only inside the explanation.
   const Json older = json.contains("ending") ? Json() : CompleteOlderResult(json);
-  const Json& completed = older.is_null() ? anomalies : ListAt(older, "anomalies");
-  for (size_t i = 0; i < anomalies.size(); ++i) {
-    const Json& one = completed[i];
-    check.anomalies.push_back({check.name, &anomalies[i], TextAt(one, "name"), KindOf(one),
-                               TextAt(one, "explanation"), TextAt(one, "log-line")});
-  }
+  for (const Json& anomaly : ListAt(older.is_null() ? json : older, "anomalies"))
+    check.anomalies.push_back(AnomalyFromJson(anomaly, history));
   return check;
 }
 
@@ -48,30 +50,27 @@ std::string WarningOfCheck(const Json& data) { return TextAt(data, "warning"); }
 
 std::vector<std::string> DoubtsOfCheck(const Json& data) { return TextsAt(data, "lint"); }
 
-StoredResults::StoredResults(const Json& results)
-    : verdict(TextAt(results, "verdict")),
-      promise(TextAt(results, "promise")),
-      checked(TextAt(results, "checked")),
-      unchecked(UncheckedAt(results)),
-      health_warnings(TextsAt(At(results, "health"), "warnings")) {
-  for (const Json& check : ListAt(results, "checkers")) checks.push_back(ReadStoredCheck(check));
+const CheckResult* Judgement::Find(std::string_view check) const {
+  const auto found = std::ranges::find(results, check, &CheckResult::checker);
+  return found == results.end() ? nullptr : &*found;
 }
 
-const StoredCheck* StoredResults::Find(std::string_view name) const {
-  const auto found = std::ranges::find(checks, name, &StoredCheck::name);
-  return found == checks.end() ? nullptr : &*found;
+const Json& Judgement::DataOf(std::string_view check) const {
+  static const Json kNone;
+  const CheckResult* found = Find(check);
+  return found == nullptr ? kNone : found->data;
 }
 
-const StoredCheck* StoredResults::JudgeOfData() const {
-  const auto judge = std::ranges::find_if(checks, [](const StoredCheck& check) {
-    return !CheckNamed(check.name).Has(CheckInfo::kLeads);
+const CheckResult* Judgement::JudgeOfData() const {
+  const auto judge = std::ranges::find_if(results, [](const CheckResult& check) {
+    return !CheckNamed(check.checker).Has(CheckInfo::kLeads);
   });
-  return judge == checks.end() ? nullptr : &*judge;
+  return judge == results.end() ? nullptr : &*judge;
 }
 
-std::vector<std::string> StoredResults::Warnings(bool untested) const {
+std::vector<std::string> Judgement::Warnings(bool untested) const {
   std::vector<std::string> warnings;
-  for (const StoredCheck& check : checks) {
+  for (const CheckResult& check : results) {
     if (untested) warnings.push_back(WarningOfCheck(check.data));
     std::ranges::copy(DoubtsOfCheck(check.data), std::back_inserter(warnings));
   }
@@ -79,29 +78,42 @@ std::vector<std::string> StoredResults::Warnings(bool untested) const {
   return warnings;
 }
 
-Json TryReadResults(const std::filesystem::path& run) {
-  std::ostringstream text;
-  text << std::ifstream(run / "results.json").rdbuf();
-  return TryParseJson(text.str());
-}
+std::vector<std::string> Judgement::HealthWarnings() const { return TextsAt(health, "warnings"); }
 
-std::vector<CitedAnomaly> AnomaliesOf(const Json& results) {
-  std::vector<CitedAnomaly> all;
-  for (StoredCheck& check : StoredResults(results).checks) {
-    std::ranges::move(check.anomalies, std::back_inserter(all));
+std::vector<std::pair<const CheckResult*, const Anomaly*>> AnomaliesOf(const Judgement& judgement) {
+  std::vector<std::pair<const CheckResult*, const Anomaly*>> all;
+  for (const CheckResult& check : judgement.results) {
+    for (const Anomaly& anomaly : check.anomalies) all.emplace_back(&check, &anomaly);
   }
   return all;
 }
 
-const Json& DataOf(const Json& results, std::string_view name) {
-  static const Json kNone;
-  const StoredResults stored(results);
-  const StoredCheck* check = stored.Find(name);
-  return check == nullptr ? kNone : check->data;
+std::optional<Verdict> VerdictNamed(std::string_view name) {
+  using enum Verdict;
+  for (const Verdict verdict : {kValid, kUnknown, kVacuous, kInvalid}) {
+    if (name == VerdictName(verdict)) return verdict;
+  }
+  return std::nullopt;
 }
 
-std::string KindOf(const Json& anomaly) {
-  return anomaly.contains("kind") ? TextAt(anomaly, "kind") : KindOfOlderAnomaly(anomaly);
+Judgement JudgementFromJson(const Json& results, const History& history) {
+  const std::optional<Verdict> verdict = VerdictNamed(TextAt(results, "verdict"));
+  Judgement judgement = verdict ? Judgement{*verdict} : Judgement::None();
+  for (const Json& check : ListAt(results, "checkers"))
+    judgement.results.push_back(CheckResultFromJson(check, history));
+  judgement.promise = TextAt(results, "promise");
+  judgement.proven = TextAt(results, "checked");
+  judgement.health = At(results, "health");
+  judgement.effort = EffortFromJson(At(results, "effort"));
+  if (At(results, "summary").is_object()) judgement.summary = SummaryFromJson(results["summary"]);
+  judgement.left_out = OmissionsFromJson(At(results, "left_out"));
+  return judgement;
+}
+
+Json TryReadResults(const std::filesystem::path& run) {
+  std::ostringstream text;
+  text << std::ifstream(run / "results.json").rdbuf();
+  return TryParseJson(text.str());
 }
 
 Position EventOfViolation(const TestRecord& test) {

@@ -9,20 +9,21 @@
 
 #include "harness/base/json.h"
 #include "harness/history/history.h"
+#include "harness/record/results.h"
 #include "harness/record/test_record.h"
 
 namespace cleave {
 
 /// All that a report is made from. `test`, `schedule` and `results` are the files of the run
-/// directory of these names; null if there is no such file. They come from outside, so a section
-/// trusts neither their text nor the structure of `schedule` and `results`. A history of another
+/// directory of these names; empty if there is no such file. They come from outside, so a section
+/// trusts neither their text nor the structure of their JSON. A history of another
 /// tool has no run directory (""). Its `name` is its path.
 struct ReportInput {
   std::filesystem::path run_directory;
   const History& history;
   std::optional<TestRecord> test;
   Json schedule;
-  Json results;
+  Judgement results;
   std::string name = {};
 };
 

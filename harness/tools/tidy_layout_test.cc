@@ -63,9 +63,6 @@ bool MayInclude(const std::string& file, const std::string& header) {
   const bool is_test = file.find("_test") != std::string::npos || file.ends_with("_bench.cc");
   const bool among_targets = file.starts_with("targets/") && header.starts_with("targets/");
   if (is_test && (to.name == "harness/cluster/" || among_targets)) return true;
-  // The signs of known bugs are still written in the terms of a night.
-  if (header == "harness/commands/suite/known_bugs.h" && file.ends_with("/run_results.cc"))
-    return true;
   return to.layer < from.layer;
 }
 

@@ -230,7 +230,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
   json["unchecked"] = std::move(unchecked);
   if (!judgement.health.is_null()) json["health"] = judgement.health;
   if (judgement.effort) json["effort"] = ToJson(*judgement.effort);
-  if (!judgement.left_out.is_null()) json["left_out"] = judgement.left_out;
+  if (judgement.left_out) json["left_out"] = ToJson(*judgement.left_out);
   if (judgement.summary) json["summary"] = ToJson(*judgement.summary);
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
   if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
@@ -335,7 +335,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
     WarnOfExcusedExits(run.history, &judgement.health);
-    judgement.left_out = ToJson(OmissionsOfRun(run, *run.test, judgement.verdict));
+    judgement.left_out = OmissionsOfRun(run, *run.test, judgement.verdict);
   }
   return judgement;
 }

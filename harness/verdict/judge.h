@@ -14,8 +14,7 @@
 #include "harness/history/history.h"
 #include "harness/history/reader.h"
 #include "harness/history/verdict.h"
-#include "harness/record/run_effort.h"
-#include "harness/record/summary_record.h"
+#include "harness/record/results.h"
 #include "harness/record/test_record.h"
 
 namespace cleave {
@@ -32,18 +31,6 @@ struct Judges {
   std::string violation = {};
   /// The user's file that the first checker comes from; nullptr if there is none.
   std::shared_ptr<const WorkloadFile> own = nullptr;
-};
-
-/// The results of all checkers, and the worst of their verdicts.
-struct Judgement {
-  Verdict verdict = Verdict::kValid;
-  std::vector<CheckResult> results;
-  std::string promise;      // as in Judges
-  std::string proven = {};  // what a valid verdict shows, if that is less than the promise
-  Json health = nullptr;    // of a run: see checkers/health/health.h
-  std::optional<RunEffort> effort = {};
-  std::optional<RunSummary> summary = {};  // of a run: the controller adds it
-  Json left_out = nullptr;                 // of a run: see harness/record/omissions.h
 };
 
 /// Whether a read must show every write that was acknowledged before it.

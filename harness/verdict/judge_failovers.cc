@@ -323,17 +323,16 @@ void SetFailoverLimits(const std::string& rto, const std::string& rpo, bool as_r
   run->test->options.max_rpo = rpo;
 }
 
-Json WithFailoverTable(const RecordedRun& run, Json results) {
-  const StoredResults stored(results);
-  if (!run.test || stored.checks.empty() || run.history.course().leaders.recorded() ||
-      !FailoverData(results).is_null()) {
-    return results;
+Judgement WithFailoverTable(const RecordedRun& run, Judgement stored) {
+  if (!run.test || stored.results.empty() || run.history.course().leaders.recorded() ||
+      !FailoverData(stored).is_null()) {
+    return stored;
   }
-  const bool counted = stored.verdict == "valid" && !run.workload;
+  const bool counted = stored.verdict == Verdict::kValid && !run.workload;
   const auto result = ResultOfFailovers(run.history, *run.test,
                                         counted ? KnownLosses::kNone : KnownLosses::kToBeCounted);
-  if (result) results["checkers"].push_back(ToJson(*result, run.history));
-  return results;
+  if (result) stored.results.push_back(*result);
+  return stored;
 }
 
 }  // namespace cleave

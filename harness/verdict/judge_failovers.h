@@ -21,6 +21,6 @@ void SetFailoverLimits(const std::string& rto, const std::string& rpo, bool as_r
                        RecordedRun* run);
 
 /// The results of a version that knew no failovers, with their table. No verdict changes.
-Json WithFailoverTable(const RecordedRun& run, Json results);
+Judgement WithFailoverTable(const RecordedRun& run, Judgement stored);
 
 }  // namespace cleave

@@ -15,7 +15,7 @@ namespace cleave {
 struct ComparedRun {
   std::string name;  // its path, as the user knows it
   TestRecord test;
-  Json results;
+  Judgement results;
   std::string link;  // to its report, from where the page will be; "": none
 };
 

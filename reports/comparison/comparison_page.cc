@@ -56,7 +56,7 @@ std::string RunTable(const Comparison& comparison, const std::vector<ComparedRun
       const std::string name = Escape(run.name);
       rows.push_back(
           {Escape(Join(column.title)), std::to_string(run.test.options.seed),
-           VerdictBadge(TextAt(run.results, "verdict", "not judged")),
+           VerdictBadge(run.results.Word("not judged")),
            run.link.empty() ? name : "<a href=\"" + Escape(run.link) + "\">" + name + "</a>"});
     }
   }

@@ -18,7 +18,8 @@ ComparedRun MakeRun(const std::string& target, const std::string& bug = "", uint
   run.test.target = target;
   run.test.options.bug = bug;
   run.test.options.seed = seed;
-  return {"store/" + target, run.test, run.results, "store/" + target + "/report.html"};
+  return {"store/" + target, run.test, JudgementFromJson(run.results),
+          "store/" + target + "/report.html"};
 }
 
 TEST(Comparison, ColumnsAreHeadedByWhatDiffers) {

@@ -222,8 +222,8 @@ void AddAdviceOnStaleReads(const Judgement& judgement, const History& history,
 
 SummaryLines HeadOfSummary(const Judgement& judgement, const History& history) {
   SummaryLines lines = {{SummaryLine::kPlain, FirstLineOfSummary(judgement)}};
-  for (const Json& warning : ListAt(judgement.health, "warnings")) {
-    AddLines(SummaryLine::kPlain, 2, "warning: " + TextAt(warning, "text"), &lines);
+  for (const std::string& warning : judgement.HealthWarnings()) {
+    AddLines(SummaryLine::kPlain, 2, "warning: " + warning, &lines);
   }
   for (const std::string& warning : history.warnings()) {
     AddLines(SummaryLine::kPlain, 2, "note: " + warning, &lines);

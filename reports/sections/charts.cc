@@ -15,8 +15,8 @@ std::string ChartFrame(const std::string& name, const std::string& title,
 }
 
 std::string LagChartFrame(const ReportInput& input) {
-  const StoredResults results(input.results);
-  const StoredCheck* const lag = results.Find("lag");
+  const Judgement& results = input.results;
+  const CheckResult* const lag = results.Find("lag");
   if (lag == nullptr || !lag->data.contains("series")) return "";
   return ChartFrame("lag", "Lag: the age of the writes that reads found (dots) or missed (crosses)",
                     " data-series=\"" + Escape(DumpJson(lag->data["series"])) + "\"");

@@ -10,22 +10,24 @@ namespace cleave {
 namespace {
 
 /// These checks pass whatever they measure, so "valid" would read as praise of the figure.
-bool IsOnlyAFigure(const StoredCheck& check) {
-  return check.verdict == "valid" && CheckNamed(check.name).Has(CheckInfo::kFigures);
+bool IsOnlyAFigure(const CheckResult& check) {
+  return check.verdict == Verdict::kValid && CheckNamed(check.checker).Has(CheckInfo::kFigures);
 }
 
 }  // namespace
 
 std::string RenderCheckers(const ReportInput& input) {
-  const StoredResults results(input.results);
-  if (results.checks.empty()) {
+  const Judgement& results = input.results;
+  if (results.results.empty()) {
     return "<p class=\"note\">This run was not judged: it has no results.</p>";
   }
   std::vector<Row> rows;
-  for (const StoredCheck& check : results.checks) {
-    rows.push_back({"<b>" + Escape(check.name) + "</b>",
+  for (const CheckResult& check : results.results) {
+    rows.push_back({"<b>" + Escape(check.checker) + "</b>",
                     IsOnlyAFigure(check) ? Span("quiet", "measured")
-                                         : VerdictBadge(check.skipped ? "skipped" : check.verdict),
+                                         : VerdictBadge(check.ending() == CheckEnding::kDoesNotApply
+                                                            ? "skipped"
+                                                            : VerdictName(check.verdict)),
                     WithCode(check.reason),
                     check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count)});
   }

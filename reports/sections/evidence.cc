@@ -65,12 +65,11 @@ std::string OperationsTable(const History& history, const std::vector<uint32_t>&
 
 /// A loss blames no operation in its sentence. Its proof ends with the look that missed the write.
 std::vector<uint32_t> WrongOperations(const History& history, const std::string& checker,
-                                      const Json& anomaly) {
-  const Json& detail = At(anomaly, "detail");
-  const std::vector<uint32_t> cited = OperationsOf(anomaly, history);
-  const bool missed =
-      CheckNamed(checker).Has(CheckInfo::kReadsBack) ||
-      AnomalyNamed(TextAt(anomaly, "name")).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
+                                      const Anomaly& anomaly) {
+  const Json& detail = anomaly.detail;
+  const std::vector<uint32_t>& cited = anomaly.operations;
+  const bool missed = CheckNamed(checker).Has(CheckInfo::kReadsBack) ||
+                      AnomalyNamed(anomaly.name).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
   // The search for an order knows best which operation is stuck.
   if (!missed || cited.size() < 2 || detail.contains("accused") || detail.contains("partial"))
     return BlamedOperations(history, detail);
@@ -79,9 +78,9 @@ std::vector<uint32_t> WrongOperations(const History& history, const std::string&
 
 /// What the diagram says of the operations of an anomaly. Changes *operations to those that it
 /// draws.
-DiagramNotes NotesOn(const History& history, const std::string& checker, const Json& anomaly,
+DiagramNotes NotesOn(const History& history, const std::string& checker, const Anomaly& anomaly,
                      std::vector<uint32_t>* operations) {
-  const Json& detail = At(anomaly, "detail");
+  const Json& detail = anomaly.detail;
   DiagramNotes notes = FirstPartialOrder(detail, history);
   const std::vector<uint32_t> blamed = WrongOperations(history, checker, anomaly);
   // An order in which another operation is stuck would point to another culprit.
@@ -105,16 +104,15 @@ DiagramNotes NotesOn(const History& history, const std::string& checker, const J
 }
 
 /// A weaker promise lets a read return an old value, so real time would prove nothing there.
-bool IsAboutRealTime(const std::string& checker, const Json& anomaly) {
-  if (AnomalyNamed(TextAt(anomaly, "name")).Has(AnomalyInfo::kGone | AnomalyInfo::kDivergence))
-    return true;
-  const Json& detail = At(anomaly, "detail");
+bool IsAboutRealTime(const std::string& checker, const Anomaly& anomaly) {
+  if (AnomalyNamed(anomaly.name).Has(AnomalyInfo::kGone | AnomalyInfo::kDivergence)) return true;
+  const Json& detail = anomaly.detail;
   return detail.contains("missed") ||
          (CheckNamed(checker).Has(CheckInfo::kPerKey) && detail.contains("accused"));
 }
 
-std::string DiagramOf(const History& history, const std::string& checker, const Json& anomaly) {
-  std::vector<uint32_t> operations = OperationsOf(anomaly, history);
+std::string DiagramOf(const History& history, const std::string& checker, const Anomaly& anomaly) {
+  std::vector<uint32_t> operations = anomaly.operations;
   const std::vector<FaultSpan> faults = FaultsDuring(history, operations);
   DiagramNotes notes = NotesOn(history, checker, anomaly, &operations);
   if (IsAboutRealTime(checker, anomaly) && !notes.accused.empty() &&
@@ -188,9 +186,9 @@ bool CitesHints(const std::string& checker) {
 }
 
 /// The explanation without its first line.
-std::string ProofOf(const Json& anomaly) {
-  const std::string why = WhyItIsWrong(TextAt(anomaly, "explanation"));
-  const std::string name = TextAt(anomaly, "name");
+std::string ProofOf(const Anomaly& anomaly) {
+  const std::string why = WhyItIsWrong(anomaly.explanation);
+  const std::string& name = anomaly.name;
   const bool quotes_log = IsCrash(name) || IsStandstill(name);
   const std::string words = quotes_log ? WhatHappened(why) : why;
   if (why.empty()) return "";
@@ -199,12 +197,12 @@ std::string ProofOf(const Json& anomaly) {
 }
 
 /// A table with nodes and times, which stands in for the proof; "" if the anomaly has none.
-std::string StoryOfAnomaly(const History& history, const Json& anomaly,
+std::string StoryOfAnomaly(const History& history, const Anomaly& anomaly,
                            const std::vector<StoryContext>& context = {}) {
   constexpr size_t kMostRowsOfStory = 8;
-  const Json& detail = At(anomaly, "detail");
+  const Json& detail = anomaly.detail;
   if (detail.contains("story")) return StoryOfWrite(history, detail, context);
-  const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
+  const std::vector<uint32_t>& operations = anomaly.operations;
   const auto has_node_and_time = [&](uint32_t i) {
     return history.nodes()[i] != 0 && history.times()[i].call >= 0 && history.times()[i].ret >= 0;
   };
@@ -217,17 +215,17 @@ std::string StoryOfAnomaly(const History& history, const Json& anomaly,
 
 }  // namespace
 
-bool IsToldAsStory(const History& history, const std::string& checker, const Json& anomaly) {
-  const Json& detail = At(anomaly, "detail");
+bool IsToldAsStory(const History& history, const std::string& checker, const Anomaly& anomaly) {
+  const Json& detail = anomaly.detail;
   return !CitesHints(checker) && ListAt(detail, "answers").empty() &&
          ListAt(detail, "edges").empty() && !StoryOfAnomaly(history, anomaly).empty();
 }
 
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
-                             const Json& anomaly, const std::string& report,
+                             const Anomaly& anomaly, const std::string& report,
                              const std::vector<StoryContext>& context) {
-  const Json& detail = At(anomaly, "detail");
-  const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
+  const Json& detail = anomaly.detail;
+  const std::vector<uint32_t>& operations = anomaly.operations;
   if (CitesHints(checker)) {
     // Any of these requests may be innocent, so there is no diagram.
     const Json& places = ListAt(detail, "places");
@@ -255,9 +253,9 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
 }
 
 std::string ParticularsOfAnomaly(const History& history, const std::string& checker,
-                                 const Json& anomaly, const std::string& report) {
-  const Json& detail = At(anomaly, "detail");
-  const std::vector<uint32_t> operations = OperationsOf(anomaly, history);
+                                 const Anomaly& anomaly, const std::string& report) {
+  const Json& detail = anomaly.detail;
+  const std::vector<uint32_t>& operations = anomaly.operations;
   if (operations.empty() || CitesHints(checker)) return OtherDetails(detail);
   const bool has_graph = !ListAt(detail, "edges").empty();
   const bool has_story = !StoryOfAnomaly(history, anomaly).empty();
@@ -269,38 +267,36 @@ std::string ParticularsOfAnomaly(const History& history, const std::string& chec
 }
 
 std::string RenderAnomaly(const ReportInput& input, size_t number, const std::string& report) {
-  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
-  if (number >= anomalies.size() || !anomalies[number].anomaly->is_object()) return "";
-  const std::string& checker = anomalies[number].checker;
-  const Json* anomaly = anomalies[number].anomaly;
-  std::string html = "<article class=\"anomaly\"><header><h3>" +
-                     Escape(TextAt(*anomaly, "name", "anomaly")) + "</h3>" +
+  const auto anomalies = AnomaliesOf(input.results);
+  if (number >= anomalies.size()) return "";
+  const std::string& checker = anomalies[number].first->checker;
+  const Anomaly& anomaly = *anomalies[number].second;
+  std::string html = "<article class=\"anomaly\"><header><h3>" + Escape(anomaly.name) + "</h3>" +
                      Span("quiet", "found by " + checker) + "</header><p class=\"happened\">" +
-                     WithCode(WhatHappened(TextAt(*anomaly, "explanation"))) + "</p>" +
-                     PictureOfAnomaly(input.history, checker, *anomaly, report);
-  if (!OperationsOf(*anomaly, input.history).empty()) {
+                     WithCode(WhatHappened(anomaly.explanation)) + "</p>" +
+                     PictureOfAnomaly(input.history, checker, anomaly, report);
+  if (!anomaly.operations.empty()) {
     html += "<p class=\"actions\"><a class=\"button\" href=\"" + Escape(report) +
             "#timeline\" data-anomaly=\"" + std::to_string(number) + "\">Show in timeline</a></p>";
   }
-  return html + ParticularsOfAnomaly(input.history, checker, *anomaly, report) + "</article>";
+  return html + ParticularsOfAnomaly(input.history, checker, anomaly, report) + "</article>";
 }
 
 std::string RenderEvidence(const ReportInput& input) {
   const std::optional<FirstViolation> first = FirstViolationOf(input);
-  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
+  const auto anomalies = AnomaliesOf(input.results);
   std::string html;
   uint64_t found = 0, explained = 0;
   for (size_t i = 0; i < anomalies.size(); ++i) {
-    const Json& anomaly = *anomalies[i].anomaly;
-    explained += StandsFor(At(anomaly, "detail"));
-    if (!anomaly.is_object() || (first && i == first->number)) continue;
-    const std::string happened = Shorten(WhatHappened(TextAt(anomaly, "explanation")), 200);
+    const Anomaly& anomaly = *anomalies[i].second;
+    explained += StandsFor(anomaly.detail);
+    if (first && i == first->number) continue;
+    const std::string happened = Shorten(WhatHappened(anomaly.explanation), 200);
     html += "<details class=\"log\"><summary id=\"" + AnchorOfAnomaly(i) + "\">" +
-            Escape(TextAt(anomaly, "name", "anomaly")) + ": " +
-            Span("quiet", WithoutBackticks(happened)) + "</summary>" + RenderAnomaly(input, i, "") +
-            "</details>";
+            Escape(anomaly.name) + ": " + Span("quiet", WithoutBackticks(happened)) + "</summary>" +
+            RenderAnomaly(input, i, "") + "</details>";
   }
-  for (const StoredCheck& check : StoredResults(input.results).checks) found += check.anomaly_count;
+  for (const CheckResult& check : input.results.results) found += check.anomaly_count;
   if (found <= explained) return html;
   return html + "<p class=\"quiet\">" + Grouped(found - explained) +
          " more anomalies were found, but are not explained.</p>";

@@ -15,12 +15,12 @@ std::string RenderAnomaly(const ReportInput& input, size_t number, const std::st
 /// The shortest proof of an anomaly: its cycle, the audit's table, or else its diagram and its
 /// explanation. If that is a story, it also tells `context`.
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
-                             const Json& anomaly, const std::string& report = "",
+                             const Anomaly& anomaly, const std::string& report = "",
                              const std::vector<StoryContext>& context = {});
-bool IsToldAsStory(const History& history, const std::string& checker, const Json& anomaly);
+bool IsToldAsStory(const History& history, const std::string& checker, const Anomaly& anomaly);
 /// What the picture leaves out: the whole operations, the statements, and the longest orders.
 std::string ParticularsOfAnomaly(const History& history, const std::string& checker,
-                                 const Json& anomaly, const std::string& report);
+                                 const Anomaly& anomaly, const std::string& report);
 
 /// The id of the place in report.html that shows this one of AnomaliesOf.
 inline std::string AnchorOfAnomaly(size_t number) {

@@ -32,14 +32,16 @@ Json ResultsWith(const std::vector<Json>& anomalies) {
 }
 
 std::string EvidenceOf(const History& history, const std::vector<Json>& anomalies) {
-  return RenderFirstViolation({"", history, {}, nullptr, ResultsWith(anomalies)});
+  return RenderFirstViolation(
+      {"", history, {}, nullptr, JudgementFromJson(ResultsWith(anomalies), history)});
 }
 
 TEST(Evidence, TheHeadOfThePageSaysWhatHappenedInOneSentence) {
   const History history = ParseNotation("p0: w1 ok | p1: r=nil");
   const Json results =
       ResultsWith({AnomalyOf("stale-read", "A read was stale.\nEvent 2.", {0, 2})});
-  const std::string page = RenderReport({"", history, {}, nullptr, results});
+  const std::string page =
+      RenderReport({"", history, {}, nullptr, JudgementFromJson(results, history)});
   EXPECT_THAT(page, HasSubstr("<span class=\"headline\">A read was stale.</span></h1>"));
   EXPECT_EQ(page.find("A read was stale."), page.rfind("A read was stale."));
   EXPECT_THAT(page, HasSubstr("<p class=\"explanation\">Event 2.</p>"));
@@ -61,7 +63,8 @@ TEST(Evidence, TheReadThatMissedALostWriteIsMarkedBesideTheValueThatItShouldHave
   Json diverged = ResultsWith({AnomalyOf("diverged", "", {2, 4, 6})});
   diverged["checkers"][0]["checker"] = "read-back";
   for (const Json& results : {ResultsWith({AnomalyOf("lost", "", {2, 6})}), diverged}) {
-    const std::string html = RenderFirstViolation({"", history, {}, nullptr, results});
+    const std::string html =
+        RenderFirstViolation({"", history, {}, nullptr, JudgementFromJson(results, history)});
     EXPECT_THAT(html, HasSubstr("accused\"><title>read = 1"));
     EXPECT_EQ(html.find(" accused\""), html.rfind(" accused\""));
     EXPECT_THAT(html, HasSubstr(">only 2</text>"));
@@ -75,7 +78,8 @@ TEST(Evidence, AnAnomalyThatStandsForManyIsNotCalledTheOnlyOneExplained) {
   Json& checker = results["checkers"][0];
   checker["anomaly-count"] = 5;
   checker["anomalies"][0]["detail"] = ParseJson(R"({"element": 1, "count": 3})");
-  const std::string html = RenderReport({"", history, {}, nullptr, results});
+  const std::string html =
+      RenderReport({"", history, {}, nullptr, JudgementFromJson(results, history)});
   EXPECT_THAT(html, HasSubstr("2 more anomalies were found"));
   EXPECT_THAT(html, HasSubstr("class=\"op ok accused\"")) << "the read without the element";
 }

@@ -53,9 +53,9 @@ std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, co
 }
 
 /// The figures of the availability checker, by the event at which each fault began.
-std::map<uint64_t, const Json*> OutagesOf(const Json& results) {
+std::map<uint64_t, const Json*> OutagesOf(const Judgement& results) {
   std::map<uint64_t, const Json*> outages;
-  for (const Json& fault : ListAt(DataOf(results, "availability"), "faults")) {
+  for (const Json& fault : ListAt(results.DataOf("availability"), "faults")) {
     outages[CountAt(fault, "event")] = &fault;
   }
   return outages;

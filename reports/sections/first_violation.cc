@@ -45,7 +45,7 @@ std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstVi
   const Clock clock(input.history);
   // The story of a write has the steps of the rounds itself, unless an older release has stored it.
   const bool has_rounds =
-      At(first.anomaly, "detail").contains("story") &&
+      first.anomaly.detail.contains("story") &&
       std::ranges::count(StormSteps(input.history), StormStep::kRound, &StormStep::kind) > 0;
   std::vector<StoryContext> context;
   for (const FaultSpan& fault : first.faults) {
@@ -123,7 +123,7 @@ std::string RenderFirstViolation(const ReportInput& input) {
   const bool told = IsToldAsStory(input.history, first->checker, first->anomaly);
   if (!told && (input.test || !first->faults.empty())) html += FaultsBefore(input, *first);
   // A quote of a log stays as it is.
-  if (!OperationsOf(first->anomaly, input.history).empty()) html = WithShortKeys(html);
+  if (!first->anomaly.operations.empty()) html = WithShortKeys(html);
   if (input.test && !input.run_directory.empty()) html += NextCommandRows(input);
   const std::string particulars =
       ParticularsOfAnomaly(input.history, first->checker, first->anomaly, "");

@@ -18,7 +18,9 @@ std::string FirstScreenOf(const std::string& notation, int read, int stopped_at 
   results["checkers"][0]["anomalies"][0]["operations"][1]["index"] = read;
   TestRecord test;
   test.early.event = stopped_at;
-  return RenderFirstViolation({"/a run", ParseNotation(notation), test, nullptr, results});
+  const History history = ParseNotation(notation);
+  return RenderFirstViolation(
+      {"/a run", history, test, nullptr, JudgementFromJson(results, history)});
 }
 
 TEST(FirstScreen, ShowsTheReadThatStoppedTheRunAndLabelsTheFinalRead) {
@@ -41,8 +43,9 @@ TEST(FirstScreen, TheRedLineIsOfTheFirstAnomalyEvenIfTheRunStoppedAtAnother) {
   const History history = ParseNotation("p0: w1 ok | p1: r=nil | p2@n3: r=7");
   TestRecord test;
   test.early.event = 3;
-  EXPECT_THAT(RenderFirstViolation({"", history, test, nullptr, results}),
-              HasSubstr("<b>n3 answered <code>read = 7"));
+  EXPECT_THAT(
+      RenderFirstViolation({"", history, test, nullptr, JudgementFromJson(results, history)}),
+      HasSubstr("<b>n3 answered <code>read = 7"));
 }
 
 TEST(FirstScreen, TellsTwoSuspectsInNodesAndTimesAndFoldsTheNumbersOfEvents) {
@@ -50,7 +53,8 @@ TEST(FirstScreen, TellsTwoSuspectsInNodesAndTimesAndFoldsTheNumbersOfEvents) {
       "explanation": "One of two.\nIt was called at event 4.", "detail": {"accused": [2, 4]},
       "operations": [{"index": 0}, {"index": 2}, {"index": 4}]}]}]})");
   const History history = ParseNotation("p0@n1: w1 ok | p1@n2: r=1 | p2@n3: r=2");
-  const std::string html = RenderFirstViolation({"", history, TestRecord(), nullptr, results});
+  const std::string html = RenderFirstViolation(
+      {"", history, TestRecord(), nullptr, JudgementFromJson(results, history)});
   const size_t fold = html.find("The whole evidence");
   EXPECT_THAT(html.substr(0, fold), HasSubstr("Either marked result may be right, but not both"));
   EXPECT_THAT(html.substr(0, fold),
@@ -68,7 +72,8 @@ TEST(FirstScreen, AStoryTellsEachFaultOnceAndHasALegend) {
       ParseNotation(R"(nemesis: info start-pause {} | nemesis: info stop-pause {}
       p0@n1: w1 ok | nemesis: info start-kill {"nodes":["n1"]} | nemesis: info stop-kill {}
       p1@n2: r=nil)");
-  const std::string html = RenderFirstViolation({"", history, TestRecord(), nullptr, results});
+  const std::string html = RenderFirstViolation(
+      {"", history, TestRecord(), nullptr, JudgementFromJson(results, history)});
   const std::string story = html.substr(html.find("<table class=\"story\">"));
   EXPECT_THAT(story, testing::ContainsRegex("<caption>.* client<.* fault<.*</caption>.*"
                                             "pause .until 0.001 s.*A write.*kill: n1"));
@@ -83,7 +88,8 @@ TEST(FirstScreen, TheLogsOfALossOpenAtTheWriteAndNotAtTheFinalRead) {
   const History history =
       ParseNotation(R"(p0: w1 ok | +14000ms | nemesis: info phase {"phase":"final"} | p1: r=nil)");
   const FirstViolation first =
-      FirstViolationOf({"", history, TestRecord(), nullptr, results}).value_or(FirstViolation());
+      FirstViolationOf({"", history, TestRecord(), nullptr, JudgementFromJson(results, history)})
+          .value_or(FirstViolation());
   EXPECT_EQ(first.focus, 1'000'000);
   EXPECT_EQ(first.moment, 14'004'000'000);
 }
@@ -131,7 +137,8 @@ TEST(FirstScreen, TheAuditShowsARequestAsItWasSent) {
   const Json results = ParseJson(R"({"checkers": [{"checker": "audit",
       "anomalies": [{"name": "diverged", "operations": [{"index": 0}]}]}]})");
   const History history = ParseNotation(R"(p0: k1.request({"text":"DEL,a","scope":"s"}) ok)");
-  EXPECT_THAT(RenderFirstViolation({"", history, TestRecord(), nullptr, results}),
+  EXPECT_THAT(RenderFirstViolation(
+                  {"", history, TestRecord(), nullptr, JudgementFromJson(results, history)}),
               HasSubstr("<code>DEL,a</code>"));
 }
 

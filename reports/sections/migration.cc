@@ -69,7 +69,7 @@ std::string RenderMigration(const ReportInput& input) {
   if (facts.clients.empty() && facts.steps.empty()) return "";
   const Clock clock(input.history);
   const std::vector<FaultSpan>& faults = input.history.course().faults;
-  const Json& data = DataOf(input.results, "migration");
+  const Json& data = input.results.DataOf("migration");
   CountProgress(ListAt(data, "series"), &facts.steps);
   return "<div class=\"scroll\">" + MigrationChart(facts, faults, data, clock.end()) + "</div>" +
          Interruption(facts) + StepsTable(facts, clock) + RowsTable(At(data, "tables"));

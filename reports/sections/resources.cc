@@ -8,7 +8,7 @@
 namespace cleave {
 
 std::string RenderResources(const ReportInput& input) {
-  const Json& nodes = At(At(input.results, "health"), "resources");
+  const Json& nodes = At(input.results.health, "resources");
   if (!nodes.is_object() || nodes.empty()) return "";
   const auto cell = [](const Json& amounts, std::string (*words)(uint64_t)) {
     const uint64_t last = CountAt(amounts, "last"), peak = CountAt(amounts, "peak");

@@ -74,7 +74,7 @@ std::string Files(const std::filesystem::path& directory) {
 std::string RenderRun(const ReportInput& input) {
   if (!input.test) return "";
   const TestRecord& test = *input.test;
-  std::string html = "<dl class=\"terms\">" + Terms(test, TextAt(input.results, "promise")) +
+  std::string html = "<dl class=\"terms\">" + Terms(test, input.results.promise) +
                      Term("Files", Files(input.run_directory)) + "</dl>" +
                      Command(CommandLine(test.options.command));
   if (!test.violation.empty() && !test.options.keep_going) {

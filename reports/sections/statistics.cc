@@ -78,8 +78,8 @@ std::string ErrorTable(const History& history) {
 
 std::string RenderStatistics(const ReportInput& input) {
   std::string html = FunctionTable(input.history) + ErrorTable(input.history);
-  for (const StoredCheck& check : StoredResults(input.results).checks) {
-    if (!check.data.empty()) html += FoldedJson("Figures of " + Escape(check.name), check.data);
+  for (const CheckResult& check : input.results.results) {
+    if (!check.data.empty()) html += FoldedJson("Figures of " + Escape(check.checker), check.data);
   }
   return html;
 }

@@ -6,14 +6,9 @@
 
 #include "harness/base/json_at.h"
 #include "harness/history/history.h"
+#include "harness/record/results.h"
 
 namespace cleave {
-
-/// What became of the write, after a space; "" if the anomaly with this detail has no story.
-inline std::string HeadlineOfStory(const Json& detail) {
-  const std::string headline = TextAt(At(detail, "story"), "headline");
-  return headline.empty() ? "" : " " + headline;
-}
 
 /// Something that happened around a story, such as a fault.
 struct StoryContext {

@@ -17,7 +17,8 @@ int main(int argc, char** argv) {
   const std::filesystem::path directory = argv[1];
   cleave::WriteSampleLogs(options, directory);
   const cleave::SampleRun run = cleave::MakeSampleRun(options);
-  const cleave::ReportInput input{directory, run.history, run.test, run.schedule, run.results};
+  const cleave::ReportInput input{directory, run.history, run.test, run.schedule,
+                                  JudgementFromJson(run.results, run.history)};
   cleave::WriteReport(input, directory / "report.html");
   cleave::WriteJUnit(input, directory / "junit.xml");
   return 0;

@@ -120,8 +120,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   if (!first) return lines;
   constexpr size_t kRoundsInLog = 60;
   std::ranges::move(RoundsBefore(input, first->moment, kRoundsInLog), std::back_inserter(lines));
-  for (const AccusedEvent& answer :
-       AnswersOfNodes(history, At(At(first->anomaly, "detail"), "recent"))) {
+  for (const AccusedEvent& answer : AnswersOfNodes(history, At(first->anomaly.detail, "recent"))) {
     lines.push_back({answer.time, LineKind::kInfo, answer.node, answer.text});
   }
   for (const AccusedEvent& event : AccusedEvents(history, first->anomaly)) {

@@ -46,7 +46,8 @@ class TimedLog : public ::testing::Test {
     run_.Write(kLogTimesFile, times_ += "/a.log\n");
   }
   TimedLines Timed(const std::string& notation = "+9000ms | p0: w1 ok", uint64_t bytes = 9999) {
-    return ReadTimedLines({run_.path(), ParseNotation(notation), TestRecord(), {}, {}}, bytes);
+    return ReadTimedLines(
+        {run_.path(), ParseNotation(notation), TestRecord(), {}, Judgement::None()}, bytes);
   }
   static std::string Text(const TimedLines& timed) {
     std::string text;

@@ -80,7 +80,7 @@ std::string TimelineColumns(const ReportInput& input, TimedLines timed, size_t b
                         {"moment", first->moment},
                         {"focus", first->focus},
                         {"anomaly", first->number}};
-    (*page)["anomalies"][first->number]["operations"] = OperationsOf(first->anomaly, history);
+    (*page)["anomalies"][first->number]["operations"] = first->anomaly.operations;
   }
   return columns;
 }

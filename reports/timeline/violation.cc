@@ -17,23 +17,21 @@ namespace {
 
 /// The checker of sets cites only the last read. If the operation at which the run has stopped
 /// already lacks the element, this cites it too, and returns it.
-std::optional<uint32_t> CiteStopper(const ReportInput& input, Json* anomaly) {
+std::optional<uint32_t> CiteStopper(const ReportInput& input, Anomaly* anomaly) {
   const History& history = input.history;
   const Position event = input.test ? EventOfViolation(*input.test) : kNever;
   const auto found = std::ranges::find(history.operations(), event, &Operation::ret);
-  const std::vector<uint32_t> cited = OperationsOf(*anomaly, history);
+  std::vector<uint32_t>& cited = anomaly->operations;
   if (event == kNever || found == history.operations().end() || cited.empty()) return std::nullopt;
   const auto stopper = static_cast<uint32_t>(found - history.operations().begin());
   const Position call = found->call;
-  if (HasElement(history, stopper, At(*anomaly, "detail")) != false ||
+  if (HasElement(history, stopper, anomaly->detail) != false ||
       history.operations()[cited[0]].ret > call) {
     return std::nullopt;
   }
   if (std::ranges::count(cited, stopper) > 0) return stopper;
-  Json& operations = (*anomaly)["operations"];
-  const auto later = [call](const Json& op) { return CountAt(op, "index") > call; };
-  operations.insert(std::find_if(operations.begin(), operations.end(), later),
-                    Json{{"index", call}});
+  const auto later = [stopper](uint32_t i) { return i > stopper; };
+  cited.insert(std::ranges::find_if(cited, later), stopper);
   return stopper;
 }
 
@@ -50,7 +48,7 @@ std::string AnswerInWords(const History& history, uint32_t operation, const Json
 void DateByOperations(const History& history, const std::vector<uint32_t>& cited,
                       FirstViolation* first) {
   const Clock clock(history);
-  const Json& detail = At(first->anomaly, "detail");
+  const Json& detail = first->anomaly.detail;
   const auto end = [&](uint32_t i) {
     const bool answered = history.operations()[i].outcome != Outcome::kInfo;
     return answered ? clock.Return(i) : clock.Call(i);
@@ -88,7 +86,7 @@ void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes
 /// A final read proves a loss long after its cause, so the logs of the write say more.
 int64_t FocusOfViolation(const History& history, const std::vector<uint32_t>& cited,
                          const FirstViolation& first) {
-  const AnomalyInfo info = AnomalyNamed(TextAt(first.anomaly, "name"));
+  const AnomalyInfo info = AnomalyNamed(first.anomaly.name);
   if (!info.Has(AnomalyInfo::kProvenLate)) return first.moment;
   const Clock clock(history);
   const Position final_phase = FinalPhase(history);
@@ -151,12 +149,12 @@ std::vector<AccusedEvent> AnswersOfNodes(const History& history, const Json& ans
   return events;
 }
 
-std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anomaly) {
+std::vector<AccusedEvent> AccusedEvents(const History& history, const Anomaly& anomaly) {
   const Clock clock(history);
-  const Json& detail = At(anomaly, "detail");
+  const Json& detail = anomaly.detail;
   std::vector<AccusedEvent> events;
   const Position final_phase = FinalPhase(history);
-  for (const uint32_t i : OperationsOf(anomaly, history)) {
+  for (const uint32_t i : anomaly.operations) {
     const Operation& op = history.operations()[i];
     const int64_t call = clock.Call(i), end = std::max(call, clock.Return(i));
     std::string text = "process " + history.ProcessName(op.process) + ": " +
@@ -169,7 +167,7 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anom
   for (AccusedEvent& answer : AnswersOfNodes(history, At(detail, "answers"))) {
     events.push_back(std::move(answer));
   }
-  if (!IsCrash(TextAt(anomaly, "name"))) return events;
+  if (!IsCrash(anomaly.name)) return events;
   for (const RecordedExit& exit : history.course().exits) {
     if (exit.position != CountAt(detail, "event")) continue;
     const int64_t time = clock.At({exit.position, exit.time});
@@ -201,35 +199,34 @@ std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint
 }
 
 std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
-  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
+  const auto anomalies = AnomaliesOf(input.results);
   const History& history = input.history;
   const Clock clock(history);
   FirstViolation first;
   // A check that is not invalid may have anomalies that were excused.
   std::vector<std::pair<bool, Severity>> ranks;
-  for (const StoredCheck& check : StoredResults(input.results).checks) {
-    for (const CitedAnomaly& one : check.anomalies) {
-      ranks.emplace_back(check.verdict != "invalid", SeverityOf(check.name, one.name));
-    }
-  }
+  ranks.reserve(anomalies.size());
+  for (const auto& [check, one] : anomalies)
+    ranks.emplace_back(check->verdict != Verdict::kInvalid, SeverityOf(check->checker, one->name));
+  if (anomalies.empty()) return std::nullopt;
   first.number = std::ranges::min_element(ranks) - ranks.begin();
-  if (anomalies.empty() || !anomalies[first.number].anomaly->is_object()) return std::nullopt;
-  first.checker = anomalies[first.number].checker;
-  first.anomaly = *anomalies[first.number].anomaly;
+  first.checker = anomalies[first.number].first->checker;
+  first.anomaly = *anomalies[first.number].second;
   const std::optional<uint32_t> stopper = CiteStopper(input, &first.anomaly);
-  const std::vector<uint32_t> cited = OperationsOf(first.anomaly, history);
+  const std::vector<uint32_t>& cited = first.anomaly.operations;
   std::vector<AccusedEvent> events = AccusedEvents(history, first.anomaly);
   // A node that does not recover has no operations. Its trouble began with a crash, if any.
-  const AnomalyInfo info = AnomalyNamed(anomalies[first.number].name);
+  const AnomalyInfo info = AnomalyNamed(first.anomaly.name);
   const CheckInfo check = CheckNamed(first.checker);
-  const auto crash = std::ranges::find_if(anomalies, IsCrash, &CitedAnomaly::name);
+  const auto crash =
+      std::ranges::find_if(anomalies, [](const auto& one) { return IsCrash(one.second->name); });
   if (check.Has(CheckInfo::kRecovery) && cited.empty() && crash != anomalies.end()) {
-    events = AccusedEvents(history, *crash->anomaly);
+    events = AccusedEvents(history, *crash->second);
   }
   if (info.Has(AnomalyInfo::kDivergence) && check.Has(CheckInfo::kCitesHints)) {
     DateByLastWrite(history, cited, &first);
   } else if (info.Has(AnomalyInfo::kStandstill) && !info.Has(AnomalyInfo::kStaysDown)) {
-    const Json& detail = At(first.anomaly, "detail");
+    const Json& detail = first.anomaly.detail;
     first.moment = clock.At({static_cast<Position>(CountAt(detail, "event")),
                              static_cast<int64_t>(CountAt(detail, "time"))});
     first.what = "the majority still did not serve";
@@ -238,7 +235,7 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
     first.what = "the run ended, and its final checks found this";
   } else if (cited.empty()) {
     first.moment = events.back().time;
-    first.what = At(first.anomaly, "detail").contains("answers")
+    first.what = first.anomaly.detail.contains("answers")
                      ? events.back().node + " " + Shorten(events.back().text, 160)
                      : "the server of " + events.back().node + " crashed";
   } else {

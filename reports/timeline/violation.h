@@ -18,7 +18,7 @@ struct AccusedEvent {
   int64_t time = 0, end = 0;  // on the page's clock
   std::string node, text;
 };
-std::vector<AccusedEvent> AccusedEvents(const History& history, const Json& anomaly);
+std::vector<AccusedEvent> AccusedEvents(const History& history, const Anomaly& anomaly);
 /// What nodes have told of their state: "answers" or "recent" of an anomaly's detail.
 std::vector<AccusedEvent> AnswersOfNodes(const History& history, const Json& answers);
 
@@ -32,7 +32,7 @@ std::vector<FaultSpan> FaultsDuring(const History& history, std::span<const uint
 struct FirstViolation {
   size_t number = 0;  // in AnomaliesOf
   std::string checker;
-  Json anomaly;
+  Anomaly anomaly;
   int64_t moment = 0;               // when the violation was certain
   std::string what;                 // happened then: "n2 answered `read k0 = 3`"
   int64_t focus = 0;                // where the logs open: at the moment, or at a lost write

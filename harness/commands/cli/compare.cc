@@ -25,18 +25,16 @@ struct CompareArguments {
 };
 
 /// Whether the checkers measured what the comparison shows. Results of older versions lack it.
-bool HasFigures(const Json& results) {
-  return results.is_object() && !FiguresOf(results).answers_per_second.empty();
-}
+bool HasFigures(const Judgement& results) { return !FiguresOf(results).answers_per_second.empty(); }
 
 /// Judges the run in memory if nobody has done it, or an older version did.
-Json ResultsOf(const fs::path& directory) {
-  const Json results = ReadJson(directory / "results.json");
+Judgement ResultsOf(const fs::path& directory) {
+  Judgement results = JudgementFromJson(ReadJson(directory / "results.json"));
   if (HasFigures(results)) return results;
   std::cerr << "cleave: note: " << directory.string()
             << " has no figures yet, so it is judged now; `cleave check` would keep them\n";
   const RecordedRun run = ReadRun(directory);
-  return ResultsJson(JudgeAndSummarize(run, JudgesOf(run)), run.history);
+  return JudgeAndSummarize(run, JudgesOf(run));
 }
 
 /// Reads each run once, even if it is named twice, for example by a link to the latest.

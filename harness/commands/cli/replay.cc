@@ -24,9 +24,9 @@ std::string ReplayResult(const RunAttempt& attempt) {
   std::set<std::string> names;
   for (const SeenAnomaly& seen : attempt.anomalies) names.insert(seen.name);
   if (!names.empty()) return "invalid (" + Join({names.begin(), names.end()}) + ")";
-  if (attempt.verdict == "valid") return "valid";
-  if (attempt.verdict.empty() && attempt.error.empty()) return "not judged";
-  return (attempt.error.empty() ? attempt.verdict : attempt.error) + " (" +
+  if (attempt.judgement.verdict == Verdict::kValid) return "valid";
+  if (!attempt.judgement.judged && attempt.error.empty()) return "not judged";
+  return (attempt.error.empty() ? attempt.judgement.Word() : attempt.error) + " (" +
          Shorten(WhatHappened(attempt.reason), 200) + ")";
 }
 
@@ -94,7 +94,7 @@ class Replays {
   CommandEnd all;
   std::string example;  // the report of a run with the recorded failure
   std::set<std::string> fingerprints;
-  std::vector<SeenAnomaly> anomalies;  // of all runs
+  std::vector<SeenAnomaly> anomalies;      // of all runs
   std::vector<RunReach> failures, passes;  // see FixComparison::Discount
 
  private:
@@ -117,7 +117,7 @@ class Replays {
       all.Add(attempt);
       anomalies.insert(anomalies.end(), attempt.anomalies.begin(), attempt.anomalies.end());
       const Json target = TargetOfRun(directory_.path() / attempt.directory);
-      if (!attempt.verdict.empty()) fingerprints.insert(TextAt(At(target, "build"), "fingerprint"));
+      if (attempt.judgement.judged) fingerprints.insert(TextAt(At(target, "build"), "fingerprint"));
       const std::filesystem::path report = directory_.path() / attempt.directory / "report.html";
       if (end == TrialEnd::kFailed) example = report;
       if (!attempt.anomalies.empty()) all.report = example.empty() ? report.string() : example;

@@ -24,7 +24,7 @@ int Report(const std::string& directory) {
   const std::vector<std::string> problems =
       results.is_null() && !CheckersOf(run).empty()
           ? WriteResults(run, JudgeAndSummarize(run, JudgesOf(run)))
-          : WriteReports(run, WithFailoverTable(run, results));
+          : WriteReports(run, WithFailoverTable(run, JudgementFromJson(results, run.history)));
   for (const std::string& problem : problems) std::cerr << "cleave: " << problem << "\n";
   if (!problems.empty()) return 255;
   std::cout << (run.directory / "report.html").string() << "\n";

@@ -61,8 +61,9 @@ std::string SeenIn(const Finding& finding, const NightRun& run) {
   if (DidNotRun(run))
     return "did not run" + (run.first.reason.empty() ? "" : ": " + run.first.reason);
   if (!run.first.anomalies.empty()) return KindsInWords(finding, run);
-  return run.first.verdict == "valid" ? std::to_string(run.first.ok) + " operations ok"
-                                      : run.first.reason;
+  return run.first.judgement.verdict == Verdict::kValid
+             ? std::to_string(run.first.ok) + " operations ok"
+             : run.first.reason;
 }
 
 std::string GalleryRunText(const GalleryArm& arm, const NightRun& run) {
@@ -75,7 +76,7 @@ std::string GalleryRunText(const GalleryArm& arm, const NightRun& run) {
               : "") +
          "  " + arm.what + ", seed " + std::to_string(run.seed) + ", " +
          std::to_string(std::lround(run.first.seconds)) + " s: " + outcome + ": " +
-         run.first.verdict + ", " + SeenIn(*arm.finding, run) +
+         run.first.judgement.Word() + ", " + SeenIn(*arm.finding, run) +
          (other ? "\n    " + run.sentence : "") + "\n";
 }
 

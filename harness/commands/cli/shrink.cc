@@ -20,12 +20,12 @@
 namespace cleave {
 namespace {
 
-int NothingToShrink(const std::string& run, const std::string& verdict) {
-  if (verdict.empty()) {
+int NothingToShrink(const std::string& run, const Judgement& judgement) {
+  if (!judgement.judged) {
     throw UsageError(run + " has no verdict. Judge it first: cleave check " + run);
   }
-  std::cout << "The run is " << Printable(verdict) << ": it has no anomaly to shrink.\n";
-  return verdict == "valid" ? 0 : 2;
+  std::cout << "The run is " << judgement.Word() << ": it has no anomaly to shrink.\n";
+  return judgement.verdict == Verdict::kValid ? 0 : 2;
 }
 
 /// Prints each step, and a sign of life when there has been none for a while.
@@ -61,7 +61,7 @@ int ShrinkRun(RerunArguments arguments) {
   ChooseRunOfSearch(&arguments);
   Original original = ReadOriginal(arguments.run, arguments.anomaly);
   if (original.result.anomalies.empty()) {
-    return NothingToShrink(arguments.run, original.result.verdict);
+    return NothingToShrink(arguments.run, original.result.judgement);
   }
   Rerun rerun = PrepareRerun("shrink", arguments, &original);
   const ScriptPlayer player = {RequestOfScripts, PlayScripts};

@@ -60,7 +60,7 @@ class Explorer : public RunSearch {
       CountTrial(run.explored, &tonight_);
       CountOutcome(run, &tonight_);
       NoteCulprits(run);
-      go_on_ = go_on_ || run.first.verdict == "invalid";
+      go_on_ = go_on_ || run.first.judgement.verdict == Verdict::kInvalid;
     }
     for (const auto& [anomaly, finding] : memory_.findings) {
       if (resumed.empty() && StillAllowed(finding))
@@ -118,7 +118,7 @@ class Explorer : public RunSearch {
     if (!run->first.store_version.empty()) version_ = run->first.store_version;
     if (DropRefusedChoice(*run)) return CountTrial(run->explored, &tonight_, -1);
     CountOutcome(*run, &tonight_);
-    go_on_ = go_on_ || run->first.verdict == "invalid";
+    go_on_ = go_on_ || run->first.judgement.verdict == Verdict::kInvalid;
   }
 
   void LearnFromShrinking(const NightRun& run) override {

@@ -61,7 +61,7 @@ std::vector<std::string> SearchMemory::Add(const NightRun& run) {
     ++tries[choice];
     if (!news.empty()) ++fruitful[choice];
   }
-  if (run.first.verdict == "valid") {
+  if (run.first.judgement.verdict == Verdict::kValid) {
     Blend(explored.overhead, &overhead);
     Blend(explored.failover, &failover);
     if (explored.failover > 0)

@@ -47,13 +47,14 @@ void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
 
 void ObserveRun(const fs::path& directory, ExploredRun* run) {
   const Json results = TryReadResults(directory);
-  const Json& availability = DataOf(results, "availability");
-  const Json& total = At(DataOf(results, "stats"), "total");
+  const Judgement judgement = JudgementFromJson(results);
+  const Json& availability = judgement.DataOf("availability");
+  const Json& total = At(judgement.DataOf("stats"), "total");
   std::set<std::string> covered, signs;
-  const std::optional<RunEffort> effort = EffortFromJson(At(results, "effort"));
+  const std::optional<RunEffort>& effort = judgement.effort;
   // A storm that has found a violation has done its work, whoever was seen to lead.
   const bool no_election =
-      effort && effort->leader_changes == 0 && TextAt(results, "verdict") != "invalid";
+      effort && effort->leader_changes == 0 && judgement.verdict != Verdict::kInvalid;
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") != true) continue;
     const FaultInfo* const row = FindFault(TextAt(fault, "fault"));
@@ -76,11 +77,11 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     const std::string fault = RequestedFault(value).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
   }
-  for (const Json& unseen : ListAt(DataOf(results, "snapshots"), "unseen")) {
+  for (const Json& unseen : ListAt(judgement.DataOf("snapshots"), "unseen")) {
     if (unseen == StormWord(kSnapshotsStorm)) covered.erase(std::string("order=") + kSnapshotsKind);
     if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
   }
-  if (DataOf(results, "durability").contains("warning")) covered.insert(kSignOfLateSync);
+  if (judgement.DataOf("durability").contains("warning")) covered.insert(kSignOfLateSync);
   if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 
   if (!failovers.empty()) {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/commands/suite/known_bugs.h"
 #include "harness/plan/plan.h"
+#include "harness/record/findings/known_bugs.h"
 #include "harness/record/request/test_request.h"
 #include "nemesis/sequences/sequences.h"
 

@@ -60,7 +60,8 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs) {
 void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
   counts->all.seconds += run.first.seconds;
   const std::string kind = ValueChosen(run.explored, "order=");
-  const bool scripted = RunKindNamed(kind).SendsOwnRequests() && run.first.verdict == "valid";
+  const bool scripted =
+      RunKindNamed(kind).SendsOwnRequests() && run.first.judgement.verdict == Verdict::kValid;
   for (const std::string& choice : run.explored.chosen) {
     ChoiceCounts::Count& count = counts->choices[choice];
     const bool may_miss =
@@ -72,7 +73,7 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
     ++count.ended;
     count.seconds += run.first.seconds;
     // Nearly every run lacks the rare variants, so their absence explains no failure.
-    count.failed += run.first.verdict == "invalid" && !choice.ends_with("=none");
+    count.failed += run.first.judgement.verdict == Verdict::kInvalid && !choice.ends_with("=none");
   }
   counts->late_syncs += std::ranges::count(run.explored.covered, kSignOfLateSync) > 0;
   if (run.first.p50 < 0) return;

@@ -69,9 +69,9 @@ bool ChildTrials::Possible(const Scenario& scenario) {
 }
 
 double ChildTrials::Hurry(const std::filesystem::path& run) {
-  const Json results = TryReadResults(run);
+  const Judgement results = JudgementFromJson(TryReadResults(run));
   const auto time = [&results](const char* key) {
-    return static_cast<int64_t>(CountAt(DataOf(results, "audit"), key) % INT32_MAX) * kMillisecond;
+    return static_cast<int64_t>(CountAt(results.DataOf("audit"), key) % INT32_MAX) * kMillisecond;
   };
   if (time(kPatienceMs) == 0) return 0;
   haste_ = std::max({haste_, kSecond, 3 * time(kSettledMs)});
@@ -155,7 +155,7 @@ TrialEnd ChildTrials::EndOf(const RunAttempt& attempt) const {
     return may_be_lag ? TrialEnd::kUndecided : TrialEnd::kOther;
   }
   if (!attempt.error.empty()) return TrialEnd::kError;
-  return attempt.verdict == "valid" ? TrialEnd::kValid : TrialEnd::kUndecided;
+  return attempt.judgement.verdict == Verdict::kValid ? TrialEnd::kValid : TrialEnd::kUndecided;
 }
 
 TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& attempt,

@@ -257,11 +257,11 @@ void PutAnomalyFirst(const std::string& name, std::vector<SeenAnomaly>* anomalie
 /// For `number`, see SeenAnomaly.
 std::vector<int64_t> AccusedTimes(const RecordedRun& run, size_t number, const MainPhase& phase) {
   std::vector<int64_t> times;
-  const Json results = TryReadResults(run.directory);
-  const std::vector<CitedAnomaly> all = AnomaliesOf(results);
+  const Judgement results = JudgementFromJson(TryReadResults(run.directory), run.history);
+  const auto all = AnomaliesOf(results);
   for (size_t i = number - 1; i < all.size() && times.empty(); ++i) {
-    if (all[i].name != all[number - 1].name) continue;
-    for (const AccusedEvent& event : AccusedEvents(run.history, *all[i].anomaly)) {
+    if (all[i].second->name != all[number - 1].second->name) continue;
+    for (const AccusedEvent& event : AccusedEvents(run.history, *all[i].second)) {
       // Final reads only reveal what went wrong before.
       if (event.time - phase.begin > phase.length) continue;
       times.push_back(event.end - phase.step.value_or(phase.begin));

@@ -52,17 +52,18 @@ std::string ShrinkRecipe(const Json& result) {
 std::string ShrinkPage(const Json& result, const std::filesystem::path& directory) {
   const RecordedRun run = ReadRun(directory / "run");
   const ReportInput input{run.directory, run.history, run.test, run.schedule,
-                          ReadJson(run.directory / "results.json")};
+                          JudgementFromJson(ReadJson(run.directory / "results.json"), run.history)};
   const std::string name = result["anomalies"][0];
-  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
-  const auto same = [names = At(At(result, "row"), "expect")](const CitedAnomaly& cited) {
-    return std::count(names.begin(), names.end(), cited.name) > 0;
+  const auto anomalies = AnomaliesOf(input.results);
+  const auto same = [names = At(At(result, "row"), "expect")](const auto& cited) {
+    return std::count(names.begin(), names.end(), cited.second->name) > 0;
   };
   const size_t shown = std::ranges::find_if(anomalies, same) - anomalies.begin();
-  const Json anomaly = shown < anomalies.size() ? *anomalies[shown].anomaly : Json();
+  const std::string& explanation =
+      shown < anomalies.size() ? anomalies[shown].second->explanation : name;
   Frame frame;
   frame.title = (At(result, "confirmed") == false ? "not shrunk: " : "shrunk: ") + name;
-  frame.body = ShrinkBanner(result, input, WhatHappened(TextAt(anomaly, "explanation", name)));
+  frame.body = ShrinkBanner(result, input, WhatHappened(explanation));
   const auto add = [&frame](const std::string& id, const std::string& title,
                             const std::string& html) {
     frame.navigation += "<a href=\"#" + id + "\">" + title + "</a>";

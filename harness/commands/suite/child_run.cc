@@ -152,14 +152,14 @@ bool ShowsWrongData(const RunAttempt& attempt) {
 
 /// Whether the run has a verdict that a repetition must not replace.
 bool IsFinished(const RunAttempt& attempt, bool disk_full = false) {
-  if (attempt.verdict == "valid" || ShowsWrongData(attempt)) return true;
-  return !disk_full && !attempt.verdict.empty() && attempt.error.empty();
+  if (attempt.judgement.verdict == Verdict::kValid || ShowsWrongData(attempt)) return true;
+  return !disk_full && attempt.judgement.judged && attempt.error.empty();
 }
 
 void ExplainEnd(const ChildEnd& end, double timeout, RunAttempt* attempt) {
   attempt->seconds = end.seconds;
   attempt->load = end.load;
-  if (!attempt->verdict.empty() && attempt->error != kInterruptedRun) return;
+  if (attempt->judgement.judged && attempt->error != kInterruptedRun) return;
   if (end.timed_out) {
     attempt->error = "timeout";
     attempt->reason = "The run was stopped after " + Duration(static_cast<int64_t>(timeout * 1e9)) +
@@ -263,7 +263,7 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   RunAttempt attempt = ReadAttempt(directory);
   ChildEnd end;
   std::error_code unknown;
-  if (attempt.verdict.empty() && (fs::exists(directory / "results.json", unknown) || unknown)) {
+  if (!attempt.judgement.judged && (fs::exists(directory / "results.json", unknown) || unknown)) {
     // It may have been a violation, so its files must stay.
     attempt.directory = run.directory;
     attempt.error = "unreadable";
@@ -292,9 +292,10 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
     attempt = ReadAttempt(directory);
   }
   // A violation needs no end of its run.
-  if (attempt.verdict == "invalid" && attempt.error == kInterruptedRun && !end.timed_out)
+  if (attempt.judgement.verdict == Verdict::kInvalid && attempt.error == kInterruptedRun &&
+      !end.timed_out)
     attempt.error.clear();
-  if (attempt.verdict.empty()) {  // the run did not get that far
+  if (!attempt.judgement.judged) {  // the run did not get that far
     std::error_code ignored;
     fs::remove_all(DataOfRun(directory) / "saved", ignored);
   }
@@ -302,7 +303,7 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
   CleanTexts(run, old_path, &attempt, &end.output);
   attempt.directory = run.directory;
   fs::create_directories(directory);
-  if (const auto& failure = run.test->failed_build; failure && attempt.verdict.empty()) {
+  if (const auto& failure = run.test->failed_build; failure && !attempt.judgement.judged) {
     attempt.build_failed = true;
     attempt.build = failure->build;
     attempt.reason = run.redact(failure->message);

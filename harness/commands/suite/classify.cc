@@ -73,7 +73,7 @@ std::vector<std::string> EntriesNeeded(const Expectation& expectation, const Nig
     const auto accepts = [&](const SeenAnomaly& seen) {
       if (!seen.ticket.empty())
         return expectation.known.size() == 1 || !TicketOf(seen, only, run).empty();
-      if (&SpeakerOf(run, seen) == &seen) return false;
+      if (&SpeakerOf(run.first.anomalies, seen) == &seen) return false;
       NightRun alone = run;
       alone.first.anomalies = {seen};
       return !TicketOf(alone.first.anomalies[0], only, alone).empty();
@@ -123,17 +123,18 @@ std::optional<Shortfall> ShortfallOf(const Expectation& expectation, const RunAt
     return {{kUndecided, "refused values", "The store took no value of this size."}};
   if (!attempt.error.empty()) return {{kError, attempt.error, attempt.reason}};
   if (attempt.anomalies.empty()) {
-    if (attempt.verdict == "valid") return std::nullopt;
-    return {{kUndecided, attempt.verdict, attempt.reason}};
+    if (attempt.judgement.verdict == Verdict::kValid) return std::nullopt;
+    return {{kUndecided, attempt.judgement.Word(), attempt.reason}};
   }
   if (expectation.only_shows) return std::nullopt;
-  const bool cut = attempt.left_out && attempt.left_out->cut_short;
-  if (cut && MayStopAtAnomaly(expectation, *attempt.left_out, !run.explored.words.empty()))
+  const bool cut = attempt.judgement.left_out && attempt.judgement.left_out->cut_short;
+  if (cut &&
+      MayStopAtAnomaly(expectation, *attempt.judgement.left_out, !run.explored.words.empty()))
     return std::nullopt;
   if (cut || attempt.interrupted)
     return {{kUndecided, kCutShortCause, "The run ended early, so it may hide other failures."}};
-  if (attempt.other_verdict.empty()) return std::nullopt;
-  return {{kUndecided, attempt.other_verdict,
+  if (!attempt.other_verdict) return std::nullopt;
+  return {{kUndecided, VerdictName(*attempt.other_verdict),
            "The suite allows its " + attempt.anomalies[0].kind +
                ", but the run would not have passed without that: " + attempt.other_reason}};
 }
@@ -193,7 +194,10 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
 }  // namespace
 
 void ClassifyRun(const Expectation& expectation, NightRun* run) {
-  if (expectation.bugs) RecogniseBugs(*expectation.bugs, expectation.arguments, run);
+  if (expectation.bugs) {
+    RecogniseBugs(*expectation.bugs, expectation.arguments + " " + Join(run->explored.words, " "),
+                  run->first.store_version, &run->first.anomalies);
+  }
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
   run->known = EntriesNeeded(expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
@@ -206,7 +210,8 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   for (SeenAnomaly& seen : alone.anomalies) seen.ticket = TicketOf(seen, expectation, again);
   ClassifyAttempt(expectation, alone, &again);
   // A run is vacuous only if every node has recovered.
-  const bool vacuous = again.status == RunStatus::kUndecided && again.causes[0] == "vacuous";
+  const bool vacuous =
+      again.status == RunStatus::kUndecided && again.causes[0] == VerdictName(Verdict::kVacuous);
   if (again.status > RunStatus::kKnown && !vacuous) {
     run->sentence += " Repeated alone, the run did not pass either (" + Join(again.causes) + ").";
     return;

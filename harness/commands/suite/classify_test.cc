@@ -13,7 +13,9 @@ class Classify : public testing::Test {
  protected:
   /// "failed lost", for a run with these anomalies.
   std::string Of(const std::vector<std::string>& anomalies, const char* otherwise = "valid") {
-    run_.first.verdict = anomalies.empty() ? otherwise : "invalid";
+    run_.first.judgement.verdict =
+        anomalies.empty() ? VerdictNamed(otherwise).value() : Verdict::kInvalid;
+    run_.first.judgement.judged = true;
     run_.first.anomalies.clear();
     for (const std::string& name : anomalies)
       run_.first.anomalies.push_back({name, name == "G2-item" ? "write skew" : name, ""});
@@ -56,7 +58,7 @@ TEST_F(Classify, ATicketWithATextExcusesOnlyTheRunsAndCrashesThatHaveIt) {
 }
 
 TEST_F(Classify, AVacuousRepetitionDoesNotConfirmThatANodeStaysDown) {
-  run_.alone.emplace().verdict = "vacuous";
+  run_.alone.emplace().judgement = {Verdict::kVacuous};
   EXPECT_EQ(Of({"did-not-recover"}), "undecided did-not-recover");
 }
 
@@ -92,9 +94,9 @@ TEST_F(Classify, ACanaryAcceptsOnlyWhatItsCauseExplains) {
 TEST_F(Classify, ACanaryMayStopOnlyIfItForbidsNothingAndItsFaultsHaveBegun) {
   expectation_.expect = {"stale-read"};
   expectation_.names_faults = true;
-  run_.first.left_out = Omissions{.idle = {"kill"}, .cut_short = true};
+  run_.first.judgement.left_out = Omissions{.idle = {"kill"}, .cut_short = true};
   EXPECT_EQ(Of({"stale-read"}), "undecided cut short");
-  run_.first.left_out = Omissions{.struck = {"kill"}, .cut_short = true};
+  run_.first.judgement.left_out = Omissions{.struck = {"kill"}, .cut_short = true};
   EXPECT_EQ(Of({"stale-read"}), "passed");
   expectation_.never = {"lost"};
   EXPECT_EQ(Of({"stale-read"}), "undecided cut short");
@@ -141,7 +143,7 @@ TEST_F(Classify, DidNotRecoverOnABusyMachineIsRepeatedAndNeverPasses) {
   run_.alone = run_.first;
   EXPECT_EQ(Of({"did-not-recover"}), "failed did-not-recover");
   EXPECT_FALSE(NeedsRepeatAlone(run_));
-  run_.alone.emplace().verdict = "valid";
+  run_.alone.emplace().judgement = {Verdict::kValid};
   EXPECT_EQ(Of({"did-not-recover"}), "undecided did-not-recover");
 }
 

@@ -139,7 +139,7 @@ void ExploreQueue::Finished(size_t place, bool repeated) {
 
 void ExploreQueue::FollowUp(size_t place) {
   const NightRun& run = night_.runs[place];
-  invalid_ += run.first.verdict == "invalid";
+  invalid_ += run.first.judgement.verdict == Verdict::kInvalid;
   // A canary has done its work when it shows its anomaly.
   const Expectation& expectation = test_.expectation;
   found_ |=

@@ -37,7 +37,7 @@ class ShrinkingInASearch : public testing::Test {
     for (const std::vector<std::string>& kinds : runs) {
       NightRun& run = night.runs.emplace_back();
       run.test = "t";
-      run.first.verdict = "invalid";
+      run.first.judgement = {Verdict::kInvalid};
       run.first.seconds = seconds_of_run_;
       for (const std::string& kind : kinds) run.first.anomalies.push_back({kind, kind, ""});
       ClassifyRun(test_.expectation, &run);
@@ -75,7 +75,7 @@ TEST_F(ShrinkingInASearch, ItWaitsUntilEverySequenceHasRun) {
   ExploreQueue queue(suite_, 0, test_.explore, nullptr, &night);
   NightRun& run = night.runs.emplace_back();
   run.test = "t";
-  run.first.verdict = "invalid";
+  run.first.judgement = {Verdict::kInvalid};
   run.first.anomalies.push_back({"a", "a", ""});
   ClassifyRun(test_.expectation, &run);
   queue.Finished(0, false);
@@ -89,7 +89,7 @@ TEST_F(ShrinkingInASearch, TheRepetitionOfAStandstillInterruptsTheOtherRuns) {
   ExploreQueue queue(suite_, 0, test_.explore, nullptr, &night);
   NightRun& run = night.runs.emplace_back();
   run.test = "t";
-  run.first.verdict = "invalid";
+  run.first.judgement = {Verdict::kInvalid};
   run.first.jobs = 2;
   run.first.anomalies.push_back({"majority-unavailable", "majority-unavailable", ""});
   ClassifyRun(test_.expectation, &run);

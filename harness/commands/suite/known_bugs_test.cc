@@ -1,5 +1,5 @@
 // Tests the ids of findings, what they accept, and which published bugs they are taken for.
-#include "harness/commands/suite/known_bugs.h"
+#include "harness/record/findings/known_bugs.h"
 
 #include <gmock/gmock.h>
 
@@ -28,7 +28,7 @@ class FindingIds : public testing::Test {
     night_.tests[0].explore = {.budget = 60, .finished = true};
     for (size_t i = 0; i < runs.size(); ++i) {
       night_.runs[i].first.anomalies = runs[i];
-      night_.runs[i].first.verdict = runs[i].empty() ? "valid" : "invalid";
+      night_.runs[i].first.judgement = {runs[i].empty() ? Verdict::kValid : Verdict::kInvalid};
     }
   }
   /// The ids of each finding that is left with these accepted.
@@ -117,7 +117,7 @@ TEST_F(FindingIds, ATicketForLostWritesDoesNotAcceptAWriteThatOneReplicaLacks) {
   const Json results = ParseJson(R"({"verdict": "invalid", "checkers": [{"checker": "read-back",
       "verdict": "invalid", "anomalies": [{"name": "diverged", "kind": "diverged",
       "detail": {"former-name": "lost", "needs": {"faults": ["kill"], "near": ["kill"]}}}]}]})");
-  Search({AttemptOfResults(results).anomalies});
+  Search({SeenAnomaliesOf(JudgementFromJson(results))});
   EXPECT_THAT(Left({"lost", "lost write", "id:lost-write-after-kill"}),
               testing::ElementsAre(testing::ElementsAre("id:diverged-after-kill")));
   EXPECT_THAT(Left({"diverged"}), testing::IsEmpty());
@@ -142,7 +142,7 @@ TEST_F(FindingIds, TheIdOfASeededBugAcceptsItsNextRunAndHardlyAnyOtherBug) {
     const Json run = ParseJson(line);
     std::vector<SeenAnomaly>& seen = bugs[run["bug"]].emplace_back();
     for (const Json& one : run["anomalies"]) {
-      seen.push_back({.name = one["name"], .kind = one["kind"], .sentence = ""});
+      seen.emplace_back(TextAt(one, "name"), TextAt(one, "kind"), "");
       seen.back().needs = one["needs"];
     }
   }
@@ -173,7 +173,8 @@ TEST(KnownBugs, ASignatureMatchesWhatHappenedAndNotWhatWasAskedFor) {
     NightRun run;
     run.first.anomalies = {{kind, kind, R"(n2 differs in "key/api001:a".)"}};
     run.first.anomalies[0].needs = ParseJson(needs);
-    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), "--nemesis pause", &run);
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), "--nemesis pause",
+                  run.first.store_version, &run.first.anomalies);
     return run.first.anomalies[0].bug.id;
   };
   EXPECT_EQ(bug_of("etcd", "stale read", R"({"faults": ["partition"]})"), "");
@@ -186,7 +187,9 @@ TEST(KnownBugs, ASignatureMatchesWhatHappenedAndNotWhatWasAskedFor) {
 }
 
 SeenAnomaly OfSql(const char* name, const char* kind) {
-  return {.name = name, .kind = kind, .sentence = "", .features = NeededFeaturesAt({}, kind)};
+  SeenAnomaly seen = {name, kind, ""};
+  seen.features = NeededFeaturesAt({}, kind);
+  return seen;
 }
 
 TEST_F(FindingIds, EachTextAcceptsItsFindingAndNoOther) {
@@ -261,7 +264,8 @@ TEST(KnownBugs, ARefusedPutOfEtcdNeedsAnAlarmAndARestart) {
     run.first.store_version = version;
     run.first.anomalies = {{"diverged", "diverged", R"(n2 differs in "revision".)"}};
     run.first.anomalies[0].needs = {{"faults", {fault}}, {"requests", {request}}};
-    RecogniseBugs(ReadKnownBugs(ShippedTargets(), "etcd"), "--workload api --nodes 4", &run);
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), "etcd"), "--workload api --nodes 4",
+                  run.first.store_version, &run.first.anomalies);
     return run.first.anomalies[0].bug.id;
   };
   EXPECT_EQ(bug_of("kill", "alarm", "3.4.23"), "etcd-restart-applies-refused-put");
@@ -276,7 +280,8 @@ TEST(KnownBugs, ABreachOfAConditionIsKnownOnlyWithTheCallsThatItsCauseNeeds) {
     run.first.store_version = version;
     run.first.anomalies = {{"double-cas", "lost update", "Two PUTs with If-Match succeeded."}};
     run.first.anomalies[0].needs = {{"faults", Json::array()}, {"functions", functions}};
-    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), "", &run);
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), "", run.first.store_version,
+                  &run.first.anomalies);
     return run.first.anomalies[0].bug.id;
   };
   const Json in_turn = Json::array({"cas", "write"}), deleted = Json::array({"cas", "delete"});
@@ -292,7 +297,8 @@ TEST(KnownBugs, ADumpOfMariaDbThatDoesNotLoadIsKnownOnlyByItsError) {
     NightRun run;
     run.first.anomalies = {{"backup-differs", "backup-differs", "It cannot be restored."}};
     run.first.anomalies[0].explanation = error;
-    RecogniseBugs(ReadKnownBugs(ShippedTargets(), "mariadb"), "--workload api --audit", &run);
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), "mariadb"), "--workload api --audit",
+                  run.first.store_version, &run.first.anomalies);
     return run.first.anomalies[0].bug.id;
   };
   EXPECT_EQ(bug_of("ERROR 1525 (HY000) at line 48: Incorrect row_start value: '2027-01-04'"),
@@ -308,12 +314,12 @@ TEST(KnownBugs, TheMessageOfAnAnomalyWithoutACrashIsItsExplanation) {
   NightRun run;
   run.first.anomalies = {{"diverged", "diverged", "n2 differs in group/a."},
                          {"diverged", "diverged", "n2 differs in key/a."}};
-  RecogniseBugs({bug}, "", &run);
+  RecogniseBugs({bug}, "", run.first.store_version, &run.first.anomalies);
   EXPECT_EQ(run.first.anomalies[0].bug.id, "groups");
   EXPECT_EQ(run.first.anomalies[1].bug.id, "");
   for (const char* explanation : {"Its log names group/b.", ""}) {  // A resumed night has none.
     run.first.anomalies[1].explanation = explanation;
-    RecogniseBugs({bug}, "", &run);
+    RecogniseBugs({bug}, "", run.first.store_version, &run.first.anomalies);
     EXPECT_EQ(run.first.anomalies[1].bug.id, "groups");
   }
 }
@@ -339,7 +345,8 @@ TEST(KnownBugs, ABugDoesNotMatchTheRestOfItsFamily) {
                           const std::vector<const char*>& names) {
     NightRun run;
     for (const char* name : names) run.first.anomalies.push_back(SeenAfterKill(name));
-    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), options, &run);
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target), options, run.first.store_version,
+                  &run.first.anomalies);
     std::vector<std::string> ids;
     ids.reserve(names.size());
     for (const SeenAnomaly& seen : run.first.anomalies) ids.push_back(seen.bug.id);

@@ -3,9 +3,9 @@
 
 #include <gmock/gmock.h>
 
-#include "harness/commands/suite/known_bugs.h"
 #include "harness/commands/suite/results/finding_ids.h"
 #include "harness/commands/suite/results/sample_night_test.h"
+#include "harness/record/findings/known_bugs.h"
 
 namespace cleave {
 namespace {
@@ -47,7 +47,7 @@ TEST(OlderNights, ACrashStillMatchesTheSignatureOfItsBug) {
   bug.about.id = "defragment";
   bug.anomalies = {"crashed"};
   bug.message = "nil pointer";
-  RecogniseBugs({bug}, "", &run);
+  RecogniseBugs({bug}, "", run.first.store_version, &run.first.anomalies);
   EXPECT_EQ(run.first.anomalies[0].bug.id, "defragment");
 }
 

@@ -41,7 +41,7 @@ TEST(Reach, ABugNeedsItsWorkloadItsCheckAndItsSnapshot) {
   EXPECT_EQ(WhatRunLacks(NeedsOfFailure(set, {}), ReachOfRun(AttemptWithOption("workload", "ids"))),
             "--workload set");
   RunAttempt failed = set;
-  failed.left_out = Omissions{.paths = {"snapshot"}};
+  failed.judgement.left_out = Omissions{.paths = {"snapshot"}};
   failed.reach.conditions.insert({RunCondition::kCheck, "audit"});
   SeenAnomaly seen;
   EXPECT_EQ(WhatRunLacks(NeedsOfFailure(failed, seen), ReachOfRun(set)), "the rare path snapshot");

@@ -5,16 +5,12 @@
 #include <zlib.h>
 
 #include <fstream>
-#include <map>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/results/findings.h"
 #include "harness/history/checks.h"
 #include "harness/history/verdict.h"
-#include "harness/record/anomaly_context.h"
-#include "harness/record/calm_failure.h"
-#include "harness/record/crash_words.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/left_data.h"
 #include "harness/record/refused_requests.h"
@@ -23,7 +19,6 @@
 #include "reports/run_figures.h"
 #include "reports/run_summary.h"
 #include "reports/sections/failovers.h"
-#include "reports/sections/story.h"
 
 namespace cleave {
 namespace {
@@ -34,82 +29,43 @@ double FigureAt(const Json& json, std::string_view key) {
   return At(json, key).is_number() ? At(json, key).get<double>() : -1;
 }
 
-/// `number` counts the anomalies of the earlier checks.
-void ReadChecker(const StoredCheck& check, size_t number, RunAttempt* attempt) {
-  const std::string& name = check.name;
-  if (check.verdict == attempt->verdict && attempt->reason.empty()) attempt->reason = check.reason;
-  if (name == "environment" || name == kInterruptedRun) {
-    attempt->error = name;
+/// Takes what the check says of the run as a whole.
+void ReadChecker(const CheckResult& check, RunAttempt* attempt) {
+  using enum Verdict;
+  const CheckInfo info = CheckNamed(check.checker);
+  const Verdict verdict = attempt->judgement.verdict;
+  if (check.verdict == verdict && attempt->reason.empty()) attempt->reason = check.reason;
+  if (info.Has(CheckInfo::kAborts)) {
+    attempt->error = check.checker;
     attempt->reason = check.reason;
   }
-  attempt->interrupted |= name == kInterruptedRun;
   attempt->refused_requests += TextAt(check.data, kRefusedRequests);
   attempt->shown_requests += TextAt(check.data, kShownRequests);
-  const bool decided = check.verdict == "valid" || check.verdict == "invalid";
-  if (decided && !check.skipped && CheckNamed(name).Has(CheckInfo::kOptional))
-    attempt->reach.conditions.insert({RunCondition::kCheck, name});
-  if (!decided && attempt->verdict == "invalid" && attempt->other_verdict != "vacuous") {
+  const bool decided = check.verdict == kValid || check.verdict == kInvalid;
+  if (decided && check.ending() != CheckEnding::kDoesNotApply && info.Has(CheckInfo::kOptional))
+    attempt->reach.conditions.insert({RunCondition::kCheck, check.checker});
+  if (!decided && verdict == kInvalid && attempt->other_verdict != kVacuous) {
     attempt->other_verdict = check.verdict;
     attempt->other_reason = check.reason;
   }
-  if (name == "stats") {
-    const Json& total = At(check.data, "total");
-    attempt->p50 = FigureAt(At(At(total, "latency-ms"), "ok"), "p50");
-    attempt->p99 = FigureAt(At(At(total, "latency-ms"), "ok"), "p99");
+}
+
+void ReadFigures(const Judgement& judgement, RunAttempt* attempt) {
+  const Json& latency = At(At(At(judgement.DataOf("stats"), "total"), "latency-ms"), "ok");
+  attempt->p50 = FigureAt(latency, "p50");
+  attempt->p99 = FigureAt(latency, "p99");
+  // A row lacks its downtime if its failover cannot be isolated.
+  attempt->rto = FigureAt(FailoverData(judgement), "writes-down-ms");
+  for (const Json& stored : ListAt(FailoverData(judgement), "rows")) {
+    const Json row = WithoutAmbiguousFigures(stored);
+    attempt->rto = std::max(attempt->rto, FigureAt(row, "writes-down-ms"));
+    attempt->rpo = std::max(attempt->rpo, FigureAt(row, "lost"));
   }
-  if (name == "failovers") {
-    // A row lacks its downtime if its failover cannot be isolated.
-    attempt->rto = std::max(attempt->rto, FigureAt(check.data, "writes-down-ms"));
-    for (const Json& stored : ListAt(check.data, "rows")) {
-      const Json row = WithoutAmbiguousFigures(stored);
-      attempt->rto = std::max(attempt->rto, FigureAt(row, "writes-down-ms"));
-      attempt->rpo = std::max(attempt->rpo, FigureAt(row, "lost"));
-    }
-  }
-  if (check.verdict != "invalid") return;
-  std::map<std::vector<std::string>, size_t> seen;  // the place of each
-  for (const CitedAnomaly& cited : check.anomalies) {
-    SeenAnomaly one = {cited.name, cited.kind, WhatHappened(cited.explanation), cited.log_line};
-    one.explanation = Shorten(cited.explanation, 20'000);
-    one.features = NeededFeaturesAt(cited.detail(), one.kind);
-    one.needs = At(cited.detail(), "needs");
-    if (one.needs.contains("fate")) one.sentence += HeadlineOfStory(cited.detail());
-    one.number = ++number;
-    one.check = name;
-    one.count = check.anomaly_count;
-    for (const char* list : {"not", "also-not"}) {
-      for (const Json& level : ListAt(check.data, list)) {
-        if (level.is_string()) one.broken.push_back(level);
-      }
-    }
-    const std::vector<std::string> key = {one.name,
-                                          one.kind,
-                                          LogTemplate(one.log_line),
-                                          DumpJson(At(one.needs, "frames")),
-                                          TextAt(one.needs, "ending"),
-                                          TextAt(one.needs, "fate"),
-                                          NoFaultPreceded(one.needs) ? "calm" : ""};
-    const auto [place, fresh] = seen.try_emplace(key, attempt->anomalies.size());
-    if (fresh) attempt->anomalies.push_back(one);
-    // The earliest one shows best how little the bug needs.
-    Json& needs = attempt->anomalies[place->second].needs;
-    // But a known cause must explain each of them.
-    std::set<FaultsByPlace> places = ContextOf(needs).places;
-    places.merge(ContextOf(one.needs).places);
-    AnomalyContext::Names functions = ContextOf(needs).functions;
-    if (functions) {
-      const std::vector<std::string> own = NamesOrNone(ContextOf(one.needs).functions);
-      std::erase_if(*functions, [&own](const auto& f) { return std::ranges::count(own, f) == 0; });
-    }
-    if (ListAt(one.needs, "faults").size() < ListAt(needs, "faults").size()) needs = one.needs;
-    AddContext({.functions = std::move(functions), .places = std::move(places)}, &needs);
-  }
-  if (seen.empty()) attempt->anomalies.push_back({name, name, check.reason});
 }
 
 /// A night tells an anomaly in one sentence. For the worst one, that is the run's headline.
-void UseHeadline(const Json& results, RunAttempt* attempt) {
-  const RunSummary summary = SummaryFromJson(At(results, "summary"));
+void UseHeadline(const Judgement& results, RunAttempt* attempt) {
+  const RunSummary summary = results.summary.value_or(RunSummary());
   if (summary.anomaly == 0) return;
   for (SeenAnomaly& seen : attempt->anomalies) {
     if (seen.number == 0) continue;
@@ -119,7 +75,7 @@ void UseHeadline(const Json& results, RunAttempt* attempt) {
 }
 
 /// The longest time from the end of a fault until every node served again; -1 without faults.
-double LongestRecovery(const Json& results, const Json& test) {
+double LongestRecovery(const Judgement& results, const Json& test) {
   const RunFigures figures = FiguresOf(results);
   const double at_end = FigureAt(At(test, "recovery"), "waited");
   double longest = figures.faults.empty() || at_end < 0 ? -1 : at_end / 1e6;
@@ -154,29 +110,29 @@ void LinkCompressedHistory(const fs::path& report) {
 
 }  // namespace
 
-RunAttempt AttemptOfResults(const Json& results) {
+RunAttempt AttemptOfResults(const Judgement& judgement, const Json& results) {
   RunAttempt attempt;
-  const StoredResults stored(results);
-  attempt.verdict = stored.verdict;
-  attempt.promise = stored.promise;
+  attempt.judgement = {.verdict = judgement.verdict,
+                       .promise = judgement.promise,
+                       .effort = judgement.effort,
+                       .left_out = judgement.left_out,
+                       .judged = judgement.judged};
+  attempt.anomalies = SeenAnomaliesOf(judgement);
+  attempt.interrupted = judgement.Find(kInterruptedRun) != nullptr;
+  attempt.warnings = judgement.HealthWarnings();
   attempt.unchecked = ListAt(results, "unchecked");
-  attempt.left_out = OmissionsFromJson(At(results, "left_out"));
-  attempt.effort = At(results, "effort");
   attempt.ok = CountAt(At(results, "counts"), "ok");
-  attempt.warnings = stored.health_warnings;
-  size_t anomalies = 0;
-  for (const StoredCheck& check : stored.checks) {
-    ReadChecker(check, anomalies, &attempt);
-    anomalies += check.anomalies.size();
-  }
+  for (const CheckResult& check : judgement.results) ReadChecker(check, &attempt);
+  ReadFigures(judgement, &attempt);
   return attempt;
 }
 
 RunAttempt ReadAttempt(const fs::path& run) {
   const Json results = TryReadResults(run);
   const Json test = TryParseJson(ReadFileEnd(run / "test.json"));
-  RunAttempt attempt = AttemptOfResults(results);
-  UseHeadline(results, &attempt);
+  const Judgement judgement = JudgementFromJson(results);
+  RunAttempt attempt = AttemptOfResults(judgement, results);
+  UseHeadline(judgement, &attempt);
   attempt.has_report = fs::exists(run / "report.html");
   attempt.store_version = TextAt(At(test, "target"), "version");
   attempt.build = BuildOfTest(test);
@@ -195,7 +151,7 @@ RunAttempt ReadAttempt(const fs::path& run) {
     }
   }
   attempt.missing = TextAt(test, "missing");
-  attempt.recovery = LongestRecovery(results, test);
+  attempt.recovery = LongestRecovery(judgement, test);
   return attempt;
 }
 

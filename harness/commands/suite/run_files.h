@@ -15,8 +15,8 @@ inline constexpr char kInterruptedRun[] = "interrupted";
 /// What results.json and test.json say. There is no verdict if they are missing or damaged. An
 /// invalid run has at least one anomaly.
 RunAttempt ReadAttempt(const std::filesystem::path& run);
-/// The part of it that results.json has.
-RunAttempt AttemptOfResults(const Json& results);
+/// The part of it that results.json has. `judgement` is what was read from `results`.
+RunAttempt AttemptOfResults(const Judgement& judgement, const Json& results);
 
 /// Removes captured packets, and cuts the nodes' long logs down to their ends.
 void TrimNodeFiles(const std::filesystem::path& run);

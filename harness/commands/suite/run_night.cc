@@ -239,17 +239,18 @@ class NightRunner {
     if (test.search && !queued.repeats) {
       run.explored.overhead = attempt->seconds;
       test.search->Observe(files, &run.explored);
-      if (attempt->error.empty() && attempt->verdict == "valid") {
+      if (attempt->error.empty() && attempt->judgement.verdict == Verdict::kValid) {
         KeepOnlyRecords(files);
         run.first.has_report = false;
       }
       // Only its logs tell whether a vacuous run met an idle fault or a dead store.
-      if (queued.seen_enough || attempt->verdict == "vacuous") RemoveServerData(files);
+      if (queued.seen_enough || attempt->judgement.verdict == Verdict::kVacuous)
+        RemoveServerData(files);
     }
     const bool passed = run.status <= RunStatus::kOtherVersion;
     if (passed) RemoveServerData(files);
     if (passed && options_.compact) TrimNodeFiles(files);
-    if (!attempt->verdict.empty() && options_.compact) CompressHistory(files);
+    if (attempt->judgement.judged && options_.compact) CompressHistory(files);
     return run;
   }
 

@@ -96,7 +96,7 @@ bool WasSlow(const NightRun& run) {
 
 void JobLevel::Take(const NightRun& run) {
   constexpr int kRestSeconds = 10;
-  const bool suffered = WasSlow(run) || run.first.verdict == "vacuous";
+  const bool suffered = WasSlow(run) || run.first.judgement.verdict == Verdict::kVacuous;
   if (!suffered || resting_ > 0) return;
   jobs_ = std::max<size_t>(1, jobs_ * 3 / 4);
   resting_ = kRestSeconds;

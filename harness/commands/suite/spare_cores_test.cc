@@ -57,7 +57,7 @@ TEST(JobLevel, AStormIsSlowByDesignAndDoesNotLowerIt) {
   storm.explored.covered = {"fault=kill", "fault=storm"};
   level.Take(storm);
   EXPECT_EQ(level.jobs(), 8U);
-  storm.first.verdict = "vacuous";
+  storm.first.judgement = {Verdict::kVacuous};
   level.Take(storm);
   EXPECT_EQ(level.jobs(), 6U);
 }

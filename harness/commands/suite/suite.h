@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/commands/suite/known_bugs.h"
 #include "harness/commands/suite/results/night.h"
 #include "harness/commands/suite/search.h"
-#include "harness/commands/suite/versions.h"
+#include "harness/record/findings/known_bugs.h"
+#include "harness/record/findings/versions.h"
 #include "harness/record/request/test_request.h"
 
 namespace cleave {

@@ -75,12 +75,7 @@ void ReadExpectation(const Json& row, Expectation* expectation) {
       throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
   }
   expectation->never = JsonReader(row).Texts("never");
-  if (!row.contains("versions")) return;
-  const JsonReader in(row.at("versions"), "versions");
-  in.RequireKeys({"affected", "of", "note", "instead"}, {"affected"});
-  expectation->versions = {in.Texts("affected"), in.Text("of"), Join(in.Texts("note"), " "),
-                           in.Texts("instead")};
-  for (const std::string& range : expectation->versions.ranges) InVersionRange("", range);
+  expectation->versions = VersionsOfRow(row);
 }
 
 SuiteTest WithOption(SuiteTest test, const std::string& option, const Json& value) {

@@ -227,7 +227,7 @@ TEST(Figures, AgreeWithTheirDefinitionsOnRandomHistories) {
     for (const auto& [time, event] : run.events) text += DumpJson(event) + "\n";
     const History history = ReadHistoryText(text, "history.jsonl");
     const Json results = ResultsOfFigures(history);
-    const RunFigures figures = FiguresOf(results);
+    const RunFigures figures = FiguresOf(JudgementFromJson(results));
     const auto answers = std::ranges::count_if(
         run.calls, [&](const Call& c) { return c.answer() && c.ret <= run.end; });
     EXPECT_NEAR(figures.answers_per_second.at(0), 1000.0 * answers / (run.end - run.begin), 1e-6);
@@ -236,13 +236,14 @@ TEST(Figures, AgreeWithTheirDefinitionsOnRandomHistories) {
     for (const char* type : {"ok", "fail", "info"}) {
       EXPECT_EQ(results["counts"][type], std::ranges::count(run.calls, type, &Call::type));
     }
-    const ReportInput input{{}, history, std::nullopt, nullptr, results};
+    const ReportInput input{
+        {}, history, std::nullopt, nullptr, JudgementFromJson(results, history)};
     for (const char* f : {"read", "write"}) ExpectStatistics(run, RenderStatistics(input), f);
   }
 }
 
 double AvailabilityOf(const std::string& notation) {
-  return FiguresOf(ResultsOfFigures(ParseNotation(notation))).served_share.at(0);
+  return FiguresOf(JudgementFromJson(ResultsOfFigures(ParseNotation(notation)))).served_share.at(0);
 }
 
 TEST(Figures, AServerThatDiedAfterAFewAnswersWasNotAvailable) {

@@ -22,11 +22,12 @@ TEST(DivergedFinalReads, AreNoWritesAndNoAuditAndPointToTheLastWrite) {
   judges.checkers.resize(1);
   const Json results = ResultsJson(JudgeAndSummarize(run, judges), run.history);
   const FirstViolation first =
-      FirstViolationOf({"", run.history, test, nullptr, results}).value_or(FirstViolation());
+      FirstViolationOf({"", run.history, test, nullptr, JudgementFromJson(results, run.history)})
+          .value_or(FirstViolation());
   EXPECT_THAT(first.what, testing::MatchesRegex("n2 answered `[^`]*`"));
-  EXPECT_THAT(TextAt(first.anomaly, "explanation"),
+  EXPECT_THAT(first.anomaly.explanation,
               testing::ContainsRegex("last change of the key was `write .*2` on n1"));
-  EXPECT_EQ(first.anomaly["detail"]["needs"]["near"], Json::array({"kill", "pause"}));
+  EXPECT_EQ(At(At(first.anomaly.detail, "needs"), "near"), Json::array({"kill", "pause"}));
 }
 
 }  // namespace

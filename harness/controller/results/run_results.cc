@@ -7,9 +7,9 @@
 #include "checkers/run/creates.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
-#include "harness/commands/suite/known_bugs.h"
 #include "harness/history/verdict_words.h"
 #include "harness/plan/plan_workload.h"
+#include "harness/record/findings/known_bugs.h"
 #include "harness/record/request/run_place.h"
 #include "harness/verdict/untried.h"
 #include "reports/report.h"
@@ -82,10 +82,9 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
 namespace {
 
 RunSummary SummaryOfJudgement(const RecordedRun& run, const Judgement& judgement) {
-  const Json results = ResultsJson(judgement, run.history);
-  RunSummary summary = Summarize({run.directory, run.history, run.test, nullptr, results});
+  RunSummary summary = Summarize({run.directory, run.history, run.test, nullptr, judgement});
   if (judgement.verdict == Verdict::kInvalid)
-    summary.known = KnownCausesOf(TargetsFolder(), *run.test, results, summary.anomaly);
+    summary.known = KnownCausesOf(TargetsFolder(), *run.test, judgement, summary.anomaly);
   if (judgement.verdict != Verdict::kValid) return summary;
   const TestOptions& options = run.test->options;
   const TargetInfo* target = run.target.get();
@@ -108,13 +107,13 @@ void Attempt(const std::function<void()>& write, std::vector<std::string>* probl
 Judgement JudgeAndSummarize(const RecordedRun& run, const Judges& judges) {
   Judgement judgement = Judge(run, judges);
   // Only a run of Cleave's whose workload has worked has this.
-  if (!judgement.left_out.is_null()) judgement.summary = SummaryOfJudgement(run, judgement);
+  if (judgement.left_out) judgement.summary = SummaryOfJudgement(run, judgement);
   return judgement;
 }
 
-std::vector<std::string> WriteReports(const RecordedRun& run, const Json& results) {
+std::vector<std::string> WriteReports(const RecordedRun& run, const Judgement& judgement) {
   std::vector<std::string> problems;
-  const ReportInput input{run.directory, run.history, run.test, run.schedule, results};
+  const ReportInput input{run.directory, run.history, run.test, run.schedule, judgement};
   Attempt([&] { WriteReport(input, run.directory / "report.html"); }, &problems);
   Attempt([&] { WriteJUnit(input, run.directory / "junit.xml"); }, &problems);
   return problems;
@@ -125,7 +124,7 @@ std::vector<std::string> WriteResults(const RecordedRun& run, const Judgement& j
   const Json results = ResultsJson(judgement, run.history);
   Attempt([&] { ReplaceFile(run.directory / "results.json", DumpJson(results, 1) + "\n"); },
           &problems);
-  for (std::string& problem : WriteReports(run, results)) problems.push_back(std::move(problem));
+  for (std::string& problem : WriteReports(run, judgement)) problems.push_back(std::move(problem));
   return problems;
 }
 

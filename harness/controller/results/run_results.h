@@ -23,7 +23,7 @@ Judgement JudgeAndSummarize(const RecordedRun& run, const Judges& judges);
 /// Print the verdict first, so that a directory that cannot be written does not lose it. If one
 /// file fails, the others are written all the same. Both return an error text for each file that
 /// could not be written.
-std::vector<std::string> WriteReports(const RecordedRun& run, const Json& results);
+std::vector<std::string> WriteReports(const RecordedRun& run, const Judgement& judgement);
 std::vector<std::string> WriteResults(const RecordedRun& run, const Judgement& judgement);
 
 }  // namespace cleave

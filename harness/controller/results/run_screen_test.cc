@@ -40,7 +40,8 @@ class RunScreen : public testing::Test {
     judges.checkers.resize(1);
     const Judgement judgement = JudgeAndSummarize(run, judges);
     results_ = ResultsJson(judgement, run.history);
-    banner_ = BannerOfReport({"", run.history, test, nullptr, results_});
+    banner_ =
+        BannerOfReport({"", run.history, test, nullptr, JudgementFromJson(results_, run.history)});
     piped_ = Summary(judgement, run.history);
     return FitVerdict(LinesForScreen(judgement, run.history), "X", 200, 50);
   }

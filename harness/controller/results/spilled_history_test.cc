@@ -76,7 +76,8 @@ TEST_F(SpilledHistory, HasTheSameResultsAndReport) {
         judgement.results[0].reason.clear();
       }
       const Json results = ResultsJson(judgement, history);
-      return DumpJson(results) + RenderReport({"", history, {}, {}, results});
+      return DumpJson(results) +
+             RenderReport({"", history, {}, {}, JudgementFromJson(results, history)});
     };
     const std::string expected = judge(false);
     const SpillScope scope(directory_, kSpillEverything);

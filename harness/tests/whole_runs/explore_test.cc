@@ -71,7 +71,7 @@ TEST_F(Exploring, WithoutTheStormOfLeadersAChaseLastsForSeveralFailovers) {
   setup_.avoid = {"storm:leaders", "storm:snapshots"};
   const auto search = Search(top_ / "kv.json");
   NightRun run;
-  run.first.verdict = "valid";
+  run.first.judgement = {Verdict::kValid};
   for (uint64_t seed = 0; seed < 3; ++seed) {
     run.explored = search->Next(seed, 1000).value();
     run.explored.failover = 5;
@@ -91,7 +91,7 @@ TEST_F(Exploring, ABareFileBeginsWithRegistersAndDropsOnlyTheRefusedSizeOfValues
     ++sizes[size];
     EXPECT_TRUE(seed >= 8 || ValueChosen(run.explored, "workload=") == "register") << seed;
     run.first.seconds = 10;
-    run.first.effort = {{"writes", size == "70000" ? 0U : 1U}};
+    run.first.judgement.effort = RunEffort{.writes = size == "70000" ? 0U : 1U};
     search->Learn(&run);
   }
   EXPECT_EQ(sizes["70000"], 1);
@@ -327,7 +327,7 @@ TEST_F(Exploring, AfterAFindingNoRunStopsAtItsFirstAnomaly) {
   NightRun run;
   run.explored = search->Next(1, 1000).value();
   EXPECT_THAT(run.explored.words, Not(testing::Contains("--keep-going")));
-  run.first.verdict = "invalid";
+  run.first.judgement = {Verdict::kInvalid};
   search->Learn(&run);
   EXPECT_THAT(search->Next(2, 1000).value().words, testing::Contains("--keep-going"));
 }
@@ -358,7 +358,7 @@ TEST_F(Exploring, EachVariantHasThePaceOfItsOwnFailovers) {
     if (seed >= 15) {
       EXPECT_EQ(PlanOfRow(words).options.nemesis_interval > 20 * kSecond, slow) << Join(words, " ");
     }
-    run.first.verdict = "valid";
+    run.first.judgement = {Verdict::kValid};
     run.explored.failover = slow ? 30 : 0.3;
     search->Learn(&run);
   }
@@ -386,7 +386,7 @@ TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
   failed.explored = first->Next(1, 1000).value();
   failed.status = RunStatus::kFailed;
   failed.causes = {"lost"};
-  slow.first.verdict = "valid";
+  slow.first.judgement = {Verdict::kValid};
   slow.explored = {.news = {"log: old"}, .overhead = 40, .failover = 7};
   first->Learn(&failed);
   first->Learn(&slow);
@@ -450,7 +450,8 @@ TEST_F(Exploring, VacuousRunsMakeItUndecidedOnlyIfTheyAreTheMajority) {
     run.test = "t";
     run.seed = seed;
     run.status = seed == 0 ? RunStatus::kPassed : RunStatus::kUndecided;
-    run.causes = {run.first.verdict = seed == 0 ? "valid" : "vacuous"};
+    run.first.judgement = {seed == 0 ? Verdict::kValid : Verdict::kVacuous};
+    run.causes = {run.first.judgement.Word()};
     EXPECT_EQ(DigestNight(night).exit_code, seed < 2 ? 0 : 2);
   }
 }

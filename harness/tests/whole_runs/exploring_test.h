@@ -40,7 +40,7 @@ class Exploring : public testing::Test {
       NightRun run;
       run.explored = search->Next(seed, 1000).value();
       const bool drawn = std::ranges::count(run.explored.chosen, choice) > 0;
-      run.first.verdict = drawn ? verdict_with : verdict_without;
+      run.first.judgement = {VerdictNamed(drawn ? verdict_with : verdict_without).value()};
       draws += drawn;
       search->Learn(&run);
     }

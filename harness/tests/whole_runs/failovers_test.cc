@@ -36,7 +36,7 @@ TEST_F(FailoverEndToEnd, EachWayReplacesTheLeaderAndALimitJudgesTheDowntime) {
   const ProgramResult run = Run("raft --nodes 3 --failovers 3 --op-timeout 500ms --rate 200");
   ASSERT_EQ(run.exit_code, 0) << run.output;
   for (const char* way : {"crash", "freeze", "isolation"}) EXPECT_THAT(run.output, HasSubstr(way));
-  const Json results = ReadJson(Latest() / "results.json");
+  const Judgement results = JudgementFromJson(ReadJson(Latest() / "results.json"));
   const Json& rows = ListAt(FailoverData(results), "rows");
   ASSERT_GE(rows.size(), 3U);
   for (const Json& row : rows) {
@@ -57,8 +57,9 @@ TEST_F(FailoverEndToEnd, RedisLosesWritesAndTheFailoverAccountsForAll) {
   ASSERT_EQ(run.exit_code, 1) << run.output;
   EXPECT_THAT(run.output, HasSubstr("rpo-exceeded"));
   const Json results = ReadJson(Latest() / "results.json");
+  const Judgement judgement = JudgementFromJson(results);
   int64_t lost = 0;
-  for (const Json& row : ListAt(FailoverData(results), "rows")) {
+  for (const Json& row : ListAt(FailoverData(judgement), "rows")) {
     EXPECT_NE(row["cause"], "no failover") << run.output;
     lost += row["lost"].get<int64_t>();
   }

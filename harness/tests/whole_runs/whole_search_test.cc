@@ -65,7 +65,7 @@ TEST_F(ExploringEndToEnd, ShardsFindABugResumeAndMerge) {
   EXPECT_THAT(whole.tests.at(0).command, HasSubstr("--no-online"));
   // --first cuts the other runs short, so some may have passed.
   for (const NightRun& run : whole.runs) {
-    if (run.first.verdict != "invalid") continue;
+    if (run.first.judgement.verdict != Verdict::kInvalid) continue;
     EXPECT_TRUE(exists(top_ / "whole" / run.first.directory / "report.html"));
   }
   EXPECT_THAT(ReadFileEnd(top_ / "whole/index.html"), HasSubstr("it needs more nodes"));
@@ -80,7 +80,7 @@ TEST_F(ExploringEndToEnd, ARunThatOutlastsTheBudgetEndsEarlyAndGetsItsVerdict) {
       0);
   const Night night = ReadNight(top_ / "out");
   ASSERT_EQ(night.runs.size(), 1U);
-  EXPECT_EQ(night.runs[0].first.verdict, "valid");
+  EXPECT_EQ(night.runs[0].first.judgement.verdict, Verdict::kValid);
 }
 
 TEST_F(ExploringEndToEnd, ARunWhoseServerHasCrashedEndsWithoutWaitingForItsRecovery) {
@@ -113,7 +113,7 @@ TEST_F(ExploringEndToEnd, ARowOfASuiteExploresUntilItsCanarySings) {
   Cleave("suite night.json --output out", 0);
   const Night night = ReadNight(top_ / "out");
   EXPECT_EQ(night.runs.at(0).test, "plain");
-  EXPECT_EQ(night.runs.back().first.verdict, "invalid");
+  EXPECT_EQ(night.runs.back().first.judgement.verdict, Verdict::kInvalid);
 }
 
 }  // namespace

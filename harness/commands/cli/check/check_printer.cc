@@ -82,8 +82,8 @@ void CheckPrinter::Add(const std::string& path, const Judgement& judgement,
     proof_left_out_ = judgement.verdict == Verdict::kInvalid && PrintsToScreen();
   } else {
     PrintLine(path, Word(judgement.verdict));
-    for (const Json& warning : ListAt(judgement.health, "warnings")) {
-      Explain(path + ": warning: " + TextAt(warning, "text"));
+    for (const std::string& warning : judgement.HealthWarnings()) {
+      Explain(path + ": warning: " + warning);
     }
     for (const std::string& warning : history.warnings()) Explain("note: " + warning);
     if (judgement.verdict != Verdict::kValid) Explain(path + ": " + Why(judgement, history));
@@ -101,8 +101,9 @@ void CheckPrinter::Written(const std::filesystem::path& report) {
   }
   if (waiting_.is_null()) return;
   Json json = std::exchange(waiting_, nullptr);
-  CommandEnd end{.seen = AttemptOfResults(json), .report = report, .results = json};
-  end.exit_code = end.seen.verdict == "valid" ? 0 : end.seen.verdict == "invalid" ? 1 : 2;
+  CommandEnd end{.report = report, .results = JudgementFromJson(json)};
+  end.seen = AttemptOfResults(end.results, json);
+  end.exit_code = ExitCode(end.results.verdict);
   Json result = ResultOfCommand(end);
   result.erase("warnings");  // Here the key has the meaning that it has in results.json.
   json.update(result);

@@ -30,12 +30,8 @@ std::string HistoryReports::Add(const std::string& path, const RecordedRun& run,
                                 const Judgement& judgement) {
   if ((files_.page + files_.directory + files_.junit).empty()) return "";
   // No run directory, because links to its files would be wrong from where the page lies.
-  const ReportInput input{"",
-                          run.history,
-                          run.test,
-                          run.schedule,
-                          ResultsJson(judgement, run.history),
-                          path == "-" ? "standard input" : path};
+  const ReportInput input{"",           run.history, run.test,
+                          run.schedule, judgement,   path == "-" ? "standard input" : path};
   if (!files_.junit.empty()) junit_.Add(input);
   if (!files_.page.empty()) WriteReport(input, files_.page);
   if (files_.directory.empty()) return files_.page;

@@ -24,7 +24,7 @@ Json ToJson(const std::vector<NightRun>& runs, const std::filesystem::path& dire
     list.push_back({{"seed", run.seed},
                     {"directory", (directory / run.first.directory).string()},
                     {"seconds", run.first.seconds},
-                    {"verdict", run.first.verdict},
+                    {"verdict", run.first.judgement.Word()},
                     {"reason", run.first.reason},
                     {"kinds", KindsOfRun(run)},
                     {"ok", run.first.ok},

@@ -11,31 +11,9 @@
 namespace cleave {
 namespace {
 
-Json AnomalyNamed(const std::string& name, const std::string& explanation = "") {
-  return {{"name", name}, {"explanation", explanation}};
-}
-
-TEST(GalleryOutcome, AnomaliesAreCalledByTheWordsOfTheField) {
-  EXPECT_EQ(KindOf(AnomalyNamed("stale-read")), "stale read");
-  EXPECT_EQ(KindOf(AnomalyNamed("stale")), "stale read");
-  EXPECT_EQ(KindOf({{"name", "stale"}, {"detail", {{"row", "order 5"}}}}), "stale row");
-  EXPECT_EQ(KindOf(AnomalyNamed("lost")), "lost write");
-  EXPECT_EQ(KindOf(AnomalyNamed("lost-update")), "lost update");
-  EXPECT_EQ(KindOf(AnomalyNamed("double-cas")), "lost update");
-  EXPECT_EQ(KindOf(AnomalyNamed("two-holders")), "two holders");
-  EXPECT_EQ(KindOf(AnomalyNamed("duplicated")), "duplicate");
-  EXPECT_EQ(KindOf(AnomalyNamed("G2-item", "T1 …. This is a write skew: each read …")),
-            "write skew");
-  EXPECT_EQ(KindOf(AnomalyNamed("G2-item", "T1 …. This is a read-only anomaly: without T1 …")),
-            "read-only anomaly");
-  EXPECT_EQ(KindOf(AnomalyNamed("G2-item", "T1 …")), "G2-item");
-  EXPECT_EQ(KindOf({{"kind", "G2-item"}, {"explanation", "This is a write skew"}}), "G2-item");
-  EXPECT_EQ(KindOf(Json()), "");
-}
-
 NightRun RunThatSaw(const std::vector<std::string>& kinds) {
   NightRun run;
-  run.first.verdict = kinds.empty() ? "valid" : "invalid";
+  run.first.judgement = {kinds.empty() ? Verdict::kValid : Verdict::kInvalid};
   for (const std::string& kind : kinds) run.first.anomalies.push_back({kind, kind, ""});
   return run;
 }
@@ -154,7 +132,7 @@ TEST(GalleryOutcome, ARunIsReadFromItsDirectory) {
   NightRun run;
   run.first = ReadAttempt(directory.path());
   EXPECT_FALSE(DidNotRun(run));
-  EXPECT_EQ(run.first.verdict, "invalid");
+  EXPECT_EQ(run.first.judgement.verdict, Verdict::kInvalid);
   EXPECT_EQ(run.first.ok, 3u);
   EXPECT_EQ(run.first.store_version, "3.4");
   Finding finding;

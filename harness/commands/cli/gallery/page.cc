@@ -94,16 +94,19 @@ std::string Runs(const Finding& finding, const std::vector<NightRun>& runs) {
   for (const NightRun& run : runs) {
     std::string seen = KindsInWords(finding, run);
     if (seen.empty())
-      seen = run.first.verdict == "valid" ? Grouped(run.first.ok) + " operations ok" : "";
+      seen = run.first.judgement.verdict == Verdict::kValid
+                 ? Grouped(run.first.ok) + " operations ok"
+                 : "";
     if (DidNotRun(run) || (seen.empty() && !AsExpected(run)))
       seen += (seen.empty() ? "" : ": ") + run.first.reason;
-    rows.push_back(
-        {std::to_string(run.seed), VerdictBadge(DidNotRun(run) ? "did not run" : run.first.verdict),
-         Escape(Shorten(seen, 300)),
-         AsExpected(run)                          ? Span("mark good", "✓ as expected")
-         : run.status == RunStatus::kOtherVersion ? Span("quiet", "not in this version")
-                                                  : Span("mark bad", "✗ not as expected"),
-         "<a href=\"" + Escape(ReportOf(run)) + "\">report</a>"});
+    rows.push_back({std::to_string(run.seed),
+                    VerdictBadge(DidNotRun(run) ? "did not run" : run.first.judgement.Word()),
+                    Escape(Shorten(seen, 300)),
+                    AsExpected(run) ? Span("mark good", "✓ as expected")
+                    : run.status == RunStatus::kOtherVersion
+                        ? Span("quiet", "not in this version")
+                        : Span("mark bad", "✗ not as expected"),
+                    "<a href=\"" + Escape(ReportOf(run)) + "\">report</a>"});
   }
   return rows.empty() ? "" : Table({"Seed", "Verdict", "Seen", "", ""}, rows, "Runs");
 }
@@ -120,11 +123,11 @@ std::string Evidence(const GalleryEntry& entry, const fs::path& directory) {
   const fs::path run = directory / shows->first.directory;
   const History history = ReadHistory(run / "history.jsonl");
   const std::optional<TestRecord> test = TestRecordFromJson(ReadJson(run / "test.json"));
-  const Json results = ReadJson(run / "results.json");
+  const Judgement results = JudgementFromJson(ReadJson(run / "results.json"), history);
   const ReportInput input{run, history, test, Json(), results};
-  const std::vector<CitedAnomaly> anomalies = AnomaliesOf(input.results);
+  const auto anomalies = AnomaliesOf(input.results);
   for (size_t i = 0; i < anomalies.size(); ++i) {
-    if (anomalies[i].kind != entry.finding->kind) continue;
+    if (anomalies[i].second->kind != entry.finding->kind) continue;
     return RenderAnomaly(input, i, ReportOf(*shows));
   }
   return "";

@@ -36,18 +36,17 @@ std::string WhyUnsupported(const Plan& plan, const RunAttempt& run) {
 
 /// Adds what qualifies the verdict.
 void AddQualifications(const CommandEnd& end, Json* result) {
-  for (const char* key : {"promise", "checked"}) {
-    if (end.results.contains(key)) (*result)[key] = end.results[key];
-  }
+  const Judgement& results = end.results;
+  if (!results.promise.empty()) (*result)["promise"] = results.promise;
+  if (!results.proven.empty()) (*result)["checked"] = results.proven;
   (*result)["unchecked"] = end.seen.unchecked;
-  if (end.seen.left_out) (*result)["left_out"] = ToJson(*end.seen.left_out);
+  if (end.seen.judgement.left_out) (*result)["left_out"] = ToJson(*end.seen.judgement.left_out);
   if (!end.left_out.is_null()) (*result)["left_out"] = end.left_out;
-  const StoredResults results(end.results);
-  Json warnings = ListAt(end.test, "warnings");
+  Json warnings = end.test_warnings;
   for (const std::string& warning : end.seen.warnings) {
     if (std::ranges::count(warnings, Json(warning)) == 0) warnings.push_back(warning);
   }
-  for (const Json& warning : ListAt(end.results, "warnings")) warnings.push_back(warning);
+  for (const Json& warning : end.history_warnings) warnings.push_back(warning);
   for (const std::string& warning : results.Warnings(/*untested=*/true)) {
     warnings.push_back(warning);
   }
@@ -57,9 +56,9 @@ void AddQualifications(const CommandEnd& end, Json* result) {
     (*result)["message"] = TextAt(*result, "message") + "\n  " + line;
   }
   (*result)["warnings"] = std::move(warnings);
-  const Json failovers = FailoverData(end.results);
+  const Json& failovers = FailoverData(end.results);
   if (failovers.contains("rows")) (*result)["failovers"] = failovers["rows"];
-  if (const StoredCheck* lag = results.Find("lag"); lag != nullptr && lag->data.contains("calm")) {
+  if (const CheckResult* lag = results.Find("lag"); lag != nullptr && lag->data.contains("calm")) {
     (*result)["lag"] = {{"calm", lag->data["calm"]}, {"faults", ListAt(lag->data, "faults")}};
   }
 }
@@ -69,14 +68,14 @@ std::string StatusOfEnd(const CommandEnd& end) {
   if (end.interrupted) return "interrupted";
   if (end.exit_code == 0) return "valid";
   if (end.exit_code != ExitCode(Verdict::kUnknown)) return "error";
-  return end.seen.verdict == "vacuous" ? "vacuous" : "unknown";
+  return end.seen.judgement.verdict == Verdict::kVacuous ? "vacuous" : "unknown";
 }
 
 }  // namespace
 
 void CommandEnd::AddGaps(const RunAttempt& run) {
-  if (run.left_out && !run.left_out->impossible.empty())
-    seen.left_out = Omissions{run.left_out->impossible};
+  if (run.judgement.left_out && !run.judgement.left_out->impossible.empty())
+    seen.judgement.left_out = Omissions{run.judgement.left_out->impossible};
   for (const Json& gap : run.unchecked) {
     if (std::ranges::count(seen.unchecked, gap) == 0) seen.unchecked.push_back(gap);
   }
@@ -93,7 +92,7 @@ void CommandEnd::Add(const RunAttempt& run) {
     if (std::ranges::none_of(seen.anomalies, same)) seen.anomalies.push_back(anomaly);
   }
   AddGaps(run);
-  if (run.verdict == "valid" || !seen.error.empty()) return;
+  if (run.judgement.verdict == Verdict::kValid || !seen.error.empty()) return;
   if (!seen.reason.empty() && run.error.empty()) return;
   seen.reason = run.reason;
   seen.error = run.error;
@@ -104,10 +103,13 @@ CommandEnd EndOfRun(const PlanOutcome& outcome) {
   CommandEnd end{.exit_code = outcome.exit_code, .interrupted = outcome.interrupted};
   if (!outcome.directory.empty()) {
     end.seen = ReadAttempt(outcome.directory);
-    end.results = TryReadResults(outcome.directory);
+    const Json results = TryReadResults(outcome.directory);
+    end.results = JudgementFromJson(results);
+    end.history_warnings = ListAt(results, "warnings");
     // Programs get each anomaly's own sentence, and not the headline.
-    end.seen.anomalies = AttemptOfResults(end.results).anomalies;
-    end.test = TryParseJson(ReadFileEnd(outcome.directory / "test.json"));
+    end.seen.anomalies = SeenAnomaliesOf(end.results);
+    const Json test = TryParseJson(ReadFileEnd(outcome.directory / "test.json"));
+    end.test_warnings = ListAt(test, "warnings");
     end.directory = outcome.directory;
     end.report = outcome.directory / "report.html";
   }
@@ -123,7 +125,8 @@ Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
   }
   Json result = ResultWith(status, "");
   std::string message = status;
-  if (status != "valid" && status != "invalid" && !end.seen.reason.empty()) {
+  const bool passed = end.exit_code == 0 && !end.interrupted;
+  if (!passed && end.exit_code != ExitCode(Verdict::kInvalid) && !end.seen.reason.empty()) {
     message += ": " + end.seen.reason;
   }
   for (const SeenAnomaly& seen : end.seen.anomalies) {
@@ -131,9 +134,9 @@ Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
         Json{{"name", seen.name}, {"kind", seen.kind}, {"explanation", seen.sentence}});
     message += "\n  " + seen.name + ": " + seen.sentence;
   }
-  const Json& summary = At(end.results, "summary");
-  if (summary.contains("known")) result["known"] = summary["known"];
-  for (const KnownCause& one : SummaryFromJson(summary).known) {
+  const RunSummary summary = end.results.summary.value_or(RunSummary());
+  if (!summary.known.empty()) result["known"] = ToJson(summary)["known"];
+  for (const KnownCause& one : summary.known) {
     message += "\n  " + one.Words() + " " + one.link;
   }
   std::error_code missing;

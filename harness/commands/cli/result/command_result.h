@@ -6,6 +6,7 @@
 #include "harness/commands/cli/result/json_output.h"
 #include "harness/commands/suite/results/night.h"
 #include "harness/controller/run_plan.h"
+#include "harness/record/results.h"
 
 namespace cleave {
 
@@ -16,7 +17,9 @@ struct CommandEnd {
   RunAttempt seen = {};
   std::filesystem::path directory = {}, report = {};  // left out if they do not exist
   Json left_out = nullptr;                            // of a night; null: that of `seen` counts
-  Json results = nullptr, test = nullptr;             // the files of a single run
+  /// Of a single run: its results, and the warnings of its test and of its history.
+  Judgement results = Judgement::None();
+  Json test_warnings = Json::array(), history_warnings = Json::array();
 
   /// Takes the anomalies and gaps that are new, and the reason if there is none yet or the run has
   /// an error.

@@ -14,10 +14,10 @@ TEST(CommandResult, EveryOutputHasTheDoubtsOfAChecker) {
   const Json results = ParseJson(R"({"verdict": "valid", "checkers": [
       {"checker": "append", "verdict": "valid",
        "data": {"warning": "no reads", "lint": [{"text": "a write was sent twice"}]}}]})");
-  EXPECT_EQ(ResultOfCommand({.results = results})["warnings"],
+  EXPECT_EQ(ResultOfCommand({.results = JudgementFromJson(results)})["warnings"],
             Json::array({"no reads", "a write was sent twice"}));
   const History history;
-  const ReportInput input{"", history, std::nullopt, Json(), results};
+  const ReportInput input{"", history, std::nullopt, Json(), JudgementFromJson(results, history)};
   EXPECT_THAT(RenderJUnit(input), testing::HasSubstr("note: a write was sent twice"));
   EXPECT_THAT(RenderReport(input), testing::HasSubstr(">a write was sent twice</p>"));
 }
@@ -25,7 +25,7 @@ TEST(CommandResult, EveryOutputHasTheDoubtsOfAChecker) {
 TEST(CommandResult, TheJudgeOfTheDataMayFollowTheCheckOfTornValues) {
   const Json results =
       ParseJson(R"({"checkers": [{"checker": "whole-values"}, {"checker": "linearizable"}]})");
-  const StoredResults stored(results);
+  const Judgement stored = JudgementFromJson(results);
   EXPECT_EQ(stored.JudgeOfData(), stored.Find("linearizable"));
   EXPECT_NE(stored.JudgeOfData(), nullptr);
 }

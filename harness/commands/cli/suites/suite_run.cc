@@ -248,8 +248,8 @@ Json ResultOfNight(const Suite& suite, const NightDigest& digest, const fs::path
     if (bug.id.empty() || std::ranges::count(summary.known, bug.id, &KnownCause::id) > 0) continue;
     summary.known.push_back({0, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
   }
-  end.results = {{"summary", ToJson(summary)}};
-  if (digest.faultless) end.seen.verdict = "vacuous";
+  end.results.summary = summary;
+  if (digest.faultless) end.seen.judgement = {Verdict::kVacuous};
   if (end.seen.reason.empty()) end.seen.reason = digest.headline;
   const Plan plan = PlanOfRequest(suite.tests[0].request);
   // What this machine lacks for one test is no reason to skip the others.

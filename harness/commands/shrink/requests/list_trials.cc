@@ -9,6 +9,7 @@
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/results/findings.h"
 #include "harness/commands/suite/run_files.h"
+#include "harness/history/checks.h"
 #include "harness/verdict/judge.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -20,12 +21,12 @@ NamedScopes ScopesOfAnomaly(const std::filesystem::path& run, const SeenAnomaly&
   static const RE2 kScope("(api[0-9]{3})"), kObject("^(.*?)(api[0-9]{3})");
   if (wanted.name == kNotRecovered) return {UnansweredScopes(ReadRun(run).history), {}};
   NamedScopes named;
-  const Json results = TryReadResults(run);
-  for (const CitedAnomaly& cited : AnomaliesOf(results)) {
-    if (cited.checker != "audit" || cited.kind != wanted.kind) continue;
+  const Judgement results = JudgementFromJson(TryReadResults(run));
+  for (const auto& [check, cited] : AnomaliesOf(results)) {
+    if (!CheckNamed(check->checker).Has(CheckInfo::kAudits) || cited->kind != wanted.kind) continue;
     std::string type, scope;
-    const Json& paths = ListAt(cited.detail(), "paths");
-    if (paths.empty() || std::cmp_less(paths.size(), CountAt(cited.detail(), "objects")))
+    const Json& paths = ListAt(cited->detail, "paths");
+    if (paths.empty() || std::cmp_less(paths.size(), CountAt(cited->detail, "objects")))
       named.complete = false;
     for (const Json& path : paths) {
       if (!path.is_string() || !RE2::PartialMatch(path.get<std::string>(), kObject, &type, &scope))
@@ -34,7 +35,7 @@ NamedScopes ScopesOfAnomaly(const std::filesystem::path& run, const SeenAnomaly&
       if (types.empty() || types.contains(type)) named.scopes.insert(scope);
     }
     if (!named.types.empty()) continue;
-    const std::string text = cited.explanation + DumpJson(cited.detail());
+    const std::string text = cited->explanation + DumpJson(cited->detail);
     re2::StringPiece rest(text);
     while (RE2::FindAndConsume(&rest, kScope, &scope)) named.scopes.insert(scope);
   }

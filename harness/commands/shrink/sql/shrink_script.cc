@@ -113,10 +113,10 @@ std::string NeededFeatures(const Script& script) {
 /// The scripts of the anomalies of this kind. A second one helps if the first was a race.
 std::vector<Script> ScriptsOfRun(const std::filesystem::path& run, const std::string& kind) {
   std::vector<Script> scripts;
-  const Json results = ReadJson(run / "results.json");
-  for (const CitedAnomaly& cited : AnomaliesOf(results)) {
-    const Json& script = At(cited.detail(), "script");
-    if (cited.kind == kind && script.is_object()) scripts.push_back(ReadScript(script));
+  const Judgement results = JudgementFromJson(ReadJson(run / "results.json"));
+  for (const auto& [check, cited] : AnomaliesOf(results)) {
+    const Json& script = At(cited->detail, "script");
+    if (cited->kind == kind && script.is_object()) scripts.push_back(ReadScript(script));
   }
   return scripts;
 }
@@ -244,10 +244,10 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
   ReplaceFile(rerun.output / "script.json", ScriptFileText(best, 5));
   const TestRequest again = player.request_of(original.request, rerun.output / "script.json", best);
   const std::string command = "cleave test " + rerun.redact(CommandLine(again.Words()));
-  const std::string summary =
-      "Shrunk to a script that failed in " + std::to_string(result.violated) + " of " +
-      CountOf(times, "play") + ", and needs these features: " +
-      predicates::NeededFeatures(best[0]) + ". Script: " + (rerun.output / "script.sql").string();
+  const std::string summary = "Shrunk to a script that failed in " +
+                              std::to_string(result.violated) + " of " + CountOf(times, "play") +
+                              ", and needs these features: " + predicates::NeededFeatures(best[0]) +
+                              ". Script: " + (rerun.output / "script.sql").string();
   const Json outcome = {{"status", "shrunk"},
                         {"summary", summary},
                         {"statements", "script.sql"},

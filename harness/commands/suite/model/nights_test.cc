@@ -117,9 +117,9 @@ class ModelNights {
       if (through_files) run = NightRunFromJson(ToJson(run));
     }
     const TrendNight judged = TrendOf(night, "");
-    EXPECT_EQ(judged.verdict, truth.unaccepted   ? "invalid"
-                              : truth.unfinished ? "unknown"
-                                                 : "valid")
+    EXPECT_EQ(judged.verdict, truth.unaccepted   ? Verdict::kInvalid
+                              : truth.unfinished ? Verdict::kUnknown
+                                                 : Verdict::kValid)
         << played;
     for (const auto& key : truth.shown) open.emplace(key, project.Bug(key.second).since);
     past_ = std::move(night.past);

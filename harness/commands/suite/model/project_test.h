@@ -104,12 +104,14 @@ struct ModelProject {
     if (blind) run.unchecked.push_back({{"subject", "overwrites"}});
     run.ok = (slow ? 300 : 900) + noise.Below(200);
     const bool able = !slow && !blind && !dead_node && !weak_client && !excused && !masked;
-    run.promise = row.weak ? "eventual" : "linearizable";
-    run.left_out = Omissions{.struck = {"kill"}, .implied = {"eventual", run.promise}};
-    run.left_out->served["read"] = {"n1", "n2"};
-    if (!dead_node) run.left_out->served["read"].insert("n3");
+    run.judgement = {Verdict::kValid};
+    run.judgement.promise = row.weak ? "eventual" : "linearizable";
+    run.judgement.left_out =
+        Omissions{.struck = {"kill"}, .implied = {"eventual", run.judgement.promise}};
+    run.judgement.left_out->served["read"] = {"n1", "n2"};
+    if (!dead_node) run.judgement.left_out->served["read"].insert("n3");
     const bool failover = random.Chance(failovers);
-    if (failover) run.effort = {{"leader-changes", 1}};
+    if (failover) run.judgement.effort = RunEffort{.leader_changes = 1};
     const auto add = [&run](const char* name, const char* kind, const Json& faults) {
       run.anomalies.push_back({name, kind, ""});
       run.anomalies.back().needs = {{"faults", faults}, {"near", faults}, {"nodes", {"n3"}}};
@@ -128,11 +130,17 @@ struct ModelProject {
       truth->shown.emplace(row.name, loss.stem);
       truth->unaccepted |= !row.ticket;
     }
-    run.left_out->cut_short = !row.ticket && !run.anomalies.empty();
-    run.verdict = run.anomalies.empty() ? "valid" : "invalid";
-    std::string& rest = run.anomalies.empty() ? run.verdict : run.other_verdict;
-    if (mishap != ModelMishap::kNone)
-      rest = mishap == ModelMishap::kIdleFault ? "vacuous" : "unknown";
+    run.judgement.left_out->cut_short = !row.ticket && !run.anomalies.empty();
+    if (!run.anomalies.empty()) run.judgement.verdict = Verdict::kInvalid;
+    if (mishap != ModelMishap::kNone) {
+      const Verdict rest =
+          mishap == ModelMishap::kIdleFault ? Verdict::kVacuous : Verdict::kUnknown;
+      if (run.anomalies.empty()) {
+        run.judgement.verdict = rest;
+      } else {
+        run.other_verdict = rest;
+      }
+    }
     if (mishap == ModelMishap::kDeadline) run.error = "timeout";
     return run;
   }

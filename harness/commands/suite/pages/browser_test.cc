@@ -120,7 +120,7 @@ std::string ReportOfLoss(int nodes, const std::string& value) {
   Json& steps = results["checkers"][0]["anomalies"][0]["detail"]["story"]["steps"];
   for (const char* kind : {"client", "disk", "fault", "leader"})  // the whole legend
     steps.push_back({{"time", 6}, {"kind", kind}, {"text", "A step."}});
-  return RenderReport({"", history, {}, nullptr, results});
+  return RenderReport({"", history, {}, nullptr, JudgementFromJson(results, history)});
 }
 
 TEST_F(NightBrowser, APhoneShowsTheVerdictTheWrongOperationAndTheLinksWithoutScrolling) {

@@ -54,7 +54,7 @@ std::map<std::string, DimensionCoverage> CoverageOf(const TestDigest& test) {
     for (const std::string& item : run->explored.covered) {
       if (item == refused) continue;
       ++runs[item];
-      failures[item] += run->first.verdict == "invalid";
+      failures[item] += run->first.judgement.verdict == Verdict::kInvalid;
     }
   }
   std::map<std::string, DimensionCoverage> dimensions;
@@ -144,10 +144,11 @@ std::string ExploredRuns(const TestDigest& test) {
   std::vector<Row> rows;
   rows.reserve(test.runs.size());
   for (const NightRun* run : test.runs) {
-    rows.push_back({VerdictBadge(run->first.error.empty() ? run->first.verdict : run->first.error),
-                    "<a href=\"" + Escape(EvidencePath(run->first)) + "\">" +
-                        std::to_string(run->seed) + "</a>",
-                    ShortTime(1000 * run->first.seconds), Escape(Join(run->explored.words, " "))});
+    rows.push_back(
+        {VerdictBadge(run->first.error.empty() ? run->first.judgement.Word() : run->first.error),
+         "<a href=\"" + Escape(EvidencePath(run->first)) + "\">" + std::to_string(run->seed) +
+             "</a>",
+         ShortTime(1000 * run->first.seconds), Escape(Join(run->explored.words, " "))});
   }
   return Fold("All " + CountOf(rows.size(), "run"),
               TableOfTests({"Verdict", "Seed", "Time", "Options"}, rows, ""));

@@ -44,7 +44,7 @@ std::vector<Night> Played(const std::vector<std::pair<char, std::vector<std::str
     const std::string hash = commit < 'b' ? "1" : commit < 'e' ? "2" : "3";
     for (NightRun& run : night.runs) {
       run.first.build = {"f", std::string(40, commit), "", false, {{"kv.py", {hash}}}};
-      run.first.left_out = Omissions{.struck = {"kill"}};
+      run.first.judgement.left_out = Omissions{.struck = {"kill"}};
       run = NightRunFromJson(ToJson(run));
     }
     if (!nights.empty()) night.past = PastAfter(nights.back());
@@ -94,7 +94,7 @@ TEST(FindingHistory, AnotherBugIsNewAlthoughTheTestFailedBefore) {
 
 TEST(FindingHistory, RunsThatStoppedEarlyShowNoFix) {
   std::vector<Night> nights = Played({{'a', {"ggg"}}, {'b', {"fff"}}});
-  for (NightRun& run : nights[1].runs) run.first.left_out = Omissions{.cut_short = true};
+  for (NightRun& run : nights[1].runs) run.first.judgement.left_out = Omissions{.cut_short = true};
   EXPECT_THAT(LastChanges(nights), ElementsAre(HasSubstr("new"), HasSubstr("lost: not judged")));
 }
 
@@ -230,7 +230,7 @@ TEST(FindingHistory, ACellSaysPassedOnlyIfARunCouldHaveShownTheFinding) {
     for (size_t i = 0; i < nights.size(); ++i) {
       nights[i].past.clear();
       for (NightRun& run : nights[i].runs) {
-        if (drawn[i] == 5) run.first.left_out = Omissions{.struck = {"pause"}};
+        if (drawn[i] == 5) run.first.judgement.left_out = Omissions{.struck = {"pause"}};
         if (run.status != RunStatus::kFailed && run.status != RunStatus::kKnown) continue;
         run.first.anomalies = {{"stale-read", "stale read", "It is old."}};
         run.first.anomalies[0].needs = {{"faults", {"kill:all"}}};

@@ -122,7 +122,7 @@ std::string NightJUnit(const NightDigest& digest) {
 std::string NightJson(const NightDigest& digest) {
   Json json = ToJson(*digest.night);
   json.erase("commits");
-  json["verdict"] = digest.verdict();
+  json["verdict"] = VerdictName(digest.verdict());
   json["exit_code"] = digest.exit_code;
   json["headline"] = digest.headline;
   json["left_out"] = ToJson(digest.gaps);

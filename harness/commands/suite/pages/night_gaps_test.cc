@@ -20,7 +20,7 @@ void ExpectInEveryOutput(const Night& stored, const std::string& words) {
 
 TEST(NightGaps, AMissingFaultIsNamedAndGivesNoPassIfItWasRequired) {
   Night night = SampleNight({"pp"});
-  night.runs[1].first.left_out = Omissions{{{"power-loss", "FUSE is absent"}}};
+  night.runs[1].first.judgement.left_out = Omissions{{{"power-loss", "FUSE is absent"}}};
   ExpectInEveryOutput(night, "Left out: power-loss, because FUSE is absent.");
   EXPECT_EQ(DigestNight(night).headline, "2 runs passed. 1 fault could not be injected.");
   EXPECT_EQ(DigestNight(night).exit_code, 0);
@@ -31,7 +31,7 @@ TEST(NightGaps, AMissingFaultIsNamedAndGivesNoPassIfItWasRequired) {
 
 TEST(NightGaps, AnAcceptedRunThatStoppedEarlyIsNoWholeTest) {
   Night night = SampleNight({"k"});
-  night.runs[0].first.left_out =
+  night.runs[0].first.judgement.left_out =
       Omissions{.idle = {"kill"}, .cut_short = true, .seconds = 1.2, .planned = 60};
   ExpectInEveryOutput(night, "1 run stopped at an accepted anomaly, after about 1 of 60 s");
   ExpectInEveryOutput(night, "Never took effect: kill.");
@@ -47,8 +47,8 @@ TEST(NightGaps, AStandstillThatWasNotRepeatedNamesTheLoad) {
 
 TEST(NightGaps, AFaultIsUntriedOnlyIfNoRunHadIt) {
   Night night = SampleNight({"p", "p"});
-  night.runs[0].first.left_out = Omissions{.untried = {"kill", "clock"}};
-  night.runs[1].first.left_out = Omissions{.untried = {"clock", "pause"}};
+  night.runs[0].first.judgement.left_out = Omissions{.untried = {"kill", "clock"}};
+  night.runs[1].first.judgement.left_out = Omissions{.untried = {"clock", "pause"}};
   ExpectInEveryOutput(night, "Not tried in any run: clock.");
 }
 

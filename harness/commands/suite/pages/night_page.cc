@@ -59,10 +59,10 @@ std::string BriefsHtml(const NightDigest& digest) {
 
 std::string NightBanner(const NightDigest& digest) {
   const Night& night = *digest.night;
-  std::string html = std::string("<div class=\"banner ") + digest.verdict() +
+  std::string html = std::string("<div class=\"banner ") + VerdictName(digest.verdict()) +
                      "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
-                     "</p><h1>" + VerdictBadge(digest.verdict()) + Escape(digest.headline) +
-                     "</h1>";
+                     "</p><h1>" + VerdictBadge(VerdictName(digest.verdict())) +
+                     Escape(digest.headline) + "</h1>";
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     html += "<p>" + Escape(builds) + "</p>";
   if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
@@ -141,7 +141,8 @@ std::string SeedLinks(const TestDigest& test, const RunGroup* group) {
       const RunAttempt& alone = *run->alone;
       link += " (" +
               LinkTo(EvidencePath(alone),
-                     "repeated alone: " + (alone.error.empty() ? alone.verdict : alone.error)) +
+                     "repeated alone: " +
+                         (alone.error.empty() ? alone.judgement.Word() : alone.error)) +
               ")";
     }
     links.push_back(std::move(link));

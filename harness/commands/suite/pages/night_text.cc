@@ -102,7 +102,7 @@ std::string EffortLine(const NightDigest& digest) {
   if (!IsSearch(*digest.night) || digest.exit_code != 0) return "";
   RunEffort sum;
   for (const NightRun& run : digest.night->runs) {
-    if (const auto effort = EffortFromJson(run.first.effort)) sum.Add(*effort);
+    if (const auto effort = run.first.judgement.effort) sum.Add(*effort);
   }
   return sum.nodes == 0 ? "" : "  effort of all runs: " + sum.Words() + "\n";
 }
@@ -136,8 +136,8 @@ std::string FindingsMarkdown(const NightDigest& digest) {
 }  // namespace
 
 std::string NightMarkdown(const NightDigest& digest) {
-  std::string text =
-      "## " + Markdown(digest.title) + ": " + digest.verdict() + "\n\n" + digest.headline + "\n";
+  std::string text = "## " + Markdown(digest.title) + ": " + VerdictName(digest.verdict()) +
+                     "\n\n" + digest.headline + "\n";
   if (const std::string builds = digest.BuildWords(); !builds.empty())
     text += "\n" + Markdown(builds) + "\n";
   if (!digest.calm_failure.empty()) text += "\n" + Markdown(digest.calm_failure) + "\n";
@@ -225,8 +225,8 @@ static std::string ChangesText(const NightDigest& digest) {
 
 /// The verdict, then `findings`, and then all that qualifies the verdict.
 static std::string VerdictText(const NightDigest& digest, const std::string& findings = "") {
-  std::string text = "\n" + Uppercase(digest.verdict()) + ": " + digest.headline + "\n" +
-                     PromisesText(digest, OneLine) + findings;
+  std::string text = "\n" + Uppercase(VerdictName(digest.verdict())) + ": " + digest.headline +
+                     "\n" + PromisesText(digest, OneLine) + findings;
   for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
   for (const std::string& line : digest.gaps.lines) text += "  " + OneLine(line) + "\n";
   for (const auto& warning : WarningsOfNight(digest)) {

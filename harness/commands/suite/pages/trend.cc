@@ -31,7 +31,7 @@ TrendUnit UnitOfFigure(size_t figure) {
 }
 
 /// The median and the quartiles over all runs that have measured it, by the nearest rank.
-TrendPoint Quartiles(const TestDigest& test, double RunAttempt::*figure) {
+TrendPoint Quartiles(const TestDigest& test, double RunAttempt::* figure) {
   std::vector<double> values;
   for (const NightRun* run : test.runs) {
     if (run->first.error.empty() && run->first.*figure >= 0) values.push_back(run->first.*figure);
@@ -113,7 +113,7 @@ std::string TrendHeadline(const TrendNight& last, const std::vector<NightFinding
   std::string text =
       "In the last suite run " + RateWords(last.failures - last.accepted, last.decided) +
       (last.accepted > 0 ? ", and " + Grouped(last.accepted) + " showed a known failure." : ".");
-  if (last.verdict == "unknown")
+  if (last.verdict == Verdict::kUnknown)
     text = "The last suite run has no verdict." + (last.runs > 0 ? " " + last.headline : "");
   const size_t open =
       std::ranges::count_if(findings, [](const NightFinding& one) { return !one.news.closed(); });
@@ -123,8 +123,8 @@ std::string TrendHeadline(const TrendNight& last, const std::vector<NightFinding
 
 /// A night that is green only by its tickets has not shown that the store is right.
 std::string BadgeOfNight(const TrendNight& night) {
-  const bool excused = night.verdict == "valid" && night.failures > 0;
-  return excused ? Span("badge", "accepted failures") : VerdictBadge(night.verdict);
+  const bool excused = night.verdict == Verdict::kValid && night.failures > 0;
+  return excused ? Span("badge", "accepted failures") : VerdictBadge(VerdictName(night.verdict));
 }
 
 std::string NightTable(const std::vector<TrendNight>& nights) {
@@ -227,7 +227,7 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   std::string gaps;
   for (const std::string& line : last.gaps) gaps += "<p class=\"why\">" + Escape(line) + "</p>";
   frame.body =
-      "<div class=\"banner " + last.verdict + "\"><p class=\"what\">" +
+      "<div class=\"banner " + std::string(VerdictName(last.verdict)) + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) + "</p><h1>" +
       Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" +
       TrendFindings(findings, nights) + kFilterOfTests +

@@ -25,7 +25,8 @@ struct TrendTest {
 
 /// All that the page needs of a night, so that a year of them fits into memory.
 struct TrendNight {
-  std::string suite, started, label, link, verdict;
+  std::string suite, started, label, link;
+  Verdict verdict = Verdict::kUnknown;
   size_t runs = 0, failures = 0, decided = 0;
   std::vector<TestedBuild> builds = {};
   std::map<std::string, TrendTest> tests = {};

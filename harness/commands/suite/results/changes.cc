@@ -35,7 +35,7 @@ std::map<std::string, const SeenAnomaly*> FindingsOfRun(const TestDigest& test,
 SeenFinding FindingInRun(const TestDigest& test, const NightRun& run, const std::string& stem,
                          const SeenAnomaly* anomaly) {
   if (anomaly == nullptr) return {stem, 1, {}, run.ticket};
-  const SeenAnomaly& speaker = SpeakerOf(run, *anomaly);
+  const SeenAnomaly& speaker = SpeakerOf(run.first.anomalies, *anomaly);
   RunReach needs = NeedsOfFailure(run.first, speaker, test.test->arguments);
   // A search draws the load anew for each run.
   for (const std::string& word : run.explored.words) {
@@ -65,8 +65,8 @@ void AddToResult(const TestDigest& test, const NightRun& run, bool judged, TestR
     sum.most_in_run = std::max(sum.most_in_run, own.most_in_run);
     if (own.ticket.empty()) sum.ticket.clear();
   }
-  const bool unfinished = !attempt.left_out || attempt.left_out->cut_short ||
-                          !attempt.error.empty() || !attempt.other_verdict.empty();
+  const bool unfinished = !attempt.judgement.left_out || attempt.judgement.left_out->cut_short ||
+                          !attempt.error.empty() || attempt.other_verdict;
   const bool decided = run.status != RunStatus::kError && run.status != RunStatus::kUndecided;
   if (judged && decided && !(test.Fails(run) && unfinished)) ++result->whole_runs[whole];
 }

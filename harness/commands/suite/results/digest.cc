@@ -174,8 +174,8 @@ RunStatus TestDigest::StatusOf(const NightRun& run) const {
   if (!RefusedChoiceOf(run).empty()) {
     return decided() > 0 ? RunStatus::kVacuous : RunStatus::kError;
   }
-  const bool vacuous =
-      run.first.verdict == "vacuous" || (run.first.other_verdict == "vacuous" && !run.alone);
+  const bool vacuous = run.first.judgement.verdict == Verdict::kVacuous ||
+                       (run.first.other_verdict == Verdict::kVacuous && !run.alone);
   if (searched && run.status == RunStatus::kUndecided && vacuous) return RunStatus::kVacuous;
   return run.status == RunStatus::kMissed && too_rare ? RunStatus::kFailed : run.status;
 }
@@ -302,8 +302,8 @@ std::string NightDigest::BuildWords() const {
   return "Builds " + Join(titles) + (more > 0 ? " and " + Grouped(more) + " more." : ".");
 }
 
-const char* NightDigest::verdict() const {
-  return exit_code == 0 ? "valid" : exit_code == 1 ? "invalid" : "unknown";
+Verdict NightDigest::verdict() const {
+  return exit_code == 0 ? Verdict::kValid : exit_code == 1 ? Verdict::kInvalid : Verdict::kUnknown;
 }
 
 NightDigest DigestNight(const Night& night, const Night* earlier) {

@@ -17,8 +17,8 @@ struct TestDigest {
   const NightTest* test = nullptr;
   std::vector<const NightRun*> runs;  // by seed
   std::vector<uint64_t> not_run;
-  bool too_rare = false;  // too few runs show the expected anomaly
-  bool searched = false;  // it explores, and at least half of its runs are decided
+  bool too_rare = false;          // too few runs show the expected anomaly
+  bool searched = false;          // it explores, and at least half of its runs are decided
   FaultsOfId faults_of_ids = {};  // see FindingsOfSearch
 
   /// The status of a run, where a miss is a failure if the anomaly was too rare.
@@ -85,7 +85,7 @@ struct NightDigest {
   NightGaps gaps;
   std::string title, headline;
   std::string calm_failure;  // CalmFailureWords of the worst such finding of `cleave explore`
-  std::string against;  // when the earlier night started; "" without one
+  std::string against;       // when the earlier night started; "" without one
   std::vector<TestChange> changes;
   std::vector<NightFinding> findings;
   NightResults results;
@@ -96,8 +96,8 @@ struct NightDigest {
   std::vector<TestedBuild> Builds() const;
   /// "Build 9c0d1e2 (Skip the sync)."; "" if none is known.
   std::string BuildWords() const;
-  /// "valid", "invalid" or "unknown".
-  const char* verdict() const;
+  /// Never vacuous.
+  Verdict verdict() const;
 };
 
 NightDigest DigestNight(const Night& night, const Night* earlier = nullptr);

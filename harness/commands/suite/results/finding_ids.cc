@@ -6,10 +6,8 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
-#include "harness/history/checks.h"
 #include "harness/history/verdict.h"
 #include "harness/record/anomaly_context.h"
-#include "harness/record/calm_failure.h"
 #include "harness/record/crash_words.h"
 
 namespace cleave {
@@ -26,60 +24,12 @@ std::string WorkloadOfRun(const NightRun& run) {
   return words.end() - option < 2 ? "" : option[1];
 }
 
-/// An anomaly of SQL names the features that it needs.
-struct SuspectFeatures {
-  explicit SuspectFeatures(const SeenAnomaly& seen) : names(seen.features) {
-    shape = AnomalyNamed(seen.name).Has(AnomalyInfo::kPhenomenon) ? "cycle" : seen.name;
-    std::ranges::sort(names);
-  }
-
-  std::string shape;  // all cycles have the same
-  std::vector<std::string> names;
-};
-
-/// Small letters, digits and hyphens, so that a shell needs no quotes.
-std::string AsId(const std::string& words) {
-  std::string id;
-  for (const unsigned char c : words) {
-    if (std::isalnum(c) != 0) id += static_cast<char>(std::tolower(c));
-    if (std::isalnum(c) == 0 && !id.empty() && id.back() != '-') id += '-';
-  }
-  if (id.ends_with('-')) id.pop_back();
-  return id;
-}
-
-/// The gravest first.
-constexpr const char* kFamilyIds[] = {"lost-writes", "wrong-answers", "isolation"};
-
-/// A place in kFamilyIds, or beyond it. A kind that does not prove a loss is only a wrong answer.
-size_t RankOfFamily(const SeenAnomaly& seen) {
-  const unsigned families = seen.features.empty() ? FamiliesOf(seen.name, seen.kind) : 0;
-  if (families == 0) return std::size(kFamilyIds);
-  return families == kLosesWrites ? 0 : families == kBreaksIsolation ? 2 : 1;
-}
-
 IdWords TextsAt(const Json& json, const char* key) {
   IdWords texts;
   for (const Json& text : ListAt(json, key)) {
     if (text.is_string()) texts.push_back(text);
   }
   return texts;
-}
-
-size_t RankOfCycle(const SeenAnomaly& seen) {
-  return seen.features.empty() ? RankOfShape(AnomalyNamed(seen.name)) : SIZE_MAX;
-}
-bool IsCycleOfRun(const SeenAnomaly& seen) { return RankOfCycle(seen) != SIZE_MAX; }
-
-/// The final reads also miss a write that only some replicas lack.
-bool ShowsMissingWrite(const SeenAnomaly& seen) {
-  return AnomalyNamed(seen.kind).Has(AnomalyInfo::kLoss) ||
-         CheckNamed(seen.check).Has(CheckInfo::kReadsBack);
-}
-
-/// What the store does without any fault is no consequence of what it does after one.
-bool ComesTooEarlyFor(const SeenAnomaly& seen, const SeenAnomaly& cause) {
-  return NoFaultPreceded(seen.needs) && !NamesOrNone(ContextOf(cause.needs).faults).empty();
 }
 
 /// Those of the faults that had struck by then. A fault without its shape stands for every shape.
@@ -92,25 +42,6 @@ IdWords FaultsThatPrecede(const SeenAnomaly& seen, IdWords faults) {
     return before && std::ranges::none_of(*before, is_it);
   });
   return faults;
-}
-
-/// Whether `seen` is what one must expect of a store that shows `cause`.
-bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
-  using enum AnomalyInfo::Trait;
-  if (AnomalyNamed(seen.name).Has(kStaysDown)) return IsCrash(cause.name);
-  // The audit has found another field that differs in the same objects, or the checker of logs
-  // has traced the anomaly to its cause.
-  const std::string follows = TextAt(seen.needs, "follows");
-  if (!follows.empty()) return cause.kind == follows;
-  if (RankOfFamily(cause) == std::size(kFamilyIds) || ComesTooEarlyFor(seen, cause)) return false;
-  if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
-  const AnomalyInfo kind = AnomalyNamed(seen.kind);
-  // One loss takes writes that were seen, and others that were not.
-  if (kind.Has(kStale) && ContextOf(cause.needs).fate) return &cause < &seen;
-  if (kind.Has(kFollowsLoss)) return ShowsMissingWrite(cause);
-  if (ShowsMissingWrite(seen)) return false;
-  // Beside a checker's anomaly, the audit gives its differences no kind of their own.
-  return kind.Has(kFollowsAny) && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
 }
 
 /// What the last request of the shrunk list has used.
@@ -129,12 +60,12 @@ IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
 /// The parts of a narrow id.
 struct FindingName {
   FindingName(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& common = {})
-      : speaker(SpeakerOf(run, seen)) {
+      : speaker(SpeakerOf(run.first.anomalies, seen)) {
     const AnomalyContext context = ContextOf(speaker.needs);
     if (!speaker.bug.id.empty()) {
       stem = speaker.bug.id;
     } else if (speaker.needs.is_null() || !speaker.features.empty()) {
-      stem = BroadId(run, speaker);
+      stem = BroadId(run.first.anomalies, speaker);
       narrow = !speaker.features.empty() || !speaker.log_line.empty();
     } else if (IsCrash(speaker.name)) {
       const std::string frames = Join(NamesOrNone(context.frames), " ");
@@ -196,70 +127,6 @@ std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
 
 }  // namespace
 
-bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
-  const std::optional<AnomalyContext::Fate> fate = ContextOf(seen.needs).fate;
-  return fate && fate != AnomalyContext::Fate::kOnOneNode;
-}
-
-// A crash speaks only for itself.
-const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen) {
-  const std::vector<SeenAnomaly>& all = run.first.anomalies;
-  const auto same = [&seen](const SeenAnomaly& other) {
-    return other.kind == seen.kind && other.name == seen.name && other.log_line == seen.log_line &&
-           other.needs == seen.needs;
-  };
-  auto speaker = std::ranges::find_if(all, same);
-  if (speaker == all.end() || !seen.bug.id.empty()) return seen;
-  for (size_t step = 0; step < all.size() && speaker->bug.id.empty(); ++step) {
-    const auto causes = [&speaker](const SeenAnomaly& other) {
-      return FollowsFrom(*speaker, other);
-    };
-    auto cause = std::ranges::find_if(all, causes);
-    if (cause == all.end()) break;
-    // A message says best why a node stays down.
-    const auto explains = [&](const SeenAnomaly& other) {
-      return !other.log_line.empty() && causes(other);
-    };
-    if (const auto better = std::find_if(cause, all.end(), explains); better != all.end())
-      cause = better;
-    speaker = cause;
-  }
-  return *speaker;
-}
-
-bool Explains(const SeenAnomaly& cause, const SeenAnomaly& seen) {
-  using enum AnomalyInfo::Trait;
-  if (ComesTooEarlyFor(seen, cause)) return false;
-  const auto has = [](const SeenAnomaly& one, uint32_t traits) {
-    return AnomalyNamed(one.name).Has(traits) || AnomalyNamed(one.kind).Has(traits);
-  };
-  const bool old_answer = has(seen, kByStaleRead) && !has(seen, kLoss);
-  if (has(cause, kLoss | kDivergence)) {
-    if (old_answer || has(seen, kByLostWrite)) return true;
-  } else if (has(cause, kStale | kNeedsClock)) {
-    return old_answer;
-  }
-  return FollowsFrom(seen, cause) ||
-         (IsCycleOfRun(seen) && RankOfCycle(seen) == RankOfCycle(cause));
-}
-
-std::string BroadId(const NightRun& run, const SeenAnomaly& seen) {
-  if (!seen.features.empty()) {
-    const SuspectFeatures features(seen);
-    return AsId(features.shape + " with " + Join(features.names, " and "));
-  }
-  size_t rank = RankOfFamily(seen);
-  if (rank == std::size(kFamilyIds)) {
-    const SeenAnomaly& speaker = SpeakerOf(run, seen);
-    return AsId(speaker.kind + " " + LogTemplate(speaker.log_line));
-  }
-  // A lost write also makes reads stale, and transactions inconsistent.
-  for (const SeenAnomaly& other : run.first.anomalies) {
-    if (!ComesTooEarlyFor(seen, other)) rank = std::min(rank, RankOfFamily(other));
-  }
-  return kFamilyIds[rank];
-}
-
 std::string FindingId(const NightRun& run, const SeenAnomaly& seen, const FaultsOfId& faults) {
   const FindingName name(run, seen, faults);
   return name.stem + PartOfId(kByRequests, name.requests) + PartOfId(kAfterFaults, name.faults);
@@ -280,7 +147,7 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
     const IdWords frames = NamesOrNone(ContextOf(speaker.needs).frames);
     text = frames.empty() ? "every crash" : "every crash in " + frames.front();
     if (!name.narrow) text += " that leaves neither a message nor a backtrace";
-  } else if (speaker.needs.is_null() && RankOfFamily(speaker) < std::size(kFamilyIds)) {
+  } else if (speaker.needs.is_null() && HasFamily(speaker)) {
     text = "a whole family of anomalies";
   }
   if (speaker.name == "rule-broken") text = "every breach of this rule";
@@ -305,14 +172,13 @@ bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnoma
 }
 
 std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen) {
-  const SeenAnomaly& speaker = SpeakerOf(run, seen);
-  const std::string broad = speaker.bug.id.empty() ? BroadId(run, seen) : speaker.bug.id;
+  const SeenAnomaly& speaker = SpeakerOf(run.first.anomalies, seen);
+  const std::string broad =
+      speaker.bug.id.empty() ? BroadId(run.first.anomalies, seen) : speaker.bug.id;
   std::vector<std::string> ids = {broad, broad + "-in-" + AsId(WorkloadOfRun(run)),
                                   FindingId(run, seen)};
   if (!seen.bug.id.empty()) return ids;
-  const SuspectFeatures features(seen);
-  for (const std::string& name : features.names)
-    ids.push_back(AsId(features.shape + " with " + name));
+  for (const std::string& name : seen.features) ids.push_back(IdWithFeatures(seen, {name}));
   return ids;
 }
 

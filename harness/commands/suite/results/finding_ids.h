@@ -6,22 +6,9 @@
 #include <vector>
 
 #include "harness/commands/suite/results/night.h"
+#include "harness/record/findings/causes.h"
 
 namespace cleave {
-
-/// In --known and in a suite's "known", an id has this before it.
-inline constexpr char kIdMark[] = "id:";
-
-inline constexpr char kCrashAnomaly[] = "crashed", kNoRecoveryAnomaly[] = "did-not-recover";
-
-/// The anomaly of the run that gives this one its id, because this one follows from it.
-const SeenAnomaly& SpeakerOf(const NightRun& run, const SeenAnomaly& seen);
-
-/// Whether a bug that shows as `cause` can also have caused `seen`, in the same run.
-bool Explains(const SeenAnomaly& cause, const SeenAnomaly& seen);
-
-/// Whether it is a stale read whose write no node had at its last read.
-bool IsWriteThatStaysAway(const SeenAnomaly& seen);
 
 /// The faults that an id names; not set: those near the anomaly in its own run.
 using FaultsOfId = std::optional<std::vector<std::string>>;
@@ -38,7 +25,5 @@ bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnoma
 /// The ids that accept the anomaly and may be given with wildcards: its own, that of its family,
 /// the same within its workload, and those of each of its features of SQL.
 std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& seen);
-/// The id of its family, as if no bug had been published: "lost-writes".
-std::string BroadId(const NightRun& run, const SeenAnomaly& seen);
 
 }  // namespace cleave

@@ -40,7 +40,8 @@ std::vector<Sighting> BlamedIn(const std::vector<const NightRun*>& runs, bool ac
     for (const bool speaks : {true, false}) {
       for (const SeenAnomaly& seen : run->first.anomalies) {
         if (!IsBlamed(*run, seen, accepted)) continue;
-        if ((&SpeakerOf(*run, seen) == &seen) == speaks) blamed.push_back({run, &seen});
+        if ((&SpeakerOf(run->first.anomalies, seen) == &seen) == speaks)
+          blamed.push_back({run, &seen});
       }
     }
   }
@@ -50,7 +51,8 @@ std::vector<Sighting> BlamedIn(const std::vector<const NightRun*>& runs, bool ac
 /// The faults before it, each also without its shape.
 std::set<std::string> FaultsBeforeSighting(const Sighting& one) {
   std::set<std::string> names;
-  for (const Json& fault : ListAt(SpeakerOf(*one.run, *one.anomaly).needs, "faults")) {
+  for (const Json& fault :
+       ListAt(SpeakerOf(one.run->first.anomalies, *one.anomaly).needs, "faults")) {
     if (!fault.is_string()) continue;
     const std::string name = fault;
     names.insert({name, name.substr(0, name.find(':'))});
@@ -204,13 +206,14 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
   const std::vector<Sighting> blamed = BlamedIn(runs, accepted);
   std::set<std::string> alone;
   for (const auto& [run, seen] : blamed) {
-    if (seen->bug.id.empty() && seen->features.size() == 1) alone.insert(BroadId(*run, *seen));
+    if (seen->bug.id.empty() && seen->features.size() == 1)
+      alone.insert(BroadId(run->first.anomalies, *seen));
   }
   const std::map<std::string, std::string> fields = KeysOfFields(blamed);
   std::map<std::string, size_t> places;
   std::vector<SearchFinding> findings;
   for (const Sighting& one : blamed) {
-    const SeenAnomaly& speaker = SpeakerOf(*one.run, *one.anomaly);
+    const SeenAnomaly& speaker = SpeakerOf(one.run->first.anomalies, *one.anomaly);
     std::string key = IdWithOneFeature(one, alone);
     if (speaker.bug.id.empty() && fields.contains(speaker.kind)) key = fields.at(speaker.kind);
     if (key.empty()) key = StemOfFinding(*one.run, *one.anomaly);

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <sstream>
 #include <stdexcept>
 
 #include "harness/base/json_at.h"
@@ -46,7 +45,6 @@ void BugMembers(auto& bug, const auto& visit) {
 void AttemptMembers(auto& attempt, const auto& visit) {
   visit("directory", attempt.directory);
   visit("has_report", attempt.has_report);
-  visit("verdict", attempt.verdict);
   visit("error", attempt.error);
   visit("reason", attempt.reason);
   visit("store_version", attempt.store_version);
@@ -60,8 +58,7 @@ void AttemptMembers(auto& attempt, const auto& visit) {
   visit("warnings", attempt.warnings);
   visit("unchecked", attempt.unchecked);
   visit("missing", attempt.missing);
-  visit("promise", attempt.promise);
-  visit("other_verdict", attempt.other_verdict);
+  visit("promise", attempt.judgement.promise);
   visit("other_reason", attempt.other_reason);
   visit("interrupted", attempt.interrupted);
   visit("never_started", attempt.never_started);
@@ -142,14 +139,17 @@ void NightMembers(auto& night, const auto& visit) {
 }
 
 void AddAttempt(const RunAttempt& attempt, Json& json) {
+  const Judgement& judgement = attempt.judgement;
+  json["verdict"] = judgement.Word();
+  json["other_verdict"] = attempt.other_verdict ? VerdictName(*attempt.other_verdict) : "";
   AttemptMembers(attempt, Into(json));
   if (!attempt.reach.conditions.empty()) json["reach"] = ToJson(attempt.reach);
   if (!attempt.build.parts.empty() || !attempt.build.commit.empty())
     json["build"] = ToJson(attempt.build);
   if (attempt.rto >= 0) json["rto_ms"] = attempt.rto;
   if (attempt.rpo >= 0) json["rpo_writes"] = attempt.rpo;
-  if (!attempt.effort.is_null()) json["effort"] = attempt.effort;
-  if (attempt.left_out) json["left_out"] = ToJson(*attempt.left_out);
+  if (judgement.effort) json["effort"] = ToJson(*judgement.effort);
+  if (judgement.left_out) json["left_out"] = ToJson(*judgement.left_out);
   Json& anomalies = json["anomalies"] = Json::array();
   for (const SeenAnomaly& seen : attempt.anomalies) {
     AnomalyMembers(seen, Into(anomalies.emplace_back()));
@@ -160,13 +160,16 @@ void AddAttempt(const RunAttempt& attempt, Json& json) {
 
 RunAttempt AttemptFromJson(const Json& json) {
   RunAttempt attempt;
+  if (const auto verdict = VerdictNamed(json.at("verdict").get<std::string>()))
+    attempt.judgement = {*verdict};
+  attempt.other_verdict = VerdictNamed(json.at("other_verdict").get<std::string>());
   AttemptMembers(attempt, OutOf(json));
   attempt.reach = RunReachFromJson(At(json, "reach"));
   if (json.contains("build")) attempt.build = TestedBuildFromJson(json.at("build"));
   attempt.rto = json.value("rto_ms", -1.0);
   attempt.rpo = json.value("rpo_writes", -1.0);
-  attempt.effort = json.value("effort", Json());
-  attempt.left_out = OmissionsFromJson(At(json, "left_out"));
+  attempt.judgement.effort = EffortFromJson(At(json, "effort"));
+  attempt.judgement.left_out = OmissionsFromJson(At(json, "left_out"));
   for (const Json& seen : json.at("anomalies")) {
     AnomalyMembers(attempt.anomalies.emplace_back(), OutOf(seen));
     if (seen.contains("bug")) BugMembers(attempt.anomalies.back().bug, OutOf(seen.at("bug")));
@@ -182,19 +185,6 @@ RunAttempt AttemptFromJson(const Json& json) {
 }
 
 }  // namespace
-
-std::vector<std::string> NeededFeaturesAt(const Json& json, const std::string& kind) {
-  std::vector<std::string> features;
-  if (json.contains("needed-features")) {
-    for (const Json& one : json.at("needed-features")) {
-      if (one.is_string()) features.push_back(one.get<std::string>());
-    }
-    return features;
-  }
-  std::istringstream in(kind.substr(std::min(kind.find(" with "), kind.size())));
-  for (std::string joint, feature; in >> joint >> feature;) features.push_back(feature);
-  return features;
-}
 
 const char* StatusName(RunStatus status) { return kStatusNames.at(static_cast<size_t>(status)); }
 

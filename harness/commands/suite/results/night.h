@@ -11,46 +11,18 @@
 
 #include "harness/base/json.h"
 #include "harness/commands/suite/results/test_past.h"
-#include "harness/record/omissions.h"
+#include "harness/record/findings/seen_anomaly.h"
 
 namespace cleave {
-
-/// A bug of a store that the gallery or the target's pages describe.
-struct PublishedBug {
-  std::string id = {};  // "etcd-watch-misses-delete"; "": none
-  std::string title = {};
-  std::string link = {};       // a URL, or a page among Cleave's files
-  std::string by_design = {};  // how to test the real promise; "" unless the vendor documents it
-};
-
-struct SeenAnomaly {
-  std::string name;  // the checker's: "G2-item"
-  std::string kind;  // the field's: "write skew"
-  std::string sentence;
-  std::string log_line = {};  // in which a server says why it crashed
-  std::string ticket = {};    // if it is a known failure
-  PublishedBug bug = {};      // that it looks like
-
-  std::vector<std::string> features = {};  // of SQL, that the anomaly needs
-  std::string explanation = {};  // only for the signatures of known bugs; a night does not store it
-  Json needs = nullptr;          // see judge/needs.h; null for the runs of older releases
-  size_t number = 0;  // among the anomalies of results.json, from 1; 0: the night did not store it
-  std::vector<std::string> broken = {};  // the levels that its check has refuted; not stored either
-  std::string check = {};                // that has found it
-  uint64_t count = 0;                    // of all anomalies of that check; 0: unknown
-};
-
-/// The "needed-features" of an anomaly in a night, or of its detail in results.json. Files of
-/// version 0.2 have them only in the kind: "write skew with crowd and tid-scan".
-std::vector<std::string> NeededFeaturesAt(const Json& json, const std::string& kind);
 
 /// What one `cleave test` showed.
 struct RunAttempt {
   std::string directory;  // relative to the night's
   bool has_report = false;
-  std::string verdict;  // "" if there is none
-  std::string error;    // "environment", "timeout", "crash" or "unreadable"; "": none
-  std::string reason;   // for the error, or else for the verdict
+  /// Only its verdict, promise, effort and omissions. The members below sum up its checks.
+  Judgement judgement = Judgement::None();
+  std::string error;   // "environment", "timeout", "crash" or "unreadable"; "": none
+  std::string reason;  // for the error, or else for the verdict
   std::string store_version;
   TestedBuild build = {};
   std::vector<SeenAnomaly> anomalies;  // one of each name and kind
@@ -63,12 +35,10 @@ struct RunAttempt {
   double rto = -1, rpo = -1;  // of the worst failover: milliseconds without writes; lost writes
   Json unchecked = Json::array();  // as in results.json
   std::string missing = {};        // as in test.json
-  Json effort = nullptr;           // as in results.json
-  std::optional<Omissions> left_out = {};
-  std::string promise = {};
-  RunReach reach = {};  // only what no other member says: see ReachOfRun
-  /// Of an invalid run: "unknown" or "vacuous" if one of its other checks says so, and why.
-  std::string other_verdict = {}, other_reason = {};
+  RunReach reach = {};             // only what no other member says: see ReachOfRun
+  /// Of an invalid run: unknown or vacuous if one of its other checks says so, and why.
+  std::optional<Verdict> other_verdict = {};
+  std::string other_reason = {};
   bool interrupted = false;
   bool never_started = false, build_failed = false;  // the store; a step of its start script
   std::string refused_requests = {};                 // see kRefusedRequests

@@ -28,7 +28,7 @@ void KeepCommon(const List& own, std::optional<List>* common) {
 std::vector<const NightRun*> GreenRunsOf(const TestDigest& test) {
   std::vector<const NightRun*> runs = test.runs;
   std::erase_if(runs, [](const NightRun* run) {
-    return run->status != RunStatus::kKnown && run->first.verdict != "valid";
+    return run->status != RunStatus::kKnown && run->first.judgement.verdict != Verdict::kValid;
   });
   return runs;
 }
@@ -41,14 +41,14 @@ class GapCollector {
     for (const NightRun* run : test.runs) {
       for (const std::string& kind : run->beside_expected) beside_expected_[kind].insert(name);
       if (!run->alone && StoodStillOnBusyMachine(*run)) unrepeated_.push_back(run);
-      const std::optional<Omissions>& own = run->first.left_out;
+      const std::optional<Omissions>& own = run->first.judgement.left_out;
       if (!own) continue;
       missing_.insert(own->impossible.begin(), own->impossible.end());
       KeepCommon(own->untried, &untried_);
     }
     std::optional<GapNames> idle, unchecked;
     for (const NightRun* run : GreenRunsOf(test)) {
-      const Omissions own = run->first.left_out.value_or(Omissions());
+      const Omissions own = run->first.judgement.left_out.value_or(Omissions());
       KeepCommon(own.idle, &idle);
       KeepCommon(SubjectsLeftOut(run->first), &unchecked);
       if (!own.cut_short) continue;
@@ -93,10 +93,11 @@ class GapCollector {
   /// The faults among them have lines of their own.
   static GapNames SubjectsLeftOut(const RunAttempt& run) {
     GapNames faults, subjects;
-    if (run.left_out) {
-      for (const MissingFault& one : run.left_out->impossible)
+    if (run.judgement.left_out) {
+      for (const MissingFault& one : run.judgement.left_out->impossible)
         faults.insert(SubjectOfFault(one.fault));
-      for (const std::string& fault : run.left_out->idle) faults.insert(SubjectOfFault(fault));
+      for (const std::string& fault : run.judgement.left_out->idle)
+        faults.insert(SubjectOfFault(fault));
     }
     for (const Json& gap : run.unchecked) {
       if (!faults.contains(TextAt(gap, "subject"))) subjects.insert(UncheckedFromJson(gap).Words());

@@ -20,9 +20,8 @@ std::string EffortForPromise(const std::vector<const NightRun*>& runs) {
   std::set<std::string> faults;
   for (const NightRun* run : runs) {
     ok += run->first.ok;
-    gateways =
-        std::min(gateways, EffortFromJson(run->first.effort).value_or(RunEffort()).nodes_read);
-    if (const auto& left_out = run->first.left_out)
+    gateways = std::min(gateways, run->first.judgement.effort.value_or(RunEffort()).nodes_read);
+    if (const auto& left_out = run->first.judgement.left_out)
       faults.insert(left_out->struck.begin(), left_out->struck.end());
   }
   return CountOf(ok, "successful operation") +
@@ -49,9 +48,10 @@ bool ShowsOwnPromise(const NightRun& run) {
     if (own == "durability" && !AnomalyNamed(seen.name).Has(AnomalyInfo::kStale)) return false;
     return !S3PromiseBrokenBy(seen.check, own).empty();
   };
-  const bool cut = attempt.interrupted || (attempt.left_out && attempt.left_out->cut_short);
+  const bool cut =
+      attempt.interrupted || (attempt.judgement.left_out && attempt.judgement.left_out->cut_short);
   return !attempt.anomalies.empty() && std::ranges::all_of(attempt.anomalies, of_promise) && !cut &&
-         attempt.error.empty() && attempt.other_verdict.empty();
+         attempt.error.empty() && !attempt.other_verdict;
 }
 
 /// Any run of the promise's row may show it. A breach without a ticket comes first, and then one
@@ -91,10 +91,10 @@ PromiseResult ResultOfPromise(const Night& night, const TestedPromise& promise) 
   for (const NightRun* run : runs) {
     if (ShowsOwnPromise(*run)) continue;
     const RunAttempt& attempt = run->first;
-    const bool doubted = !attempt.other_verdict.empty();
     return {&promise, kNotTried,
-            "Its run did not pass (" + (doubted ? attempt.other_verdict : run->causes.at(0)) +
-                "): " + (doubted ? attempt.other_reason : run->sentence),
+            "Its run did not pass (" +
+                (attempt.other_verdict ? VerdictName(*attempt.other_verdict) : run->causes.at(0)) +
+                "): " + (attempt.other_verdict ? attempt.other_reason : run->sentence),
             run};
   }
   if (runs.empty()) {

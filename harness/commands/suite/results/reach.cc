@@ -272,16 +272,19 @@ RunReach ReachOfRun(const RunAttempt& run, const std::string& arguments) {
   for (const Json& gap : run.unchecked) reach.unchecked.insert(UncheckedFromJson(gap).subject);
   std::set<RunCondition>& had = reach.conditions;
   had.insert({kArguments, ArgumentsOfChecks(arguments)});
-  if (EffortFromJson(run.effort).value_or(RunEffort()).leader_changes > 0) had.insert({kFailover});
-  if (run.left_out ? !run.left_out->cut_short : run.anomalies.empty()) had.insert({kEnd});
-  if (!run.left_out) return reach;
-  reach.served = run.left_out->served;
+  if (run.judgement.effort.value_or(RunEffort()).leader_changes > 0) had.insert({kFailover});
+  if (run.judgement.left_out ? !run.judgement.left_out->cut_short : run.anomalies.empty())
+    had.insert({kEnd});
+  if (!run.judgement.left_out) return reach;
+  reach.served = run.judgement.left_out->served;
   // The conditions say which faults a bug needs.
-  for (const std::string& fault : run.left_out->idle) reach.unchecked.erase(SubjectOfFault(fault));
-  for (const std::string& fault : run.left_out->struck) had.insert({kFault, fault});
-  for (const std::string& path : run.left_out->paths) had.insert({kRarePath, path});
-  for (const std::string& model : run.left_out->implied) had.insert({kPromise, model});
-  if (run.left_out->implied.empty() && !run.promise.empty()) had.insert({kPromise, run.promise});
+  for (const std::string& fault : run.judgement.left_out->idle)
+    reach.unchecked.erase(SubjectOfFault(fault));
+  for (const std::string& fault : run.judgement.left_out->struck) had.insert({kFault, fault});
+  for (const std::string& path : run.judgement.left_out->paths) had.insert({kRarePath, path});
+  for (const std::string& model : run.judgement.left_out->implied) had.insert({kPromise, model});
+  if (run.judgement.left_out->implied.empty() && !run.judgement.promise.empty())
+    had.insert({kPromise, run.judgement.promise});
   return reach;
 }
 
@@ -313,7 +316,7 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
   for (const TestOption& option : TestOptionTable()) {
     if (faults.empty() && option.group == "Faults") needs.Waive(option.name);
   }
-  if (run.left_out) needs.slowest = std::llround(run.left_out->seconds * 1e9);
+  if (run.judgement.left_out) needs.slowest = std::llround(run.judgement.left_out->seconds * 1e9);
   return needs;
 }
 

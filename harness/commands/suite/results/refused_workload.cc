@@ -20,7 +20,7 @@ std::string RefusedWorkloadOf(const NightRun& run) {
 
 std::string RefusedChoiceOf(const NightRun& run) {
   if (const std::string name = RefusedWorkloadOf(run); !name.empty()) return "workload=" + name;
-  const std::optional<RunEffort> effort = EffortFromJson(run.first.effort);
+  const std::optional<RunEffort> effort = run.first.judgement.effort;
   if (!effort || effort->writes > 0 || !run.first.anomalies.empty()) return "";
   for (const std::string& choice : run.explored.chosen) {
     if (choice.starts_with("value-size=")) return choice;

@@ -1,11 +1,13 @@
 // See versions.h.
-#include "harness/commands/suite/versions.h"
+#include "harness/record/findings/versions.h"
 
 #include <algorithm>
 #include <charconv>
 #include <sstream>
 
+#include "harness/base/json_reader.h"
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 
 namespace cleave {
 namespace {
@@ -34,6 +36,16 @@ std::vector<unsigned> FirstVersion(std::string_view text) {
 }
 
 }  // namespace
+
+AffectedVersions VersionsOfRow(const Json& row) {
+  if (!row.contains("versions")) return {};
+  const JsonReader in(row.at("versions"), "versions");
+  in.RequireKeys({"affected", "of", "note", "instead"}, {"affected"});
+  AffectedVersions versions = {in.Texts("affected"), in.Text("of"), Join(in.Texts("note"), " "),
+                               in.Texts("instead")};
+  for (const std::string& range : versions.ranges) InVersionRange("", range);
+  return versions;
+}
 
 bool InVersionRange(const std::string& version, const std::string& range) {
   std::istringstream terms(range);

@@ -6,10 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/commands/suite/results/night.h"
-#include "harness/commands/suite/versions.h"
+#include "harness/record/findings/seen_anomaly.h"
+#include "harness/record/findings/versions.h"
 #include "harness/record/test_record.h"
-#include "reports/run_summary.h"
 
 namespace cleave {
 
@@ -21,10 +20,10 @@ struct KnownBug {
   std::vector<std::string> unless;     // none is
   std::string message;                 // is in that of a crashed server, or else of the anomaly
   AffectedVersions versions;
-  std::vector<std::string> skip;  // no sign: what --skip-requests needs to get past the bug
-  std::vector<std::string> faults = {};    // each has preceded the anomaly; "*": any fault
+  std::vector<std::string> skip;         // no sign: what --skip-requests needs to get past the bug
+  std::vector<std::string> faults = {};  // each has preceded the anomaly; "*": any fault
   std::vector<std::string> requests = {};  // each was sent to every affected scope
-  bool spreads = false;  // to innocent scopes, so any anomaly of the run may show the requests
+  bool spreads = false;    // to innocent scopes, so any anomaly of the run may show the requests
   std::string keeps = {};  // a level of isolation that the anomaly's check has not refuted
   std::string where = {};  // the place of FaultsByPlace in which `faults` lie; "": anywhere before
   std::vector<std::string> functions = {};  // each has reached its keys: see AnomalyContext
@@ -37,10 +36,11 @@ std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
 /// Whether the pattern, with a shell's wildcards, is this word. Spaces and hyphens are the same.
 bool NamesAnomaly(const std::string& pattern, const std::string& word);
 
-/// Gives each anomaly of the run the first bug whose signs hold. `arguments` are those of its test.
-void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments, NightRun* run);
-/// The same for a single run, from its results.json. `worst`: see RunSummary::anomaly.
+/// Gives each anomaly of a run the first bug whose signs hold. `arguments` are those of the run.
+void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments,
+                   const std::string& store_version, SeenAnomalies* all);
+/// The same with the shipped bugs, for a run's summary. `worst`: see RunSummary::anomaly.
 std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
-                                      const Json& results, size_t worst);
+                                      const Judgement& judgement, size_t worst);
 
 }  // namespace cleave

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/json.h"
+
 namespace cleave {
 
 struct AffectedVersions {
@@ -12,6 +14,9 @@ struct AffectedVersions {
   std::string note;                  // what is different in the others
   std::vector<std::string> instead;  // anomalies that the others may show in its place
 };
+
+/// The "versions" of a row of a suite. Throws UsageError if they are wrong.
+AffectedVersions VersionsOfRow(const Json& row);
 
 /// Whether the first dotted number in `version` meets all terms of a range such as ">=3.5 <3.5.28".
 /// A term compares only as many parts as it has, so "3.1" holds 3.1.7. Throws UsageError for a

@@ -1,5 +1,5 @@
 // See known_bugs.h.
-#include "harness/commands/suite/known_bugs.h"
+#include "harness/record/findings/known_bugs.h"
 
 #include <fnmatch.h>
 
@@ -7,34 +7,36 @@
 #include <sstream>
 
 #include "harness/base/json_reader.h"
+#include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
+#include "harness/base/user_json.h"
 #include "harness/base/words.h"
-#include "harness/commands/suite/results/findings.h"
-#include "harness/commands/suite/run_files.h"
-#include "harness/commands/suite/suite.h"
 #include "harness/history/anomalies.h"
 #include "harness/record/anomaly_context.h"
 #include "harness/record/crash_words.h"
-#include "reports/html.h"
+#include "harness/record/findings/causes.h"
 
 namespace cleave {
 namespace {
 
 /// A row of the gallery with the same name has the title, the link and the versions.
-KnownBug ReadKnownBug(const JsonReader& in, const std::vector<SuiteTest>& gallery) {
+KnownBug ReadKnownBug(const JsonReader& in, const Json& gallery) {
   in.RequireKeys(
       {"id", "targets", "title", "link", "anomaly", "options", "unless", "message", "affected",
        "skip", "faults", "requests", "spreads", "by_design", "keeps", "where", "functions"},
       {"id", "anomaly"});
-  const auto row = std::ranges::find(gallery, in.Text("id"), &SuiteTest::name);
-  const Json about = row != gallery.end() ? row->about : Json();
+  Json row;
+  for (const Json& one : ListAt(gallery, "tests")) {
+    if (TextAt(one, "name") == in.Text("id")) row = one;
+  }
+  const Json& about = At(row, "about");
   KnownBug bug = {{in.Text("id"), in.Text("title", TextAt(about, "title")),
                    in.Text("link", TextAt(about, "link")), in.Text("by_design")},
                   in.Texts("anomaly"),
                   in.Texts("options"),
                   in.Texts("unless"),
                   in.Text("message"),
-                  row != gallery.end() ? row->expectation.versions : AffectedVersions(),
+                  VersionsOfRow(row),
                   in.Texts("skip"),
                   in.Texts("faults"),
                   in.Texts("requests"),
@@ -69,14 +71,14 @@ std::string NamesNeeded(const AnomalyContext::Names& names) {
 }
 
 /// The runs of older releases do not say what an anomaly needed, but only what was asked for.
-bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun& run,
+bool HasNeedsOf(const KnownBug& bug, const std::string& options, const SeenAnomalies& all,
                 const SeenAnomaly& seen) {
   const bool older = seen.needs.is_null();
   const AnomalyContext context = ContextOf(seen.needs);
   std::vector<std::string> faults = {older ? options : NamesNeeded(context.faults)};
   // An anomaly that names no write is a symptom of the run's losses, and has no better excuse.
   std::set<FaultsByPlace> places = context.places;
-  for (const SeenAnomaly& other : run.first.anomalies) {
+  for (const SeenAnomaly& other : all) {
     const bool loses = AnomalyNamed(other.name).Has(AnomalyInfo::kLoss);
     if (context.places.empty() && loses) places.merge(ContextOf(other.needs).places);
   }
@@ -86,7 +88,7 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun&
     faults.push_back(NamesNeeded(std::vector(there->second.begin(), there->second.end())));
   }
   std::string requests = NamesNeeded(ContextOf(seen.needs).requests);
-  for (const SeenAnomaly& other : run.first.anomalies) {
+  for (const SeenAnomaly& other : all) {
     if (bug.spreads) requests += NamesNeeded(ContextOf(other.needs).requests);
   }
   const auto preceded = [&faults](const std::string& text) {
@@ -105,21 +107,21 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const NightRun&
 }
 
 /// A bug shows under another name in each workload.
-bool IsSymptom(const std::string& pattern, const NightRun& run, const SeenAnomaly& seen) {
+bool IsSymptom(const std::string& pattern, const SeenAnomalies& all, const SeenAnomaly& seen) {
   if (!seen.features.empty()) return false;
   const AnomalyInfo kind = AnomalyNamed(seen.kind);
   const bool stale =
       kind.Has(AnomalyInfo::kByStaleRead) || AnomalyNamed(seen.name).Has(AnomalyInfo::kNeedsClock);
-  if (pattern == "symptom:stale-read") return stale && BroadId(run, seen) != "lost-writes";
+  if (pattern == "symptom:stale-read") return stale && BroadId(all, seen) != "lost-writes";
   return pattern == "symptom:lost-write" && (stale || kind.Has(AnomalyInfo::kByLostWrite));
 }
 
-bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& run,
+bool ShowsBug(const KnownBug& bug, const std::string& options, const SeenAnomalies& all,
               const SeenAnomaly& seen) {
   const auto given = [&options](const std::string& text) { return HasAlternative(options, text); };
   const auto names_it = [&](const std::string& pattern) {
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
-           IsSymptom(pattern, run, seen) || NamesAnomaly(pattern, kIdMark + BroadId(run, seen));
+           IsSymptom(pattern, all, seen) || NamesAnomaly(pattern, kIdMark + BroadId(all, seen));
   };
   const std::string lines = seen.log_line + "\n" + TextAt(seen.needs, kSignOfCrash);
   const std::string message =
@@ -131,8 +133,7 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const NightRun& r
                                         : std::ranges::count(seen.broken, bug.keeps) == 0;
   if (!bug.keeps.empty() && !kept) return false;
   return std::ranges::any_of(bug.anomalies, names_it) && std::ranges::all_of(bug.options, given) &&
-         std::ranges::none_of(bug.unless, given) && says_it &&
-         HasNeedsOf(bug, options, run, seen) && IsAffected(bug.versions, run.first.store_version);
+         std::ranges::none_of(bug.unless, given) && says_it && HasNeedsOf(bug, options, all, seen);
 }
 
 }  // namespace
@@ -144,12 +145,12 @@ std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
   for (const auto& folder : std::filesystem::directory_iterator(targets, absent)) {
     const auto file = folder.path() / "known-bugs.json", rows = folder.path() / "gallery.json";
     if (!exists(file, absent)) continue;
-    const Json json = TryParseJson(ReadFileEnd(file));
+    const Json json = TryParseJson(ContentOfFile(file));
     const JsonReader in(json, file.string());
     in.RequireKeys({"version", "targets", "bugs"}, {"version", "targets", "bugs"});
     if (json["version"] != 1) in.Fail("its version needs a newer Cleave");
     if (std::ranges::count(in.Texts("targets"), target) == 0) continue;
-    const auto gallery = exists(rows, absent) ? ReadSuite(rows).tests : std::vector<SuiteTest>();
+    const Json gallery = exists(rows, absent) ? ReadUserJson(rows) : Json();
     for (const Json& entry : json["bugs"]) {
       const JsonReader bug = in.Part("bugs", entry);
       const std::vector<std::string> only = bug.Texts("targets");
@@ -170,26 +171,27 @@ bool NamesAnomaly(const std::string& pattern, const std::string& word) {
   return fnmatch(hyphenated(pattern).c_str(), hyphenated(word).c_str(), FNM_CASEFOLD) == 0;
 }
 
-void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments, NightRun* run) {
+void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& arguments,
+                   const std::string& store_version, SeenAnomalies* all) {
   // With a space at its end, a text can name a whole value.
-  const std::string options = arguments + " " + Join(run->explored.words, " ") + " ";
-  for (SeenAnomaly& seen : run->first.anomalies) {
-    const auto bug = std::ranges::find_if(
-        bugs, [&](const KnownBug& one) { return ShowsBug(one, options, *run, seen); });
+  const std::string options = arguments + " ";
+  for (SeenAnomaly& seen : *all) {
+    const auto bug = std::ranges::find_if(bugs, [&](const KnownBug& one) {
+      return ShowsBug(one, options, *all, seen) && IsAffected(one.versions, store_version);
+    });
     seen.bug = bug != bugs.end() ? bug->about : PublishedBug();
   }
 }
 
 std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
-                                      const Json& results, size_t worst) {
-  NightRun run;
-  run.first = AttemptOfResults(results);
-  run.first.store_version = test.target_version;
-  RecogniseBugs(ReadKnownBugs(targets, test.target), Join(test.options.command, " "), &run);
-  std::ranges::stable_partition(run.first.anomalies,
+                                      const Judgement& judgement, size_t worst) {
+  SeenAnomalies all = SeenAnomaliesOf(judgement);
+  RecogniseBugs(ReadKnownBugs(targets, test.target), Join(test.options.command, " "),
+                test.target_version, &all);
+  std::ranges::stable_partition(all,
                                 [worst](const SeenAnomaly& seen) { return seen.number == worst; });
   std::vector<KnownCause> causes;
-  for (const SeenAnomaly& seen : run.first.anomalies) {
+  for (const SeenAnomaly& seen : all) {
     const PublishedBug& bug = seen.bug;
     if (bug.id.empty() || std::ranges::count(causes, bug.id, &KnownCause::id) > 0) continue;
     causes.push_back({seen.number, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
