@@ -8,9 +8,13 @@ endif()
 
 # A library of one line, so that a new commit compiles nothing else.
 set(version ${CMAKE_CURRENT_BINARY_DIR}/version.cc)
+set(optimised ${CLEAVE_OPTIMISE})
+if(CLEAVE_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL Debug)
+  set(optimised nothing)
+endif()
 add_custom_target(cleave_version_source BYPRODUCTS ${version} VERBATIM
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DRELEASE=${PROJECT_VERSION}
-          -DOPTIMISE=$<IF:$<OR:$<BOOL:${CLEAVE_SANITIZE}>,$<CONFIG:Debug>>,nothing,${CLEAVE_OPTIMISE}>
-          -DOUTPUT=${version} -P ${CMAKE_CURRENT_SOURCE_DIR}/version.cmake)
+          -DOPTIMISE=${optimised} -DOUTPUT=${version}
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/version.cmake)
 add_library(cleave_version STATIC ${version})
 add_dependencies(cleave_version cleave_version_source)
