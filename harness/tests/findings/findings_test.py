@@ -81,7 +81,7 @@ class Findings(Case):
         self.assertCountEqual(self.ids(),
                               ["id:crashed-the-log-begins-at-but-the-snapshot-ends-at",
                                "id:crashed-cannot-reopen-the-log-no-space-left-on-device"])
-        self.again(0, "--known", "id:crashed-store-panic")  # as released
+        self.again(1, "--known", "id:crashed-store-panic")
 
     def test_a_crash_is_its_first_panic_and_not_that_of_its_clean_up(self):
         self.store("cleanup")
@@ -105,13 +105,13 @@ class Findings(Case):
         self.assertIn("may not be the cause, is: [info] 0 already expired", self.search())
         self.assertCountEqual(self.ids(),
                               ["id:crashed-exit-1", "id:crashed-cannot-open-the-journal"])
-        self.again(0, "--known", "id:crashed-info-already-expired,crashed@journal")
+        self.again(0, "--known", "id:crashed-exit-1,crashed@journal")
 
     def test_a_quoted_setting_does_not_name_a_crash(self):
         self.store("setting")
         self.search()
         self.assertEqual(self.ids(), ["id:crashed-fatal-the-journal-is-corrupt"])
-        self.again(0, "--known", "id:crashed-warn-unknown-variable-kv-verify-assert")  # as released
+        self.again(1, "--known", "id:crashed-warn-unknown-variable-kv-verify-assert")
 
     def test_the_worst_anomaly_is_the_headline_and_the_first_row(self):
         self.store("crash+lose")
