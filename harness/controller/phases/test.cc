@@ -381,11 +381,14 @@ asio::awaitable<void> RunningTest::ReadAndWrite(const RecoveryPhase& phase) {
     const bool was_wrong = co_await ReadAfterNextWrite(last);
     settled = settled && !was_wrong;
   }
+  std::string why_unread = settled ? "" : "the final reads had not settled";
+  if (OnlyConverges(setup_.options.consistency) && setup_.target.Description().contains("repair"))
+    why_unread = "the replicas need not agree before the next repair";
   // In a store that only converges, an earlier write may win by its timestamp.
   KeptWrites kept(
       last, setup_.options, &queue_, answers_.Readers(setup_.target),
       OnlyConverges(setup_.options.consistency) ? LaterWrites::kThatSawIt : LaterWrites::kByTime,
-      settled ? "" : "the final reads had not settled");
+      why_unread);
   const WritesAtEnd all = {*writes_, locks_, kept};
   co_await EndRecovery(last, setup_.options, writes ? &all : nullptr, unready, &recovery);
   co_await AtRest(last, RunPart::kAfterLastWrites);
