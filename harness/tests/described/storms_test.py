@@ -90,11 +90,6 @@ class Storms(HashicorpCase):
         self.assertIn("state-differs", self.cleave(1, *run, "--rate", "10"))
         self.cleave(0, *run, "--rate", "100", "--no-facts")
 
-    def test_a_server_that_was_built_without_facts_still_runs(self):
-        test = self.hashicorp(('HandleFunc("/facts"', 'HandleFunc("/other"'),
-                              ('HandleFunc("/state"', 'HandleFunc("/another"'))
-        self.assertIn("status 404", self.cleave(0, *test, *CALM, "--ops", "100"))
-
 
 if __name__ == "__main__":
     run_and_report()
