@@ -5,8 +5,9 @@
 // survives a rename, and by a list of the places where commands have seen the run.
 //
 // A move to another file system is a copy and a deletion. So the folder of a run that is gone is
-// freed at once only if the link's access time proves that nobody has copied it. Otherwise the
-// folder waits 30 days for a command to open the run in its new place.
+// freed at once only if the link's access time shows that nobody has read it. Otherwise the folder
+// waits 30 days for a command to open the run in its new place. A copy that hides its reads, such
+// as a snapshot, cannot be told from a deletion, and a deletion must free the space.
 #pragma once
 
 #include <filesystem>
