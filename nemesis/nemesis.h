@@ -24,6 +24,8 @@
 
 namespace cleave {
 
+class Cues;
+
 /// Completions have the outcome kInfo. The value of a start contains the fault's complete
 /// parameters, "nodes" and "evidence"; that of a stop contains "nodes" and "evidence" (with
 /// "effective" and "healed"). An error is one of "inject", "heal", "choose", "already-active",

@@ -11,7 +11,8 @@
 #include "harness/run/simulate.h"
 #include "nemesis/calm.h"
 #include "nemesis/choice.h"
-#include "nemesis/schedules/schedule.h"
+#include "nemesis/recording_cluster.h"
+#include "nemesis/schedules/cues.h"
 
 namespace cleave {
 namespace {
@@ -365,10 +366,15 @@ TEST(ReplayGenerator, DoesTheSameAtTheSameTimesAfterItsStart) {
   schedule.faults = {{2 * kSecond, "start-kill", ParseJson(R"({"nodes":["n2"]})")},
                      {2 * kSecond, "start-pause", ParseJson(R"({"nodes":["n1"]})")},
                      {5 * kSecond, "stop-kill", nullptr}};
-  const auto taken = Play(ReplayGenerator(schedule), 100 * kSecond);
+  asio::io_context io;
+  RecordingCluster cluster(3);
+  RecordingTarget target;
+  NamedNodes names;
+  Cues cues(io.get_executor(), schedule, cluster, target, names);
+  const auto taken = Play(ReplayGenerator(&cues), 100 * kSecond);
   ASSERT_EQ(taken.size(), 3u);
   for (size_t i = 0; i < 3; ++i) {
-    EXPECT_EQ(taken[i].time, schedule.faults[i].at);
+    EXPECT_EQ(taken[i].time, schedule.faults[i].at - 20 * kMillisecond);  // early, to get ready
     EXPECT_EQ(taken[i].op.f, schedule.faults[i].f);
     EXPECT_EQ(taken[i].op.value, schedule.faults[i].value);
   }

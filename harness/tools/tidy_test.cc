@@ -118,7 +118,7 @@ TEST(Tidy, NoExceptionIsDiscarded) {
       {"harness/commands/shrink/original.cc", 1},
       {"nemesis/actions/action.cc", 1},
       {"nemesis/actions/action_work.cc", 1},
-      {"nemesis/snapshot_wait.cc", 1},
+      {"nemesis/schedules/cues.cc", 1},
       {"nemesis/disk/damage.cc", 1},
       {"nemesis/process/kill.cc", 2},
       {"targets/described/start_fields.cc", 1},

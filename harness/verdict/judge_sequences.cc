@@ -10,7 +10,7 @@
 #include "harness/run/faults/membership_action.h"
 #include "harness/verdict/run_checks.h"
 #include "nemesis/sequences/move_strikes.h"
-#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/sequences/sequence_guide.h"
 #include "nemesis/sequences/sequences.h"
 
 namespace cleave {

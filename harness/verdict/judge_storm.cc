@@ -10,7 +10,7 @@
 #include "harness/record/severity.h"
 #include "harness/verdict/failover_record.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/sequences/sequence_guide.h"
 #include "nemesis/storm/storm.h"
 
 namespace cleave {

@@ -17,7 +17,7 @@
 #include "harness/record/request/run_place.h"
 #include "harness/record/results.h"
 #include "harness/record/struck_faults.h"
-#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/sequences/sequence_guide.h"
 #include "nemesis/storm/storm.h"
 #include "targets/common/tuning/tuning.h"
 

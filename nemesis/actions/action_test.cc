@@ -104,10 +104,10 @@ class Actions : public testing::Test {
     SequenceOrder order(options, {}, board_.actions);
     std::vector<std::string> words;
     for (auto steps = order.Next(); !steps.empty(); steps = order.Next()) {
-      for (const Json& step : steps) {
-        if (step.contains("start")) words.push_back("+" + step.value("start", ""));
-        if (step.contains(kEveryMs)) words.back() += "*";
-        if (step.contains("stop")) words.push_back("-" + step.value("stop", ""));
+      for (const ScheduledFault& step : steps) {
+        const auto operation = FaultOperation::Parse(step.f);
+        if (operation) words.push_back((operation->starts ? "+" : "-") + operation->fault);
+        if (step.value.contains(kEveryMs)) words.back() += "*";
       }
     }
     return words;

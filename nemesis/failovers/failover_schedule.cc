@@ -58,12 +58,8 @@ Json CutFromOld(const FailoverStage& stage, bool replicas, bool coordinators) {
 }
 
 Cue CueOfFailover(Cue::Leader leader, int64_t limit, int64_t delay) {
-  Cue cue;
-  cue.leader = leader;
-  if (leader == Cue::kReplaced) cue.node = "old";
-  cue.limit = limit;
-  cue.delay = delay;
-  return cue;
+  const char* const node = leader == Cue::kReplaced ? "old" : "";
+  return {.leader = leader, .node = node, .delay = delay, .limit = limit};
 }
 
 void AddFailover(const FailoverStage& stage, const FailoverWay& way, bool lag, Schedule* schedule) {

@@ -6,12 +6,15 @@
 
 #include "harness/history/verdict_words.h"
 #include "harness/run/generator.h"
+#include "harness/run/sleep.h"
+#include "harness/run/spawn.h"
 #include "nemesis/points/point_book.h"
 
 namespace cleave {
 namespace {
 
 constexpr int64_t kLongestPostponement = 10 * kSecond;
+constexpr int64_t kGetReady = 20 * kMillisecond;  // to choose nodes, and to observe what ends
 
 }  // namespace
 
@@ -24,8 +27,8 @@ Cues::Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cl
       names_(names) {}
 
 const Cue* Cues::Next() const {
-  if (next_ >= schedule_.faults.size()) return nullptr;
-  const std::optional<Cue>& after = schedule_.faults[next_].after;
+  if (steps_.empty()) return nullptr;
+  const std::optional<Cue>& after = steps_.front().after;
   return after ? &*after : nullptr;
 }
 
@@ -33,7 +36,40 @@ void Cues::Begin(int64_t now) {
   for (const ScheduledFault& fault : schedule_.faults) {
     if (fault.after && fault.after->leader == Cue::kNew) watch_->Hurry();
   }
+  round_began_ = now;
   CountFromHere(now);
+}
+
+std::pair<std::optional<Op>, int64_t> Cues::Advance(int64_t now) {
+  if (next_ == 0 && rounds_ > 0) round_began_ = effect_;
+  while (!over()) {
+    if (steps_.empty()) {
+      steps_ = guide_->NextRound(now);
+      over_ = steps_.empty();
+      CountFromHere(now);
+      continue;
+    }
+    const ScheduledFault& step = steps_.front();
+    std::optional<int64_t> due = step.after ? Due(now) : round_began_ + step.at + postponed_;
+    if (due && step.served) due = service_.Due(*due, *step.served, now);
+    if (!due || over_) break;
+    if (step.f.empty()) {
+      if (*due > now) return {std::nullopt, *due};
+      const bool happened = !given_up_.contains(next_);
+      const int64_t time = now - effect_;
+      ScheduledFault wait = EndStep(now);
+      if (guided()) guide_->Waited(std::move(wait), happened, time, &steps_);
+    } else if (guided()) {
+      if (!aimed_) aimed_ = guide_->Aim(steps_, effect_, now);
+      if (!aimed_) break;
+      return {aimed_, now};
+    } else {
+      if (Postpones(step.f, *due, now)) break;
+      Plan(*due);
+      return {MakeOp(step.f, calls_.Aimed(step.f, step.value)), *due - kGetReady};
+    }
+  }
+  return {std::nullopt, now + (guided() ? guide_->Poll() : kPoll)};
 }
 
 void Cues::CountFromHere(int64_t now) {
@@ -45,7 +81,7 @@ void Cues::CountFromHere(int64_t now) {
     leaders_ = watch_->changes();
     led_ = watch_->leader();
   }
-  snapshot_.Restart();
+  laggards_.reset();
   const Cue* cue = Next();
   if (!ended_) calls_.Await(cue, cue != nullptr ? names_.NodeOf(cue->node) : "");
   if (cue != nullptr && !cue->action.empty()) action_runs_ = actions_->Of(cue->action).runs;
@@ -59,12 +95,21 @@ void Cues::CountFromHere(int64_t now) {
 void Cues::Invoked(int64_t now) {
   calls_.Invoked();
   postponed_ += std::exchange(late_, 0) + service_.Invoked();
-  if (++next_ == schedule_.faults.size()) {
+  EndStep(now);
+}
+
+ScheduledFault Cues::EndStep(int64_t now) {
+  ScheduledFault step = std::move(steps_.front());
+  steps_.pop_front();
+  aimed_.reset();
+  if (++next_ == schedule_.faults.size() && schedule_.repeat) {
+    steps_.assign(schedule_.faults.begin(), schedule_.faults.end());
+    next_ = 0;
     postponed_ = 0;
     ++rounds_;
-    if (schedule_.repeat) next_ = 0;
   }
   CountFromHere(now);
+  return step;
 }
 
 void Cues::Took(int64_t time) {
@@ -102,6 +147,14 @@ void Cues::Done() {
 }
 
 void Cues::Take(const Event& event) {
+  if (guided()) {
+    guide_->Take(event);
+    // Such a step ends only with its completion, which names the node that an action has chosen.
+    const bool completes = event.process == kNemesis && event.type != EventType::kInvoke;
+    if (aimed_ && completes && IsNext(event.f))
+      guide_->Completed(EndStep(event.time), event, steps_);
+    return;
+  }
   service_.Take(event);
   if (event.process == kNemesis && event.f.starts_with("start-")) {
     if (event.value.contains(kCauseOfFailover)) cause_ = event.value.value(kCauseOfFailover, "");
@@ -117,12 +170,13 @@ void Cues::Take(const Event& event) {
 std::optional<int64_t> Cues::Due(int64_t now) {
   const Cue* cue = Next();
   if (cue == nullptr) return now;
+  if (guided()) guide_->Pace(&steps_.front(), effect_, now);
   if (!cue->HasEvent()) return effect_ + cue->delay;
+  if (!happened_ && guided() && guide_->Happened(steps_.front(), effect_, now)) happened_ = now;
   if (!happened_ && schedule_.failovers > 0) AwaitFailover(*cue, now);
   if (!happened_ && schedule_.failovers == 0 && LeaderIsAsAwaited(*cue)) happened_ = now;
   if (!happened_ && !cue->log.empty() && SeenInLogs(*cue)) happened_ = now;
-  if (!happened_ && cue->needs_snapshot && snapshot_.Over(names_.NodeOf(cue->node)))
-    happened_ = now;
+  if (!happened_ && cue->needs_snapshot && NeedsSnapshot(names_.NodeOf(cue->node))) happened_ = now;
   if (!happened_ && !cue->action.empty() && actions_->Of(cue->action).runs > action_runs_) {
     const auto age = std::chrono::steady_clock::now() - actions_->Of(cue->action).began;
     happened_ = now - std::chrono::nanoseconds(age).count();
@@ -149,7 +203,7 @@ bool Cues::LeaderIsAsAwaited(const Cue& cue) {
 
 void Cues::GiveUp(const Cue& cue, int64_t now) {
   happened_ = now;
-  if (watch_ == nullptr || !given_up_.insert(next_).second) return;
+  if (!given_up_.insert(next_).second || watch_ == nullptr || guided()) return;
   const std::string waited = "faults[" + std::to_string(next_) +
                              "] of the schedule did without its event after " +
                              Duration(cue.limit) + WhyNotYet(cue);
@@ -190,7 +244,7 @@ void Cues::AwaitFailover(const Cue& cue, int64_t now) {
   }
   failovers_ += done && !steady;
   if (!steady) return;
-  over_ = !done || failovers_ >= schedule_.failovers || next_ + 1 == schedule_.faults.size();
+  over_ = !done || failovers_ >= schedule_.failovers || steps_.size() == 1;
   failed_ = false;
   names_.Forget();
 }
@@ -204,15 +258,34 @@ bool Cues::SeenInLogs(const Cue& cue) {
   return false;
 }
 
+bool Cues::NeedsSnapshot(const std::string& node) {
+  if (!laggards_) laggards_ = std::make_shared<Laggards>();
+  if (!std::exchange(laggards_->asking, true)) {
+    Spawn(executor_, "the wait for a snapshot", AskForLaggards(target_, laggards_));
+  }
+  return node.empty() ? !laggards_->nodes.empty() : std::ranges::count(laggards_->nodes, node) > 0;
+}
+
+asio::awaitable<void> Cues::AskForLaggards(Target& target, std::shared_ptr<Laggards> answer) {
+  constexpr std::chrono::milliseconds kBetweenQuestions{20};
+  // The runner may be recording an event now.
+  co_await asio::post(co_await asio::this_coro::executor, asio::use_awaitable);
+  try {
+    answer->nodes = co_await target.NeedSnapshot();
+  } catch (const std::exception&) {  // Nobody answers.
+  }
+  co_await Sleep(kBetweenQuestions);
+  answer->asking = false;
+}
+
 std::string Cues::Waiting() const {
   const Cue* cue = Next();
   if (cue == nullptr || !cue->HasEvent() || happened_) return "";
   const bool gave_up = !cue->log.empty() && pattern_ && pattern_->gave_up();
   if (rounds_ > 0 && !gave_up) return "";
-  if (schedule_.failovers > 0) return "";  // The verdict counts them.
-  return "faults[" + std::to_string(next_) +
-         "] of the schedule never began: " + schedule_.faults[next_].f + " waited in vain" +
-         WhyNotYet(*cue);
+  if (schedule_.failovers > 0 || guided()) return "";  // The verdict counts them.
+  return "faults[" + std::to_string(next_) + "] of the schedule never began: " + steps_.front().f +
+         " waited in vain" + WhyNotYet(*cue);
 }
 
 }  // namespace cleave

@@ -240,7 +240,7 @@ TEST(ReplayGenerator, RepeatsTheScheduleWithNewTimes) {
   options.answer = Perfect(0);
   options.max_invocations = 5;
   std::vector<int64_t> times;
-  for (const auto& event : SimulateInvocations(ReplayGenerator(schedule, &cues), options)) {
+  for (const auto& event : SimulateInvocations(ReplayGenerator(&cues), options)) {
     times.push_back(std::llround(static_cast<double>(event.time) / kSecond));
   }
   EXPECT_THAT(times, ElementsAre(0, 1, 3, 4, 6));  // the first is a sleep without a length
@@ -250,8 +250,7 @@ TEST(ReplayGenerator, WaitsForTheEventsOfTheSchedule) {
   Waiting waiting(R"({"ms":100})");
   SimulateOptions options;
   options.answer = Perfect(7);
-  const auto events =
-      SimulateInvocations(ReplayGenerator(waiting.schedule, &waiting.cues), options);
+  const auto events = SimulateInvocations(ReplayGenerator(&waiting.cues), options);
   ASSERT_EQ(events.size(), 3u);  // the first is a sleep without a length
   EXPECT_EQ(events[2].op.f, "stop-pause");
   EXPECT_EQ(events[2].time, events[1].time + 80 * kMillisecond);  // early, to get ready

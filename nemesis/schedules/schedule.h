@@ -13,23 +13,10 @@
 #include "harness/base/suggest.h"
 #include "harness/run/generator.h"
 #include "harness/run/nodes/roles.h"
-#include "nemesis/schedules/cue.h"
 #include "nemesis/schedules/named_nodes.h"
+#include "nemesis/schedules/step.h"
 
 namespace cleave {
-
-/// An operation of the nemesis, e.g. {1.25 s, "start-partition", {"shape": "halves", …}}.
-struct ScheduledFault {
-  int64_t at = 0;  // nanoseconds since the main phase began
-  std::string f;
-  Json value;  // the fault's parameters, complete if recorded; null for a stop
-  std::optional<Cue> after = std::nullopt;  // replaces `at`
-  // Notes of a recorded schedule, for `cleave replay`. --schedule ignores them.
-  std::string leader = "";  // who led at this start; "": unknown
-  bool early = false;       // this stop came only because the main phase ended
-  /// The step also waits until the store has served for so many nanoseconds: see ServiceCue.
-  std::optional<int64_t> served = std::nullopt;
-};
 
 struct Schedule {
   int nodes = 0;  // 0: unknown
@@ -60,14 +47,5 @@ Schedule ReadSchedule(const std::filesystem::path& file);
 void PutNodesForRoles(const std::vector<NodeRole>& roles, Schedule* schedule);
 /// Throws ScheduleError for the first fault that is impossible on the nodes n1 … n<nodes>.
 void ValidateSchedule(const Schedule& schedule, int nodes, const std::string& name);
-
-class Cues;
-
-/// Repeats the faults at the same times, counted from the generator's start, and those that wait
-/// for an event when `cues` says so. Only the nemesis gets the operations.
-GeneratorPtr ReplayGenerator(const Schedule& schedule, Cues* cues = nullptr);
-/// Goes on with that schedule when the time limit is reached `now`, for as long as its steps have
-/// waited for service. Returns nullptr if they have not.
-GeneratorPtr ReplayOvertime(const Schedule& schedule, Cues* cues, int64_t now);
 
 }  // namespace cleave

@@ -225,27 +225,27 @@ double ShareBeforeStrike(size_t moment, Random& random) {
   return (static_cast<double>(moment) + random.Unit()) / static_cast<double>(kMomentCount);
 }
 
-void AddSequel(Json hold, bool moved, std::deque<Json>* steps) {
-  const std::string action = TextAt(hold, "action");
-  const Json stop = {{"stop", action}};
-  if (hold.at("sequel") == kMoveBack) {
-    const Json back = {{"start", action}, {kMoveTurn, kMoveBack}};
-    if (moved) {
-      // The strike still holds messages of the first move, which then meet the second.
-      steps->insert(steps->begin(), {stop, back, Json{{"beats", hold.at("beats")}}});
-    } else {
-      steps->insert(std::ranges::find(*steps, stop) + 1, {back, stop});
-    }
-    return;
+void AddSequel(ScheduledFault hold, bool moved, std::deque<ScheduledFault>* steps) {
+  using enum ScheduledFault::AtMove::Role;
+  const bool goes_back = hold.move.turn == kMoveBack;
+  const ScheduledFault stop = StopStep(hold.move.action);
+  ScheduledFault sequel = StartStep(goes_back ? hold.move.action : "kill");
+  sequel.move = {.role = kSequel, .turn = hold.move.turn};
+  ScheduledFault again = WaitStep(Cue::kBeats, hold.after.value().beats);
+  if (goes_back && moved) {
+    // The strike still holds messages of the first move, which then meet the second.
+    steps->insert(steps->begin(), {stop, sequel, again});
+  } else if (goes_back) {
+    steps->insert(std::ranges::find(*steps, stop.f, &ScheduledFault::f) + 1, {sequel, stop});
+  } else if (!moved && std::exchange(hold.move.role, kHoldAgain) == kHold) {
+    // The clients write on for as long again, so that the groups take snapshots of half a move.
+    again.move = std::move(hold.move);
+    steps->push_front(std::move(again));
+  } else if (!moved) {
+    // The next step heals the network, which must be whole before servers start.
+    steps->insert(steps->begin() + 1, StopStep("kill"));
+    steps->insert(steps->begin(), {sequel, WaitStep(Cue::kBeats, 0.3)});
   }
-  if (moved) return;
-
-  // The clients write on for as long again, so that the groups take snapshots of half a move.
-  if (hold.emplace("again", true).second) return steps->push_front(std::move(hold));
-  // The next step heals the network, which must be whole before servers start.
-  steps->insert(steps->begin() + 1, Json{{"stop", "kill"}});
-  steps->push_front({{"beats", 0.3}});
-  steps->push_front({{"start", "kill"}, {kMoveTurn, kRestartOfParties}});
 }
 
 }  // namespace cleave

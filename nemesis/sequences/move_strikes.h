@@ -1,6 +1,6 @@
 // The faults with which the sequence "strike-moves" meets a move of a shard. Nobody knows which
 // party or moment a store gets wrong, so a tour goes through all of them. The order of sequences
-// takes the tour's next turn, and the player aims it once the move has begun.
+// takes the tour's next turn, and the guide aims it once the move has begun.
 #pragma once
 
 #include <deque>
@@ -90,8 +90,8 @@ Json AimSequel(const std::string& sequel, const Json& move, const StoreShape& sh
 /// The share of a move that passes before a strike of this moment.
 double ShareBeforeStrike(size_t moment, Random& random);
 
-/// `hold` is the step for which a strike has lasted. It names a "sequel", and the move's "action".
-/// Adds that sequel to the rest of the round. `moved` says whether the move has succeeded by now.
-void AddSequel(Json hold, bool moved, std::deque<Json>* steps);
+/// `hold` is the step for which a strike has lasted. Adds its sequel to the rest of the round.
+/// `moved` says whether the move has succeeded by now.
+void AddSequel(ScheduledFault hold, bool moved, std::deque<ScheduledFault>* steps);
 
 }  // namespace cleave

@@ -10,6 +10,24 @@
 #include "nemesis/composed/composed.h"
 
 namespace cleave {
+namespace {
+
+ScheduledFault StartOfWord(const RequestedFault& word) {
+  ScheduledFault start = StartStep(word.fault);
+  if (word.shape) start.value["shape"] = *word.shape;
+  return start;
+}
+
+/// A background or an action may keep the store from reacting, which says nothing about its pace.
+void ExpectNoFailover(FaultSteps* steps) {
+  constexpr double kBeatsOfPatience = 5;
+  for (ScheduledFault& step : *steps) {
+    if (!step.after || step.after->paced != Cue::kFailover) continue;
+    if (step.after->beats == 0) step.after->beats = kBeatsOfPatience;
+  }
+}
+
+}  // namespace
 
 SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid,
                              std::span<const StoreAction> actions)
@@ -39,21 +57,19 @@ SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::
     if (action->changes_members && unused_.contains(action->name)) continue;
     unused_.insert(action->name);
     if (IsMove(*action)) moves_.push_back(action->name);
-    Json& start = actions_.emplace_back(Json{{"start", action->name}});
-    if (requested.shape) start["shape"] = *requested.shape;
+    Json& start = actions_.emplace_back(StartOfWord(requested)).value;
     // About once a beat.
     const int64_t rest = std::max<int64_t>(1, options.nemesis_interval / kMillisecond / 10);
     if (!action->undo && !action->disrupts) start[kEveryMs] = rest;
   }
 }
 
-std::deque<Json> SequenceOrder::Next() {
+FaultSteps SequenceOrder::Next() {
   const bool all_struck = unused_.empty() && played_ / 2 >= backgrounds_.size();
   if (rounds_ > 0 && played_ >= rounds_ * sequences_.size() && all_struck) return {};
   if (played_ > 0 && played_ % sequences_.size() == 0) random_.Shuffle(sequences_);
   const FaultSequence& sequence = *sequences_[played_ % sequences_.size()];
-  std::deque<Json> steps;
-  steps.push_back({{"beats", 0.7}});
+  FaultSteps steps = {WaitStep(Cue::kBeats, 0.7)};
   if (sequence.name == kComposedSequence) {
     AddComposed(&steps);
   } else {
@@ -61,57 +77,47 @@ std::deque<Json> SequenceOrder::Next() {
   }
   if (!backgrounds_.empty() && played_ % 2 == 1) {
     const RequestedFault background(backgrounds_[played_ / 2 % backgrounds_.size()]);
-    steps.push_front({{"start", background.fault}});
-    if (background.shape) steps.front()["shape"] = *background.shape;
-    // The background may keep the store from reacting, which says nothing about its pace.
-    for (Json& step : steps) {
-      if (step.value("wait", "") == "failover") step.emplace("within", 5);
-    }
-    steps.push_back({{"stop", background.fault}});
+    steps.push_front(StartOfWord(background));
+    ExpectNoFailover(&steps);
+    steps.push_back(StopStep(background.fault));
   }
-  steps.push_back({{"wait", "service"}});
-  const bool has_action = std::ranges::any_of(steps, [](const Json& step) {
-    return FindDeclaredAction(step.value("start", "")) != nullptr;
-  });
+  steps.push_back(WaitStep(Cue::kService));
+  const bool has_action = std::ranges::any_of(steps, FindDeclaredAction, &ScheduledFault::started);
   if (!has_action && !actions_.empty()) AddAction(&steps);
-  steps.push_back({{"beats", 0.3}});
+  steps.push_back(WaitStep(Cue::kBeats, 0.3));
   ++played_;
   return steps;
 }
 
-void SequenceOrder::AddAction(std::deque<Json>* steps) {
+void SequenceOrder::AddAction(FaultSteps* steps) {
   actions_.push_back(actions_.front());
   actions_.pop_front();
-  const std::string name = actions_.back().value("start", "");
+  const std::string name = actions_.back().started();
   unused_.erase(name);
-  // The action may keep the store from reacting.
-  for (Json& step : *steps) {
-    const bool repeated = actions_.back().contains(kEveryMs);
-    if (!repeated && step.value("wait", "") == "failover") step.emplace("within", 5);
-  }
+  if (!actions_.back().value.contains(kEveryMs)) ExpectNoFailover(steps);
   steps->push_front(actions_.back());
-  steps->push_back({{"stop", name}});
-  steps->push_back({{"wait", "service"}});
+  steps->push_back(StopStep(name));
+  steps->push_back(WaitStep(Cue::kService));
 }
 
-void SequenceOrder::AddComposed(std::deque<Json>* steps) {
+void SequenceOrder::AddComposed(FaultSteps* steps) {
   std::set<std::string> wanted = ComposableFaults(limits_);
   // An action gets its turn anyway.
   std::erase_if(wanted, [this](const std::string& fault) {
     return !unused_.contains(fault) || FindDeclaredAction(fault) != nullptr;
   });
-  steps->push_back({{"recast", true}});
+  steps->push_back({.recast = true});
   size_t used = 0;
-  for (Json& step : ComposeSequence(limits_, wanted, random_)) {
-    used += wanted.count(step.value("start", ""));
-    unused_.erase(step.value("start", ""));
-    steps->push_back(std::move(step));
+  for (Json& written : ComposeSequence(limits_, wanted, random_)) {
+    const std::string fault = steps->emplace_back(ReadSequenceStep(std::move(written))).started();
+    used += wanted.count(fault);
+    unused_.erase(fault);
   }
   // The run must end, even if a fault fits into no sequence.
   if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
 }
 
-void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* steps) {
+void SequenceOrder::AddOnce(const FaultSequence& sequence, FaultSteps* steps) {
   std::map<std::string, std::string> chosen;
   const bool of_moves = sequence.name == kMovesSequence;
   const MoveTurn turn = of_moves ? tour_.At(next_turn_++) : MoveTurn();
@@ -126,30 +132,30 @@ void SequenceOrder::AddOnce(const FaultSequence& sequence, std::deque<Json>* ste
     }
     unused_.erase(chosen[text]);
   }
-  steps->push_back({{"recast", true}});
+  steps->push_back({.recast = true});
   std::vector<std::string> active;
-  for (Json step : sequence.steps) {
-    for (Json& value : step) {
+  for (Json written : sequence.steps) {
+    for (Json& value : written) {
       if (!value.is_string()) continue;
       const auto text = value.get<std::string>();
       const std::vector<std::string> choices = Alternatives(text);
       value = chosen.contains(text) ? chosen[text] : choices[random_.Below(choices.size())];
     }
-    if (of_moves && step.contains("nodes")) {
-      step.update({{"strike", turn.strike}, {kMoveTurn, turn.Name()}});
+    using enum ScheduledFault::AtMove::Role;
+    ScheduledFault& step = steps->emplace_back(ReadSequenceStep(written));
+    const Cue::Paced wait = step.after ? step.after->paced : Cue::kUnpaced;
+    if (of_moves && !step.names.empty()) step.move = {kStrike, turn.strike, turn.Name()};
+    if (wait == Cue::kMoving) step.move.number = turn.moment;
+    if (wait == Cue::kBeats && !turn.sequel.empty()) {
+      step.move = {.role = kHold, .turn = turn.sequel, .action = chosen.at(kAnyAction)};
     }
-    if (step.value("wait", "") == "moving") step["moment"] = turn.moment;
-    if (step.contains("beats") && !turn.sequel.empty()) {
-      step.update({{"sequel", turn.sequel}, {"action", chosen.at(kAnyAction)}});
-    }
-    if (step.contains("start")) active.push_back(step.value("start", ""));
-    std::erase(active, step.value("stop", ""));
-    steps->push_back(std::move(step));
+    if (!step.started().empty()) active.push_back(step.started());
+    std::erase(active, written.value("stop", ""));
   }
   // The network is whole again before servers start.
   std::partition(active.begin(), active.end(),
                  [](const auto& fault) { return fault == "partition"; });
-  for (const std::string& fault : active) steps->push_back({{"stop", fault}});
+  for (const std::string& fault : active) steps->push_back(StopStep(fault));
 }
 
 }  // namespace cleave

@@ -4,7 +4,6 @@
 // Actions take turns to accompany every sequence that has no action of its own.
 #pragma once
 
-#include <deque>
 #include <set>
 #include <span>
 #include <string>
@@ -13,6 +12,7 @@
 #include "harness/base/random.h"
 #include "harness/record/request/test_options.h"
 #include "harness/run/target.h"
+#include "nemesis/schedules/step_guide.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequences.h"
 
@@ -25,24 +25,24 @@ class SequenceOrder {
                 std::span<const StoreAction> actions = {});
 
   /// The steps of the next sequence, without choices. They stop all that they start, and wait until
-  /// the store serves. {"recast": true} forgets the names of nodes. Empty after the last round.
-  std::deque<Json> Next();
+  /// the store serves. Empty after the last round.
+  FaultSteps Next();
   /// The name of that sequence, and its round, from 1.
   const std::string& name() const { return sequences_[(played_ - 1) % sequences_.size()]->name; }
   size_t round() const { return (played_ + sequences_.size() - 1) / sequences_.size(); }
 
  private:
-  void AddOnce(const FaultSequence& sequence, std::deque<Json>* steps);
-  void AddComposed(std::deque<Json>* steps);
+  void AddOnce(const FaultSequence& sequence, FaultSteps* steps);
+  void AddComposed(FaultSteps* steps);
   /// Surrounds the steps with the action whose turn it is.
-  void AddAction(std::deque<Json>* steps);
+  void AddAction(FaultSteps* steps);
 
   SequenceLimits limits_;
   size_t rounds_;
   Random random_;
   std::vector<const FaultSequence*> sequences_;
   std::vector<std::string> backgrounds_;
-  std::deque<Json> actions_;        // their starts, the next one first
+  FaultSteps actions_;              // their starts, the next one first
   std::set<std::string> unused_;    // faults; a run without one of them would be vacuous
   std::vector<std::string> moves_;  // the actions that move shards
   const MoveTour tour_;

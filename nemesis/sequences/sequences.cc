@@ -43,15 +43,8 @@ std::vector<FaultSequence> ReadFaultSequences() {
   return sequences;
 }
 
-std::string PlaceOfStep(const Json& step) {
-  for (const char* place : {"nodes", "isolate", "apart", "hub", "to"}) {
-    if (step.contains(place)) return place;
-  }
-  return "";
-}
-
 /// The shapes of --nemesis that come nearest to what the step may do.
-std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
+std::vector<std::string> ShapesOfStep(const ScheduledFault& step, int nodes) {
   static const std::map<std::string, std::string> kShapes = {
       {"old", "leader|one"},
       {"leader", "leader|one"},
@@ -61,27 +54,28 @@ std::vector<std::string> ShapesOfStep(const Json& step, int nodes) {
       {"followers", "majority"},
       {"others", "majority|all"},  // "a" may be down, too
       {"minority", "minority|halves|majority-minority"}};
-  if (step.contains("hub")) return {"bridge"};
-  if (step.contains("apart")) return {"single-link"};
-  if (step.contains("to")) return {"leader-one-way"};
-  std::string shapes = step.value("shape", step.value("change", "")) + (nodes == 1 ? "|all" : "");
-  for (const std::string& names : Alternatives(NamesOfStep(step))) {
+  if (step.place == ScheduledFault::kHub) return {"bridge"};
+  if (step.place == ScheduledFault::kApart) return {"single-link"};
+  if (step.place == ScheduledFault::kTo) return {"leader-one-way"};
+  std::string shapes = step.value.value("shape", step.value.value("change", ""));
+  if (nodes == 1) shapes += "|all";
+  for (const std::string& names : Alternatives(step.names)) {
     for (const std::string& name : Alternatives(names, ' ')) shapes += "|" + kShapes.at(name);
   }
   return Alternatives(shapes.empty() ? "all" : shapes);
 }
 
-NodeSet NodesCalled(const Json& step, const std::vector<std::string>& cast,
+NodeSet NodesCalled(const ScheduledFault& step, const std::vector<std::string>& cast,
                     const std::string& leader) {
-  Json called = {{"nodes", Alternatives(NamesOfStep(step), ' ')}};
-  if (step.contains(kExceptNodes)) called[kExceptNodes] = step[kExceptNodes];
+  Json called = {{"nodes", Alternatives(step.names, ' ')}};
+  if (step.value.contains(kExceptNodes)) called[kExceptNodes] = step.value[kExceptNodes];
   const auto at = [&cast](size_t place) { return cast[place % cast.size()]; };
   PutNames({{"leader", leader}, {"old", at(0)}, {"a", at(1)}, {"b", at(2)}}, &called);
   // The nodes with names come last, so a minority has the same further nodes in each step.
   NodePool pool = NodePool::InOrder({cast.rbegin(), cast.rend()});
   pool.leader = cast[0];
   PutSelectors(pool, &called);
-  CHECK(!called["nodes"].empty()) << "no node is called " << NamesOfStep(step);
+  CHECK(!called["nodes"].empty()) << "no node is called " << step.names;
   return called["nodes"].get<NodeSet>();
 }
 
@@ -169,7 +163,7 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
       faults = limits.faults;
       std::erase_if(faults, [](const auto& word) { return FindDeclaredAction(word) == nullptr; });
     }
-    for (const std::string& shape : ShapesOfStep(step, limits.nodes)) {
+    for (const std::string& shape : ShapesOfStep(ReadSequenceStep(step), limits.nodes)) {
       std::erase_if(faults, [&](const std::string& fault) {
         return std::ranges::count(limits.faults, fault) == 0 ||
                IsAvoided(limits.avoid, fault, shape);
@@ -210,32 +204,54 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
   return chosen;
 }
 
-std::string NamesOfStep(const Json& step) { return step.value(PlaceOfStep(step), ""); }
+ScheduledFault ReadSequenceStep(Json written) {
+  using enum ScheduledFault::Place;
+  static const std::map<std::string, ScheduledFault::Place> kPlaces = {
+      {"nodes", kNodes}, {"isolate", kIsolate}, {"apart", kApart}, {"hub", kHub}, {"to", kTo}};
+  static const std::map<std::string, Cue::Paced> kWaits = {
+      {"acting", Cue::kActing},         {"moving", Cue::kMoving},   {"failover", Cue::kFailover},
+      {"leader", Cue::kElection},       {"service", Cue::kService}, {"snapshot", Cue::kSnapshot},
+      {"writes", Cue::kSentWrites},     {"reads", Cue::kSentReads}, {"struck", Cue::kStruck},
+      {"last-writes", Cue::kLastWrites}};
+  if (written.contains("stop")) return StopStep(written.value("stop", ""));
+  if (written.contains("beats")) return WaitStep(Cue::kBeats, written.value("beats", 0.0));
+  const std::string event = written.value("wait", written.value("send", ""));
+  ScheduledFault step = event.empty() ? StartStep(TakeMember("start", &written).get<std::string>())
+                                      : WaitStep(kWaits.at(event), written.value("within", 0.0));
+  for (const auto& [word, place] : kPlaces) {
+    if (!written.contains(word)) continue;
+    step.place = place;
+    step.names = TakeMember(word, &written).get<std::string>();
+  }
+  if (TakeMember("onward", &written) == true) step.move.role = ScheduledFault::AtMove::kOnward;
+  if (event.empty()) step.value = std::move(written);
+  return step;
+}
 
-Json ParametersOfStep(Json step, const std::vector<std::string>& cast, const std::string& leader) {
-  step.erase("start");
-  const std::string place = PlaceOfStep(step);
-  if (place.empty()) return step;
+Json ParametersOfStep(const ScheduledFault& step, const std::vector<std::string>& cast,
+                      const std::string& leader) {
+  using enum ScheduledFault::Place;
+  Json value = step.value;
+  if (step.place == kNowhere) return value;
   const NodeSet called = NodesCalled(step, cast, leader);
-  step.erase(place);
-  step.erase(kExceptNodes);
+  TakeMember(kExceptNodes, &value);
   Json named = Json::array(), rest = Json::array();
   for (const std::string& node : std::set<std::string>(cast.begin(), cast.end())) {
     (called.contains(node) ? named : rest).push_back(node);
   }
-  if (place == "nodes") {
-    step["nodes"] = named;
-  } else if (place == "isolate") {
-    step["groups"] = Json::array({named, rest});
-  } else if (place == "to") {
-    step["groups"] = Json::array({rest, named});
-    step["one-way"] = true;
+  if (step.place == kNodes) {
+    value["nodes"] = named;
+  } else if (step.place == kIsolate) {
+    value["groups"] = Json::array({named, rest});
+  } else if (step.place == kTo) {
+    value["groups"] = Json::array({rest, named});
+    value["one-way"] = true;
   } else {
     if (named.size() == 1) named.push_back(rest[0]);  // the old leader may still lead
-    for (const Json& node : place == "hub" ? rest : named)
-      step["groups"].push_back(Json::array({node}));
+    for (const Json& node : step.place == kHub ? rest : named)
+      value["groups"].push_back(Json::array({node}));
   }
-  return step;
+  return value;
 }
 
 }  // namespace cleave

@@ -4,7 +4,7 @@
 //   {"start": FAULT, PLACE: NAMES, …}  other members are parameters of the fault
 //   {"stop": FAULT}                    what is still active at the end is stopped then
 //   {"beats": N}                       a beat is the time that the store needs for a failover
-//   {"wait": EVENT, "within": BEATS}   see sequence_player.h
+//   {"wait": EVENT, "within": BEATS}   see Cue::Paced and ReadSequenceStep
 //   {"send": WHAT, "nodes": NAME}      requests of its own: see SequenceStage::send
 //
 // PLACE is "nodes", or says which links are cut: those of the nodes ("isolate"), between them
@@ -22,7 +22,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/base/json.h"
+#include "nemesis/schedules/step.h"
 
 namespace cleave {
 
@@ -32,7 +32,7 @@ struct FaultSequence {
   int nodes = 1;       // the fewest that it needs
   int times = 1;       // how often it is played in a row, because it must win a race
   std::map<std::string, std::string> prefers = {};  // options that help it, for `cleave explore`
-  Json steps = {};
+  Json steps = {};                                  // as they are written, with their choices
   bool leaderless = false;  // for stores that promise eventual consistency, in place of the others
   bool by_name = false;     // no group of sequences has it, and a search gives it runs of its own
 };
@@ -73,10 +73,10 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
 std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>& names,
                                                   const SequenceLimits& limits);
 
-/// The parameters of a step's fault. `cast` has all nodes: "old" first, then "a". The step's
-/// choices must have been made.
-Json ParametersOfStep(Json step, const std::vector<std::string>& cast, const std::string& leader);
-/// The NAMES of a step; "" if it has none.
-std::string NamesOfStep(const Json& step);
+/// Reads one of the steps above. A choice that has not been made stays in its text.
+ScheduledFault ReadSequenceStep(Json written);
+/// The parameters of a step's fault. `cast` has all nodes: "old" first, then "a".
+Json ParametersOfStep(const ScheduledFault& step, const std::vector<std::string>& cast,
+                      const std::string& leader);
 
 }  // namespace cleave

@@ -3,15 +3,20 @@
 
 #include <gmock/gmock.h>
 
+#include <cmath>
+
 #include "harness/base/suggest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/live/service_watch.h"
+#include "harness/run/simulate.h"
 #include "nemesis/composed/composed.h"
+#include "nemesis/fault_test_fixture.h"
 #include "nemesis/package.h"
 #include "nemesis/recording_cluster.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
-#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/schedules/cues.h"
+#include "nemesis/sequences/sequence_guide.h"
 
 namespace cleave {
 namespace {
@@ -43,20 +48,25 @@ class Sequences : public testing::Test {
     stage_.record = [this](const Json& event) {
       if (event.contains("played")) played_.push_back(event["played"]);
     };
-    const PlayedSequences player = PlaySequences(options_, stage_);
+    RecordingCluster cluster(options_.nodes);
+    NamedNodes names;
+    const Schedule none;
+    Cues player(io_.get_executor(), none, cluster, target_, names);
+    player.Follow(GuideSequences(options_, stage_));
+    const GeneratorPtr generator = ReplayGenerator(&player);
     Context context{0, {kNemesis}, {kNemesis}};
     for (; context.time < options_.time_limit; context.time += kSecond / 20) {
       Serve(player, context.time);
       io_.restart();
       io_.run();
-      const Step step = player.generator->Next(context, player.generator);
+      const Step step = generator->Next(context, generator);
       if (step.kind == Step::Kind::kDone) return true;
       if (step.kind == Step::Kind::kOp) Inject(player, step.op, context.time);
     }
     return false;
   }
 
-  void Inject(const PlayedSequences& player, const Op& op, int64_t now) {
+  void Inject(Cues& player, const Op& op, int64_t now) {
     strikes_.push_back({static_cast<double>(now) / kSecond, op, leader_});
     if (op.value.contains("led-by")) {
       EXPECT_EQ(op.value.value("led-by", ""), leader_);
@@ -71,10 +81,10 @@ class Sequences : public testing::Test {
     if (op.value.contains("groups")) event.value["nodes"] = op.value.at("groups")[0];
     if (op.f == "stop-kill") serves_from_ = now + restart_;
     away_.Take(event);
-    player.observe(event);
+    player.Take(event);
   }
 
-  void Serve(const PlayedSequences& player, int64_t now) {
+  void Serve(Cues& player, int64_t now) {
     for (const std::string& node : stage_.nodes) {
       if (away_.Away(node) || now < serves_from_) continue;
       if (away_.Away(leader_) && now - led_ < election_) return;
@@ -88,11 +98,12 @@ class Sequences : public testing::Test {
       event.node = node;
       for (const EventType type : {EventType::kInvoke, EventType::kOk}) {
         event.type = type;
-        player.observe(event);
+        player.Take(event);
       }
     }
   }
 
+  RecordingTarget target_;
   asio::io_context io_;
   TestOptions options_;
   SequenceStage stage_;
@@ -145,14 +156,13 @@ TEST_F(Sequences, ANewLeaderThatCannotWriteEndsTheWaitEverSooner) {
 }
 
 TEST_F(Sequences, ANodeStaysAwayOnlyUntilItNeedsASnapshot) {
-  RecordingTarget target;
-  target.behind = {"n1"};
-  stage_.snapshot.emplace(io_.get_executor(), target);
+  target_.behind = {"n1"};
+  stage_.knows_snapshots = true;
   options_.sequences = {"snapshot-leads"};
   options_.nemesis = {"partition", "kill"};
   options_.rounds = 1;
   ASSERT_TRUE(Play());
-  EXPECT_EQ(target.asked, 2);  // The first look has no answer yet.
+  EXPECT_EQ(target_.asked, 2);  // The first look has no answer yet.
   EXPECT_EQ(strikes_.at(1).op.f, "stop-partition");
   EXPECT_LT(strikes_[1].at - strikes_[0].at, 0.2);
 }
@@ -270,13 +280,41 @@ TEST_F(Sequences, ComposedOnesDifferUseEveryFaultAndStopWhatTheyStart) {
   }
 }
 
+TEST_F(Sequences, TheScheduleThatTheyRecordPlaysTheSameFaults) {
+  for (int seed = 1; seed <= 6; ++seed) {
+    options_.seed = seed;
+    options_.nodes = 3 + seed % 3;
+    options_.sequences = {seed % 2 == 0 ? "all" : "composed"};
+    away_ = ServiceWatch(Faults());
+    Play();
+    Harm first(options_.nodes, seed), second(options_.nodes, seed + 100);
+    for (const Strike& strike : strikes_) {
+      const int64_t time = std::llround(strike.at * kSecond);
+      ASSERT_EQ(first.Do(strike.op.f, DumpJson(strike.op.value), time).error, "") << seed;
+    }
+    const Schedule recorded = ParseSchedule(ToText(first.nemesis.schedule()), "schedule.json");
+    ASSERT_GT(recorded.faults.size(), 10U);
+    Cues player(io_.get_executor(), recorded, second.cluster, second.target,
+                second.nemesis.names());
+    SimulateOptions simulation;
+    simulation.answer = Perfect(0);
+    for (const SimulatedEvent& event : SimulateInvocations(ReplayGenerator(&player), simulation)) {
+      if (event.op.kind != Op::Kind::kInvoke) continue;
+      // An operation is invoked early, to get ready.
+      second.Do(event.op.f, DumpJson(event.op.value), event.time + 20 * kMillisecond);
+    }
+    EXPECT_EQ(ToText(second.nemesis.schedule()), ToText(recorded)) << seed;
+  }
+}
+
 TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
   const SequenceLimits limits = {3, {"partition", "kill", "shutdown"}, {"kill:majority"}};
   Random random(1);
   for (int i = 0; i < 200; ++i) {
     std::vector<std::string> ended;
     for (const Json& step : ComposeSequence(limits, {}, random)) {
-      if (step.value("start", "partition") != "partition") ended.push_back(NamesOfStep(step));
+      if (step.value("start", "partition") == "partition") continue;
+      ended.push_back(ReadSequenceStep(step).names);
     }
     ASSERT_LE(ended.size(), 1U);
     EXPECT_THAT(ended, testing::Each(testing::AnyOf("old", "a", "leader")));
@@ -284,13 +322,15 @@ TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
 }
 
 TEST_F(Sequences, TheSecondFollowerIsNeitherTheFirstNorTheLeader) {
-  const Json step = {{"start", "pause"}, {"nodes", "b"}};
+  const ScheduledFault step = ReadSequenceStep({{"start", "pause"}, {"nodes", "b"}});
   EXPECT_EQ(ParametersOfStep(step, {"n2", "n3", "n1"}, "n2").at("nodes"), Json::array({"n1"}));
 }
 
 TEST_F(Sequences, AMinorityHasTheSameFurtherNodesInEachStep) {
-  const auto nodes = [](const char* step) {
-    return DumpJson(ParametersOfStep(ParseJson(step), {"n2", "n5", "n1", "n4", "n3"}, "n1"));
+  const auto nodes = [](const char* text) {
+    Json step = ParseJson(text);
+    step["start"] = "kill";
+    return DumpJson(ParametersOfStep(ReadSequenceStep(step), {"n2", "n5", "n1", "n4", "n3"}, "n1"));
   };
   EXPECT_EQ(nodes(R"({"nodes":"old minority"})"), R"({"nodes":["n2","n3"]})");
   EXPECT_EQ(nodes(R"({"nodes":"a minority"})"), R"({"nodes":["n3","n5"]})");

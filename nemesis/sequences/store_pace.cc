@@ -51,19 +51,19 @@ int64_t StorePace::Hold(double beats, int64_t now) {
   return Fit(Beats(beats * (0.75 + random_.Unit() / 2)) + std::exchange(rest_, 0), now);
 }
 
-int64_t StorePace::Patience(const std::string& event, double within, int64_t since) const {
+int64_t StorePace::Patience(Cue::Paced event, double within, bool down, int64_t since) const {
   if (within > 0) return Fit(Beats(within), since);
-  if (event.empty()) return Fit(kLongestStep, since);
-  if (event == "failover" && elects_) return Fit(Beats(10), since);
+  if (down) return Fit(kLongestStep, since);
+  if (event == Cue::kFailover && elects_) return Fit(Beats(10), since);
   const int64_t in_vain = in_vain_.contains(event) ? in_vain_.at(event) : 0;
   const bool hopeless = in_vain >= 4 * kWaitsPerLongOne;
   if (hopeless || in_vain % kWaitsPerLongOne != 0) return Fit(Beats(6), since);
   return Fit(3 * interval_ * (1 + in_vain / kWaitsPerLongOne), since);
 }
 
-void StorePace::Waited(const std::string& event, bool happened, int64_t time, bool election) {
+void StorePace::Waited(Cue::Paced event, bool happened, int64_t time, bool election) {
   if (!happened) ++in_vain_[event];
-  if (event == "service") {
+  if (event == Cue::kService) {
     if (happened) in_vain_[event] = 0;
     if (time > kSecond) rest_ = time / 3;
   } else if (happened && election) {

@@ -8,6 +8,7 @@
 
 #include "harness/base/random.h"
 #include "harness/record/request/test_options.h"
+#include "nemesis/schedules/cue.h"
 
 namespace cleave {
 
@@ -21,10 +22,10 @@ class StorePace {
   /// starts slowly is not down for the whole run.
   int64_t Hold(double beats, int64_t now);
   /// How long to wait for an event from `since` on. `within` is in beats, or 0 if the event is
-  /// expected. The event "" is the first answer of a store that is down.
-  int64_t Patience(const std::string& event, double within, int64_t since) const;
+  /// expected. A store that is `down` gets more time for its first answer.
+  int64_t Patience(Cue::Paced event, double within, bool down, int64_t since) const;
   /// An expected event has happened, or not. `election`: the leader was away.
-  void Waited(const std::string& event, bool happened, int64_t time, bool election);
+  void Waited(Cue::Paced event, bool happened, int64_t time, bool election);
   /// Leaves time for the faults that have not struck yet, because the run is vacuous without them.
   int64_t Fit(int64_t time, int64_t since) const;
   /// How often to look whether a wait is over. Each look may start a program for each node.
@@ -37,7 +38,7 @@ class StorePace {
   const bool endless_;
   Random random_;
   std::set<std::string> unstarted_;
-  std::map<std::string, int64_t> in_vain_;  // how many waits for each event
+  std::map<Cue::Paced, int64_t> in_vain_;  // how many waits for each event
   int64_t began_ = -1, reaction_ = 0, rest_ = 0, stretch_ = 1;
   bool elects_ = false;  // `reaction_` is that of an election
 };

@@ -27,7 +27,7 @@ GeneratorPtr NemesisGeneratorOf(const LiveRun& run) {
   const auto tolerated = [&run] { return ShapeOfStore(run.nemesis.context()).Tolerates(); };
   GeneratorPtr nemesis =
       !options.schedule.empty() || options.failovers > 0
-          ? ReplayGenerator(plan.schedule, &run.cues)
+          ? ReplayGenerator(&run.cues)
           : NemesisGenerator(options.nemesis, options.nodes, options.nemesis_interval, options.seed,
                              options.nemesis_overlap, roles, &run.actions, &run.nemesis.points(),
                              plan.way_back.minority_shapes, tolerated);

@@ -49,9 +49,7 @@ void SetUpOvertime(const LiveRun& run) {
   Nemesis& nemesis = run.nemesis;
   if (MustEndOnTime(plan)) return;
   if (!plan.options.schedule.empty()) {
-    const auto rest_of_schedule = [&run](int64_t now) {
-      return ReplayOvertime(run.plan.schedule, &run.cues, now);
-    };
+    const auto rest_of_schedule = [&run](int64_t now) { return ReplayOvertime(&run.cues, now); };
     run.setup.parts.push_back(PartOf({.at_time_limit = rest_of_schedule}));
     return;
   }

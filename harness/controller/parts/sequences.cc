@@ -8,7 +8,7 @@
 #include "harness/run/target.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
-#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/sequences/sequence_guide.h"
 
 namespace cleave {
 namespace {
@@ -17,16 +17,16 @@ using NodeAnswer = std::function<void(const std::string&)>;
 
 class SequencesPart : public RunPart {
  public:
-  explicit SequencesPart(PlayedSequences played) : played_(std::move(played)) {}
+  explicit SequencesPart(Cues* cues) : cues_(cues) {}
 
-  GeneratorPtr WrapFaults(GeneratorPtr) override { return played_.generator; }
-  void Take(const Event& event, RunPhase) override { played_.observe(event); }
+  GeneratorPtr WrapFaults(GeneratorPtr) override { return ReplayGenerator(cues_); }
+  void Take(const Event& event, RunPhase) override { cues_->Take(event); }
   void TakeMark(const Event& event) override {
-    if (event.f == kActionEvent) played_.observe(event);
+    if (event.f == kActionEvent) cues_->Take(event);
   }
 
  private:
-  const PlayedSequences played_;
+  Cues* const cues_;
 };
 
 asio::awaitable<void> AskWhoLeads(const FaultContext& context, std::string group,
@@ -88,7 +88,7 @@ void SetUpSequences(const LiveRun& run) {
     return SequenceStage::Turn{next.name, members, groups.within()};
   };
   stage.shape = [&context] { return ShapeOfStore(context); };
-  if (info.knows_snapshots) stage.snapshot.emplace(executor, context.target);
+  stage.knows_snapshots = info.knows_snapshots;
   stage.running = [setup](const std::string& node) {
     return FindNode(setup->cluster, node).Running();
   };
@@ -106,8 +106,8 @@ void SetUpSequences(const LiveRun& run) {
   }
   stage.actions = info.actions;
   stage.hunting = [&run] { return !run.nemesis.points().busy.empty(); };
-  PlayedSequences played = PlaySequences(setup->options, std::move(stage));
-  setup->parts.push_back(std::make_shared<SequencesPart>(std::move(played)));
+  run.cues.Follow(GuideSequences(setup->options, std::move(stage)));
+  setup->parts.push_back(std::make_shared<SequencesPart>(&run.cues));
 }
 
 }  // namespace cleave

@@ -2,7 +2,7 @@
 #include "harness/base/json_at.h"
 #include "harness/cluster/local_node.h"
 #include "harness/controller/parts/parts.h"
-#include "nemesis/sequences/sequence_player.h"
+#include "nemesis/sequences/sequence_guide.h"
 #include "nemesis/sequences/sequences.h"
 
 namespace cleave {

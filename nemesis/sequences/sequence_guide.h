@@ -1,39 +1,26 @@
-// Plays sequences at the pace of the store. A step may wait for one of these events:
-//
-//   failover  a node that no fault has taken away acknowledges a write, or a new leader
-//             cannot write
-//   leader    the store names another leader; a failover if it never names one
-//   service   the clients of every running node get answers again; of one, with `leader_only`
-//   snapshot  a node needs a snapshot; half of "within" if the store cannot tell
-//   acting    a random part of the time has passed that the last action took
-//   moving    ShareBeforeStrike of the time has passed that the last successful move took
-//   struck    no fault waits for a point or strikes one
-//   last-writes  some keys have got their last write on the node "a": see last_writes.h
-//
-// No wait is endless, because a store may be right not to react.
+// Fits the steps of sequences to the store: it chooses their nodes, and sees the events of
+// Cue::Paced.
 #pragma once
 
 #include <functional>
-#include <optional>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "harness/history/event.h"
 #include "harness/history/store_shape.h"
 #include "harness/record/request/test_options.h"
-#include "harness/run/generator.h"
 #include "harness/run/target.h"
-#include "nemesis/snapshot_wait.h"
+#include "nemesis/schedules/step_guide.h"
 
 namespace cleave {
 
-/// What the player needs to know beside the events of the run.
+/// What the guide needs to know beside the events of the run.
 struct SequenceStage {
   /// Calls its argument once, now or later, with the name of a node or "".
   using Question = std::function<void(std::function<void(const std::string&)>)>;
   std::vector<std::string> nodes;
   Question leader;
-  std::optional<SnapshotWait> snapshot;  // empty if the store cannot tell
+  bool knows_snapshots = false;
   std::function<bool(const std::string& node)> running;
   std::function<void(Json value)> record;  // an event of the kind below
   std::vector<std::string> avoid;          // see TargetInfo
@@ -65,12 +52,8 @@ inline constexpr char kSequenceEvent[] = "sequence";
 /// It lists the "sequences" that have waited for a snapshot, if the run has shown none.
 inline constexpr char kNoSnapshotEvent[] = "no-snapshot";
 
-struct PlayedSequences {
-  GeneratorPtr generator;                     // for the nemesis
-  std::function<void(const Event&)> observe;  // must get every operation, and each kActionEvent
-};
-
-/// At least one of options.sequences must be playable.
-PlayedSequences PlaySequences(const TestOptions& options, SequenceStage stage);
+/// At least one of options.sequences must be playable. The guide must get every operation, and each
+/// kActionEvent.
+std::unique_ptr<StepGuide> GuideSequences(const TestOptions& options, SequenceStage stage);
 
 }  // namespace cleave
