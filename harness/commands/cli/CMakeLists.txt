@@ -1,8 +1,7 @@
-add_subdirectory(gallery)
 cleave_library(cleave_cli cleave_pch_cli TEST_PCH cleave_pch_asio_test EXCLUDE main.cc
   GLOB *.cc check/*.cc request/*.cc result/*.cc sql/*.cc suites/*.cc usage/*.cc
     ../../tests/*_test.cc ../../tests/*/*_test.cc ../shrink/requests/*_test.cc
-  LINK cleave_controller cleave_explore cleave_init cleave_gallery cleave_shrink)
+  LINK cleave_controller cleave_explore cleave_init cleave_shrink)
 add_executable(cleave main.cc)
 cleave_use_pch(cleave cleave_pch_cli)
 target_link_libraries(cleave PRIVATE cleave_cli)

@@ -165,9 +165,11 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   });
   run->beside_expected.clear();
   const bool affected = IsAffected(expectation.versions, attempt.store_version);
+  // Such a run hits or misses, whatever else it shows.
+  const bool only_looks = expectation.only_shows && affected && !expectation.expect.empty();
   std::erase_if(wrong, [&](const SeenAnomaly& seen) {
     if (IsAmong(seen, expectation.never)) return false;
-    if (shown && expectation.only_shows) return true;
+    if (only_looks || (shown && expectation.only_shows)) return true;
     // One defect shows as many anomalies, so the expected one may have company.
     if (shown && ComesWithExpected(expectation, attempt, seen)) {
       if (!IsAmong(seen, expectation.expect)) run->beside_expected.insert(seen.kind);
@@ -178,14 +180,16 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   });
   if (!wrong.empty()) Blame(std::move(wrong), run);
   if (run->status == RunStatus::kFailed) return;
-  if (const std::optional<Shortfall> lack = ShortfallOf(expectation, attempt, *run))
+  const std::optional<Shortfall> lack = ShortfallOf(expectation, attempt, *run);
+  if (lack && (!only_looks || lack->status == RunStatus::kError))
     return set(lack->status, {lack->cause}, lack->sentence);
   if (run->status == RunStatus::kKnown || shown || expectation.expect.empty()) return;
   const std::string expected =
       expectation.expect[0] == "*" ? "anomaly" : Join(expectation.expect, " or ");
   if (affected) {
     return set(RunStatus::kMissed, {"no " + expected},
-               "The run was valid: the expected " + expected + " did not appear.");
+               std::string("The run was ") + attempt.judgement.Word() + ": the expected " +
+                   expected + " did not appear.");
   }
   set(RunStatus::kOtherVersion, {expected},
       "This is " + attempt.store_version + ". " + VersionsInWords(expectation.versions));

@@ -25,12 +25,11 @@ namespace {
 
 constexpr double kSecondsBetweenPages = 30;
 
-std::vector<std::string> TestFolders(const Suite& suite, const Night& night) {
+std::vector<std::string> TestFolders(const Night& night) {
   std::vector<std::string> folders;
   std::set<std::string> taken;
-  for (size_t i = 0; i < suite.tests.size(); ++i) {
-    std::string folder = suite.tests[i].folder;
-    if (folder.empty()) folder = "runs/" + FolderName(night.tests[i].name);
+  for (size_t i = 0; i < night.tests.size(); ++i) {
+    const std::string folder = "runs/" + FolderName(night.tests[i].name);
     folders.push_back(taken.insert(folder).second ? folder : folder + "." + std::to_string(i + 1));
   }
   return folders;
@@ -68,7 +67,7 @@ class NightRunner {
         directory_(directory),
         options_(options),
         night_(*night),
-        folders_(TestFolders(suite, *night)),
+        folders_(TestFolders(*night)),
         cut_runs_(TakeCutRuns(suite, night)),
         queue_(suite, *night) {}
 
@@ -249,8 +248,8 @@ class NightRunner {
     }
     const bool passed = run.status <= RunStatus::kOtherVersion;
     if (passed) RemoveServerData(files);
-    if (passed && options_.compact) TrimNodeFiles(files);
-    if (attempt->judgement.judged && options_.compact) CompressHistory(files);
+    if (passed) TrimNodeFiles(files);
+    if (attempt->judgement.judged) CompressHistory(files);
     return run;
   }
 
@@ -269,11 +268,7 @@ class NightRunner {
     directory_.Append(night_.runs[place]);
     if (!search_) queue_.Finished(job.queued.test, run, place);
     if (options_.on_result) options_.on_result(job.queued.test, run);
-    if (!job.queued.repeats && options_.runs_again && options_.runs_again(job.queued.test)) {
-      std::vector<uint64_t>& seeds = night_.tests[job.queued.test].seeds;
-      seeds.push_back(seeds.back() + 1);
-      queue_.Add(job.queued.test, seeds.back());
-    }
+    queue_.EndHunts(night_);
   }
 
   NightProgress Progress() const {

@@ -14,7 +14,7 @@ struct NightProgress {
   size_t finished = 0, planned = 0;  // a search has no planned runs
   std::vector<std::string> running;  // names of tests
   double seconds_left = 0;
-  std::vector<std::string> trials = {};  // for each running test: what a search tries, or ""
+  std::vector<std::string> trials = {};   // for each running test: what a search tries, or ""
   std::vector<std::string> awaited = {};  // past a search's budget, for each: see WhatChildDoes
 };
 
@@ -23,12 +23,9 @@ struct NightOptions {
   int jobs = 1;
   bool add_jobs = false;           // a search gets further jobs while cores are idle
   double budget = 0;               // seconds; 0: none
-  bool compact = true;             // compress histories, and cut the logs of passed runs
   const Night* earlier = nullptr;  // to compare with
   std::function<bool()> should_stop;
   std::function<void(size_t test, const NightRun&)> on_result;
-  /// After `on_result`: whether that test gets one more run than was planned, with the next seed.
-  std::function<bool(size_t test)> runs_again = nullptr;
   std::function<void(const NightProgress&)> on_progress;
   std::function<CommitLog(const Night&)> log_commits = nullptr;  // once the tested files are known
 };

@@ -28,6 +28,7 @@ RunQueue::RunQueue(const Suite& suite, const Night& night) : tests_(suite.tests.
     }
   }
   for (const auto& round : rounds) waiting_.push_back(round.second);
+  EndHunts(night);
 }
 
 std::optional<QueuedRun> RunQueue::Next(double seconds_left, bool idle) {
@@ -48,10 +49,14 @@ void RunQueue::Finished(size_t test, const NightRun& run, size_t place) {
   ++pace.waiting;
 }
 
-void RunQueue::Add(size_t test, uint64_t seed) {
-  waiting_.push_back({test, seed, std::nullopt});
-  ++tests_[test].waiting;
-  ++planned_;
+void RunQueue::EndHunts(const Night& night) {
+  for (size_t test = 0; test < tests_.size(); ++test) {
+    if (tests_[test].waiting == 0 || !HuntIsOver(night, night.tests[test])) continue;
+    const size_t dropped = std::erase_if(
+        waiting_, [test](const QueuedRun& run) { return run.test == test && !run.repeats; });
+    tests_[test].waiting -= static_cast<double>(dropped);
+    planned_ -= dropped;
+  }
 }
 
 double RunQueue::WorkLeft() const {

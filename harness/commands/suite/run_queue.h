@@ -32,8 +32,8 @@ class RunQueue {
   std::optional<QueuedRun> Next(double seconds_left, bool idle);
   /// Learns how long the test takes, and queues a repetition if the run needs one.
   void Finished(size_t test, const NightRun& run, size_t place);
-  /// Queues a run that the night's plan did not have.
-  void Add(size_t test, uint64_t seed);
+  /// Drops the further seeds of the hunts that are over.
+  void EndHunts(const Night& night);
 
   /// Seconds for one run of a test, and for all that wait.
   double Estimate(size_t test) const { return tests_[test].mean; }

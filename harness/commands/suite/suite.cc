@@ -65,6 +65,10 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
     for (const KnownFailure& entry : test.expectation.known)
       night.tests.back().known.push_back(entry.Words());
     night.tests.back().fault = test.fault;
+    night.tests.back().hunt = test.expectation.hunt;
+    if (test.expectation.hunt) night.tests.back().at_least = 0;
+    night.tests.back().control_of = suite.redact(test.control_of);
+    night.tests.back().notes = test.notes;
     if (test.search == nullptr) continue;
     Exploration& explore = night.tests.back().explore = test.search->Describe();
     explore.budget = test.explore;
@@ -88,7 +92,7 @@ std::string PlanDifference(const Night& a, const Night& b) {
     const NightTest &x = a.tests[i], &y = b.tests[i];
     if (x.name != y.name) return "it has the test '" + x.name + "' in place of '" + y.name + "'";
     if (x.arguments != y.arguments || x.seeds != y.seeds || x.expect != y.expect ||
-        (x.explore.budget > 0) != (y.explore.budget > 0)) {
+        x.hunt != y.hunt || (x.explore.budget > 0) != (y.explore.budget > 0)) {
       return "its test '" + x.name + "' has other arguments, seeds or expected anomalies";
     }
   }

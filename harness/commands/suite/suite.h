@@ -36,7 +36,8 @@ struct Expectation {
   std::shared_ptr<const std::vector<KnownBug>> bugs = nullptr;  // of its target
   std::string arguments = {};                                   // of its test, for their signs
   bool names_faults = false;                                    // its row has --nemesis
-  bool only_shows = false;  // the gallery shows an anomaly, and claims nothing else of that run
+  bool only_shows = false;  // the gallery looks for an anomaly, and claims nothing else of that run
+  bool hunt = false;        // see NightTest
 
   /// Whether a run must go on after an anomaly, because another one would fail it.
   bool LooksBeyondAnomalies() const {
@@ -57,12 +58,12 @@ struct SuiteTest {
   TestRequest request;               // what they mean: see CheckSuiteRows
   Expectation expectation;
   size_t fresh_seeds = 1;
-  std::vector<uint64_t> seeds;  // if not empty, in place of fresh ones
-  double estimate = 0;          // seconds that a run will probably take
-  double timeout = 0;           // seconds after which it is stopped; 0: never
-  std::string folder;           // of its runs within the night; "": derived from the name
-  std::string control_of;       // the name of the test whose control it is
-  Json about;                   // texts for the gallery
+  std::vector<uint64_t> seeds;          // if not empty, in place of fresh ones
+  double estimate = 0;                  // seconds that a run will probably take
+  double timeout = 0;                   // seconds after which it is stopped; 0: never
+  std::string control_of;               // the name of the row whose control it is
+  Json about;                           // texts for the gallery
+  std::vector<std::string> notes = {};  // see NightTest
   /// Seconds in which `search` chooses runs, by adding to `request`; 0: the test does not explore.
   double explore = 0;
   SearchOptions search_options = {};

@@ -70,11 +70,16 @@ void ReadExpectation(const Json& row, Expectation* expectation) {
   const std::string word = TextAt(row, "expect");
   if (word != "valid") expectation->expect = JsonReader(row).Texts("expect");
   if (word == "invalid") expectation->expect = {"*"};
-  for (const std::string key : {"also", "never", "versions", "at_least", "compare"}) {
+  for (const std::string key : {"also", "never", "versions", "at_least", "hunt", "compare"}) {
     if (row.contains(key) && expectation->expect.empty())
       throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
   }
   expectation->never = JsonReader(row).Texts("never");
+  expectation->hunt = JsonReader(row).Flag("hunt");
+  for (const std::string key : {"at_least", "explore"}) {
+    if (expectation->hunt && row.contains(key))
+      throw UsageError("a \"hunt\" ends at its first hit, so it cannot have \"" + key + "\"");
+  }
   expectation->versions = VersionsOfRow(row);
 }
 
@@ -141,9 +146,10 @@ std::vector<Dismissal> ReadDismissed(const Json& list) {
 
 std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
   const JsonReader in(row);
-  in.RequireKeys({"name", "args", "matrix", "seeds", "timeout", "expect", "also", "never",
-                  "at_least", "versions", "known", "control", "compare", "about", "explore"},
-                 {"name", "args"});
+  in.RequireKeys(
+      {"name", "args", "matrix", "seeds", "timeout", "expect", "also", "never", "at_least",
+       "versions", "known", "control", "compare", "about", "explore", "hunt"},
+      {"name", "args"});
   test.name = in.Text("name");
   test.written = SuiteWords(in, "args");
   ReadDefaults(row, &test);
@@ -158,6 +164,10 @@ std::vector<SuiteTest> ReadRow(const Json& row, SuiteTest test) {
     control.name += "/" + key;
     control.written = SuiteWords(in, key);
     control.expectation = {};
+    if (test.expectation.hunt) {
+      control.fresh_seeds = 1;
+      if (!control.seeds.empty()) control.seeds.resize(1);
+    }
     if (key == "compare") control.expectation.allow = test.expectation.expect;
     for (SuiteTest& one : ExpandMatrix(control, At(row, "matrix"))) tests.push_back(std::move(one));
   }

@@ -5,6 +5,9 @@
 
 #include "harness/base/suggest.h"
 #include "harness/base/temporary_directory_test.h"
+#include "harness/commands/suite/classify.h"
+#include "harness/commands/suite/results/digest.h"
+#include "harness/commands/suite/run_queue.h"
 
 namespace cleave {
 namespace {
@@ -55,6 +58,8 @@ TEST_F(SuiteFile, AMistakeIsNamedWithItsRow) {
       {R"("matrix": {"nodes": []})", "list of values"},
       {R"("matrix": {"nodes": [3, 3]})", "used twice"},
       {R"("control": "raft 'x")", "not closed"},
+      {R"("hunt": true)", "needs an anomaly"},
+      {R"("expect": "lost", "hunt": true, "at_least": 0.5)", "ends at its first hit"},
       {R"("never": "lost")", "needs an anomaly"},
       {R"("expect": "lost", "versions": {"affected": "~3"})", "no range"},
       {R"("known": [{"anomaly": "lost"}])", "known: \"ticket\" is missing"},
@@ -75,6 +80,62 @@ TEST_F(SuiteFile, SeedsFollowTheNightsSeedUnlessTheyAreFixed) {
   EXPECT_EQ(monday.tests[0].seeds.size(), 2U);
   EXPECT_NE(monday.tests[0].seeds, tuesday.tests[0].seeds);
   EXPECT_THAT(tuesday.tests[1].seeds, ElementsAre(7U));
+}
+
+TEST_F(SuiteFile, AResumedHuntGoesOnOnlyAfterMisses) {
+  using enum RunStatus;
+  const Suite suite = Row(R"("args": "raft --bug x", "control": "raft", "expect": "lost",
+                             "hunt": true, "seeds": [1, 2, 3])");
+  struct Case {
+    std::vector<RunStatus> hunt;
+    RunStatus control;
+    size_t left;
+    int exit_code;
+  };
+  const std::vector<Case> cases = {{{kMissed}, kPassed, 2, 2},
+                                   {{kMissed, kPassed}, kPassed, 0, 0},
+                                   {{kMissed, kMissed, kPassed}, kPassed, 0, 0},
+                                   {{kMissed, kMissed, kMissed}, kPassed, 0, 1},
+                                   {{kOtherVersion}, kPassed, 0, 0},
+                                   {{kMissed, kError}, kPassed, 0, 255},
+                                   {{kMissed, kFailed}, kPassed, 0, 1},
+                                   {{kMissed}, kFailed, 0, 1}};
+  for (const Case& one : cases) {
+    SCOPED_TRACE(&one - cases.data());
+    Night night = NightFromJson(ToJson(PlanNight(suite, "monday")));
+    const auto add = [&night](const std::string& test, uint64_t seed, RunStatus status) {
+      night.runs.push_back({test, seed, status, {"lost"}, "", "", {}, {}});
+    };
+    add("a/control", 1, one.control);
+    for (size_t i = 0; i < one.hunt.size(); ++i) add("a", i + 1, one.hunt[i]);
+    RunQueue queue(suite, night);
+    size_t queued = 0;
+    while (queue.Next(1, true)) ++queued;
+    EXPECT_EQ(queued, one.left);
+    EXPECT_EQ(DigestNight(night).not_run, one.left);
+    EXPECT_EQ(DigestNight(night).exit_code, one.exit_code);
+  }
+}
+
+TEST_F(SuiteFile, AnEntryOfTheGalleryHitsOrMissesButItsControlMustBeValid) {
+  Suite suite = Row(R"("args": "raft --bug x", "control": "raft", "expect": "G0", "never": "G1a")");
+  const auto status = [&suite](size_t test, Verdict verdict, const std::vector<std::string>& names,
+                               const std::string& error = "") {
+    NightRun run;
+    run.first.judgement = {verdict};
+    run.first.error = error;
+    for (const std::string& name : names) run.first.anomalies.push_back({name, name, ""});
+    suite.tests[test].expectation.only_shows = true;
+    ClassifyRun(suite.tests[test].expectation, &run);
+    return run.status;
+  };
+  EXPECT_EQ(status(0, Verdict::kInvalid, {"G0", "lost"}), RunStatus::kPassed);
+  EXPECT_EQ(status(0, Verdict::kInvalid, {"lost"}), RunStatus::kMissed);
+  EXPECT_EQ(status(0, Verdict::kUnknown, {}), RunStatus::kMissed);
+  EXPECT_EQ(status(0, Verdict::kInvalid, {"G0", "G1a"}), RunStatus::kFailed);
+  EXPECT_EQ(status(0, Verdict::kUnknown, {}, "environment"), RunStatus::kError);
+  EXPECT_EQ(status(1, Verdict::kInvalid, {"lost"}), RunStatus::kFailed);
+  EXPECT_EQ(status(1, Verdict::kUnknown, {}), RunStatus::kUndecided);
 }
 
 TEST(Versions, AreComparedAsNumbersAndOnlyAsFarAsTheRangeGoes) {

@@ -49,14 +49,17 @@ class Hunts(Case):
         run = "toy --workload set --nemesis none --concurrency 2 --op-timeout 30s --no-audit --ops "
         self.write(toy / "gallery.json", {"tests": [{
             "name": "odd", "args": run + "60", "control": run + "61", "expect": "lost write",
-            "about": {"title": "Odd elements are lost", "why": "A switch", "source": "This test",
+            "about": {"title": "Odd elements are <lost>", "why": "A switch", "source": "This test",
                       "measured": {"shown": 20, "runs": 20}}}]})
         self.assertIn("measured: shown in 20 of 20 runs", self.cleave(0, "gallery"))
         self.cleave(code, "gallery", "run", "odd", "--hunt")
-        [entry] = json.loads((self.folder / "store/gallery/latest/gallery.json").read_text())
-        self.assertEqual(entry["holds"], code == 0)
-        return ([(run["seed"], run["verdict"]) for run in entry["finding"]["runs"]],
-                [run["verdict"] for run in entry["control"]["runs"]])
+        night = self.folder / "store/suites/gallery/latest"
+        self.assertIn("Odd elements are &lt;lost&gt;", (night / "index.html").read_text())
+        summary = json.loads((night / "summary.json").read_text())
+        self.assertEqual(summary["counts"]["not-run"], 0)
+        runs = summary["runs"]
+        return ([(run["seed"], run["verdict"]) for run in runs if run["test"] == "odd"],
+                [run["verdict"] for run in runs if run["test"] == "odd/control"])
 
     def test_it_stops_at_the_first_hit(self):
         self.assertEqual(self.hunt(0, 3), ([(1, "valid"), (2, "invalid")], ["valid"]))
@@ -65,7 +68,7 @@ class Hunts(Case):
         self.assertEqual(self.hunt(1, 6), ([(seed, "valid") for seed in (1, 2, 3, 4)], ["valid"]))
 
     def test_an_invalid_control_ends_it(self):
-        self.assertEqual(self.hunt(1, 1), ([(1, "valid")], ["invalid"]))
+        self.assertEqual(self.hunt(1, 2), ([(1, "valid")], ["invalid"]))
 
 
 if __name__ == "__main__":

@@ -202,12 +202,10 @@ TEST_P(GalleryEndToEnd, ShowsTheKnownAnomalyAndAValidControl) {
   const ProgramResult result = RunCleave(std::string("gallery run ") + GetParam() + Store());
   if (Has(result, "is not installed")) GTEST_SKIP() << result.output;
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_TRUE(Has(result, "as expected: invalid, ")) << result.output;
-  EXPECT_TRUE(Has(result, "as expected: valid, ")) << result.output;
-  const std::string latest = directory_.path().string() + "/store/gallery/latest";
-  for (const char* file : {"gallery.html", "gallery.json"}) {
-    EXPECT_TRUE(std::filesystem::exists(latest + "/" + file)) << file;
-  }
+  EXPECT_TRUE(Has(result, std::string("passed: ") + GetParam() + ", seed 1")) << result.output;
+  EXPECT_TRUE(Has(result, std::string("passed: ") + GetParam() + "/control")) << result.output;
+  const std::string latest = directory_.path().string() + "/store/suites/gallery/latest";
+  EXPECT_TRUE(std::filesystem::exists(latest + "/index.html"));
   // The servers' data is removed because the runs went as expected.
   EXPECT_EQ(RunShell("find " + latest + "/ -type d -name data").output, "");
 }

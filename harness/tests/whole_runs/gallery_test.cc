@@ -1,12 +1,13 @@
 // Every row of the gallery consists of two command lines that the program accepts.
 #include <gtest/gtest.h>
 
+#include <bit>
 #include <set>
 
-#include "harness/commands/cli/gallery/finding.h"
-#include "harness/commands/cli/run_gallery.h"
+#include "harness/commands/cli/suites/gallery_entries.h"
 #include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/tests/program_test.h"
+#include "reports/facts.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -22,10 +23,9 @@ Plan PlanOfTest(const SuiteTest& test) {
 
 TEST(Gallery, TheCommandsOfEveryFindingAndControlAreAccepted) {
   std::set<std::string> names;
-  for (const Finding& finding : Findings()) {
+  for (const GalleryEntry& finding : ReadGallery()) {
     EXPECT_TRUE(names.insert(finding.name).second) << finding.name;
-    EXPECT_EQ(FindFinding(finding.name), &finding);
-    EXPECT_NE(finding.breaks, finding.holds) << finding.name;
+    EXPECT_NE(finding.test.written, finding.control.written) << finding.name;
     EXPECT_FALSE(finding.why.empty() || finding.source.empty()) << finding.name;
     EXPECT_GE(finding.measured.runs, 5u) << finding.name;
     for (const SuiteTest* test : {&finding.test, &finding.control}) {
@@ -51,8 +51,10 @@ TEST(Gallery, EverySeededBugHasARowThatTheProgramAccepts) {
 }
 
 TEST(Gallery, FindingsKnowTheirVersions) {
-  const auto affected = [](const char* name, const char* version) {
-    return IsAffected(FindFinding(name)->test.expectation.versions, version);
+  const std::vector<GalleryEntry> entries = ReadGallery();
+  const auto affected = [&entries](const char* name, const char* version) {
+    const auto entry = std::ranges::find(entries, name, &GalleryEntry::name);
+    return IsAffected(entries.at(entry - entries.begin()).test.expectation.versions, version);
   };
   for (const char* name : {"mariadb-lost-update", "galera-lost-update"}) {
     EXPECT_TRUE(affected(name, "10.11.19-MariaDB-0+deb12u1"));
@@ -63,11 +65,32 @@ TEST(Gallery, FindingsKnowTheirVersions) {
   EXPECT_TRUE(affected("mariadb-forgets-prepared", "postgres 15.20 → mariadb 10.11.19"));
 }
 
+TEST(Gallery, AHuntAllowsMissesUntilLuckExplainsOneCaseInTenThousand) {
+  EXPECT_EQ((MeasuredRate{5, 5}.MostMisses()), 14u);
+  EXPECT_EQ((MeasuredRate{4, 5}.MostMisses()), 30u);
+  EXPECT_EQ((MeasuredRate{0, 14}.MostMisses()), 1u);
+  EXPECT_EQ(MeasuredRate().MostMisses(), 1u);
+  // Counts the orders of hits and misses in which all hits come before the hunt.
+  const auto luck = [](MeasuredRate rate, size_t misses) {
+    double all = 0, before = 0;
+    for (unsigned hits = 0; hits < 1u << (rate.runs + misses); ++hits) {
+      if (static_cast<size_t>(std::popcount(hits)) != rate.shown) continue;
+      ++all;
+      before += hits >> rate.runs == 0;
+    }
+    return before / all;
+  };
+  for (const MeasuredRate rate : {MeasuredRate{5, 5}, {6, 6}, {9, 10}, {10, 10}}) {
+    EXPECT_LE(luck(rate, rate.MostMisses()), 1e-4) << rate.Words();
+    EXPECT_GT(luck(rate, rate.MostMisses() - 1), 1e-4) << rate.Words();
+  }
+}
+
 TEST(Gallery, IsListedWithItsCommands) {
   const ProgramResult result = RunCleave("gallery");
   EXPECT_EQ(result.exit_code, 0);
-  for (const Finding& finding : Findings()) {
-    EXPECT_NE(result.output.find("cleave test " + finding.target + " " + finding.breaks + "\n"),
+  for (const GalleryEntry& finding : ReadGallery()) {
+    EXPECT_NE(result.output.find("cleave test " + CommandLine(finding.test.written) + "\n"),
               std::string::npos)
         << finding.name;
   }

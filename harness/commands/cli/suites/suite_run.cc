@@ -25,6 +25,7 @@
 #include "reports/html.h"
 #include "reports/run_figures.h"
 #include "reports/screen/fit_verdict.h"
+#include "reports/timeline/violation.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -329,7 +330,12 @@ int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry) 
     // The progress line counts the runs, and each finding gets a line of its own.
     const bool told = run.status == RunStatus::kPassed || run.status == RunStatus::kFailed ||
                       run.status == RunStatus::kKnown || !run.explored.shrunk.is_null();
-    if (!PrintsToScreen() || !told) console.Print(SuiteResultLine(run));
+    const std::vector<std::string>& notes = night.tests[test].notes;
+    if (!PrintsToScreen() || !told || !notes.empty()) console.Print(SuiteResultLine(run));
+    if (!notes.empty() && run.status == RunStatus::kPassed) {
+      console.Print("  shown, as expected: " + notes[0] + "\n  report: " +
+                    (ShortPath(directory.path()) / EvidencePath(run.first)).string() + "\n");
+    }
     if (suite.tests[test].explore > 0 || PrintsToScreen())
       console.Print(NewFindingLines(night, run, directory.path()));
   };

@@ -10,7 +10,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
-#include "harness/commands/cli/gallery/finding.h"
+#include "harness/commands/cli/suites/gallery_entries.h"
 #include "harness/commands/cli/usage/help_format.h"
 #include "harness/commands/cli/usage/parse_errors.h"
 #include "harness/history/format.h"
@@ -93,7 +93,7 @@ Completions ArgumentsOfCommand(const CLI::App& command, const std::vector<std::s
   if (command.get_name() == "list" && words.empty()) return ListableKinds();
   if (command.get_name() == "list")
     return words[0] == "targets" ? NamesAnd(Targets()) : Completions();
-  if (command.get_name() == "run") return NamesAnd(ReadFindings(TargetsFolder()), {"all"});
+  if (command.get_name() == "run") return NamesAnd(ReadGallery(), {"all"});
   const bool wants_target =
       command.get_option_no_throw("target") != nullptr && TargetAmong(words).name.empty();
   if (wants_target) return NamesAnd(Targets());

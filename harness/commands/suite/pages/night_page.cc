@@ -252,6 +252,19 @@ std::string AllTests(std::vector<TestDigest> tests) {
   return AsCards(TableOfTests(header, rows, "The worst results come first"));
 }
 
+std::string NotesOfTests(const std::vector<TestDigest>& tests) {
+  std::string html;
+  for (const TestDigest& test : tests) {
+    const std::vector<std::string>& notes = test.test->notes;
+    if (notes.empty()) continue;
+    html += "<h3>" + Escape(notes[0]) + "</h3>";
+    for (size_t i = 1; i < notes.size(); ++i) html += "<p>" + LinkIfAddress(notes[i]) + "</p>";
+    html += "<div class=\"command\"><pre>" + Escape(test.test->command) + "</pre></div><p>" +
+            Escape(test.test->name) + ", reports by seed: " + SeedLinks(test, nullptr) + "</p>";
+  }
+  return html;
+}
+
 }  // namespace
 
 std::string NightPage(const NightDigest& digest) {
@@ -282,6 +295,8 @@ std::string NightPage(const NightDigest& digest) {
   if (!coverage.empty()) section("coverage", "Coverage", coverage);
   if ((coverage.empty() && !digest.tests.empty()) || digest.tests.size() > 1)
     section("tests", "All tests", AllTests(digest.tests));
+  if (const std::string notes = NotesOfTests(digest.tests); !notes.empty())
+    section("notes", "About the tests", notes);
   frame.footer = "Written by Cleave " + Escape(digest.night->cleave) +
                  " · the night's seed: <code>" + Escape(digest.night->seed) + "</code>";
   for (const char* file : {"summary.json", "summary.md", "junit.xml"})

@@ -59,6 +59,7 @@ std::vector<TestDigest> DigestTests(const Night& night) {
         test.runs.push_back(found->second);
       }
     }
+    if (HuntIsOver(night, *test.test)) test.not_run.clear();
     test.too_rare = IsTooRare(test, night);
     // An entry of a suite must hold for the next seed, which draws other faults and selectors.
     if (!IsSearch(night)) {

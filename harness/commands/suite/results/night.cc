@@ -204,6 +204,22 @@ std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night) {
   return seeds;
 }
 
+bool HuntIsOver(const Night& night, const NightTest& test) {
+  if (!test.hunt) return false;
+  std::set<std::string_view> controls;
+  for (const NightTest& other : night.tests) {
+    if (!other.control_of.empty() && (test.name + "/").starts_with(other.control_of + "/"))
+      controls.insert(other.name);
+  }
+  bool begun = false, ended = false;
+  for (const NightRun& run : night.runs) {
+    begun |= run.test == test.name;
+    ended |= run.test == test.name && run.status != RunStatus::kMissed;
+    ended |= controls.contains(run.test) && run.status > RunStatus::kKnown;
+  }
+  return begun && ended;
+}
+
 Json ToJson(const Night& night) {
   Json json = {{"version", kNightVersion}};
   NightMembers(night, Into(json));
@@ -216,6 +232,9 @@ Json ToJson(const Night& night) {
       tests.back()["explore"]["impossible"] = ToJson(test.explore.impossible);
     if (!test.known.empty()) tests.back()["known"] = test.known;
     if (!test.fault.empty()) tests.back()["fault"] = test.fault;
+    if (test.hunt) tests.back()["hunt"] = true;
+    if (!test.control_of.empty()) tests.back()["control_of"] = test.control_of;
+    if (!test.notes.empty()) tests.back()["notes"] = test.notes;
     if (!test.explore.shrinks) tests.back()["explore"]["shrinks"] = false;
     if (night.past.contains(test.name)) tests.back()["past"] = ToJson(night.past.at(test.name));
   }
@@ -268,6 +287,9 @@ Night NightFromJson(const Json& stored) {
       night.past[night.tests.back().name] = TestPastFromJson(test.at("past"));
     if (test.contains("known")) test.at("known").get_to(night.tests.back().known);
     night.tests.back().fault = TextAt(test, "fault");
+    night.tests.back().hunt = At(test, "hunt") == true;
+    night.tests.back().control_of = TextAt(test, "control_of");
+    if (test.contains("notes")) test.at("notes").get_to(night.tests.back().notes);
     if (!test.contains("explore")) continue;
     night.tests.back().explore.impossible =
         MissingFaultsFromJson(At(test.at("explore"), "impossible"));

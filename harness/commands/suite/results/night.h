@@ -110,6 +110,9 @@ struct NightTest {
   Exploration explore = {};     // it counts its seeds up from the only one
   std::vector<std::string> known = {};  // its entries of "known": "DB-12 (lost, stale)"
   std::string fault = {};               // of --nemesis, if it names only one
+  bool hunt = false;                    // it leaves out its further seeds once HuntIsOver
+  std::string control_of = {};          // the name of the row whose control it is
+  std::vector<std::string> notes = {};  // paragraphs for the page; the first is their title
 };
 
 /// A promise of a store, which one test tries. See promise_table.h.
@@ -144,6 +147,10 @@ struct Night {
 /// For each test, the seeds that belong to the night's shard. Runs are dealt out like cards.
 /// A test that explores has those of its runs, and one more until it has finished.
 std::vector<std::vector<uint64_t>> SeedsOfShard(const Night& night);
+
+/// Whether the test is a hunt that has had a run, and either one of its runs was no miss, or its
+/// control has not passed.
+bool HuntIsOver(const Night& night, const NightTest& test);
 
 /// A night's JSON leaves out its runs. The readers also take that of older releases, and throw
 /// std::exception for anything that no writer can have written.

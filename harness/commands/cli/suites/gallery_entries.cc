@@ -1,17 +1,15 @@
-// Reads the findings from the suite files beside their targets.
+// See gallery_entries.h.
+#include "harness/commands/cli/suites/gallery_entries.h"
+
 #include <set>
 
 #include "harness/base/json_reader.h"
-#include "harness/commands/cli/gallery/finding.h"
+#include "harness/base/words.h"
 #include "harness/commands/suite/results/finding_odds.h"
-#include "reports/facts.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
-
-std::string ArgumentsAfterTarget(const SuiteTest& test) {
-  return CommandLine({test.written.begin() + 1, test.written.end()});
-}
 
 MeasuredRate RateInAbout(const Json& about) {
   if (!about.contains("measured")) return {};
@@ -22,7 +20,7 @@ MeasuredRate RateInAbout(const Json& about) {
   return {*shown, *runs};
 }
 
-Finding FindingOf(const SuiteTest& test, const SuiteTest* control) {
+GalleryEntry GalleryEntryOf(const SuiteTest& test, const SuiteTest* control) {
   if (control == nullptr || control->control_of != test.name ||
       test.expectation.expect.size() != 1 || test.written.empty() || control->written.empty()) {
     throw UsageError(R"(a finding needs one anomaly in "expect", and "control" or "compare")");
@@ -33,10 +31,6 @@ Finding FindingOf(const SuiteTest& test, const SuiteTest* control) {
   const auto about = [&in](const char* key) { return Join(in.Texts(key), " "); };
   return {.name = test.name,
           .title = about("title"),
-          .kind = test.expectation.expect[0],
-          .target = test.written[0],
-          .breaks = ArgumentsAfterTarget(test),
-          .holds = ArgumentsAfterTarget(*control),
           .why = about("why"),
           .source = about("source"),
           .link = about("link"),
@@ -59,7 +53,8 @@ size_t MeasuredRate::MostMisses() const {
   return misses;
 }
 
-std::vector<Finding> ReadFindings(const std::filesystem::path& targets) {
+std::vector<GalleryEntry> ReadGallery() {
+  const std::filesystem::path targets = TargetsFolder();
   std::set<std::filesystem::path> files;
   for (const std::filesystem::path& parent : {targets, targets / "migration"}) {
     std::error_code absent;
@@ -70,18 +65,22 @@ std::vector<Finding> ReadFindings(const std::filesystem::path& targets) {
   }
   if (files.empty())
     throw std::runtime_error("the gallery's files are missing in " + targets.string());
-  std::vector<Finding> findings;
+  std::vector<GalleryEntry> entries;
   for (const std::filesystem::path& file : files) {
     const std::vector<SuiteTest> tests = ReadSuite(file).tests;
     for (size_t i = 0; i < tests.size(); i += 2) {
       try {
-        findings.push_back(FindingOf(tests[i], i + 1 < tests.size() ? &tests[i + 1] : nullptr));
+        entries.push_back(GalleryEntryOf(tests[i], i + 1 < tests.size() ? &tests[i + 1] : nullptr));
       } catch (const UsageError& error) {
         throw UsageError(file.string() + ": " + tests[i].name + ": " + error.what());
       }
     }
   }
-  return findings;
+  std::ranges::stable_sort(entries, {}, [](const GalleryEntry& entry) {
+    return std::ranges::find(Targets(), entry.test.written[0], &TargetInfo::name) -
+           Targets().begin();
+  });
+  return entries;
 }
 
 }  // namespace cleave

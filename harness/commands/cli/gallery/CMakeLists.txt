@@ -1,1 +1,0 @@
-cleave_library(cleave_gallery cleave_pch_core LINK cleave_suite)
