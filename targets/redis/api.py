@@ -10,11 +10,11 @@ import functools
 import json
 import re
 import shlex
-import socket
 import time
 from typing import Any, Iterator
 
 from cleave_api import Api, Connection, Fail, Kind, Rejected, Scope, Template, kind
+from cleave_resp import Server, ServerError
 
 Argument = dict[str, Any]
 
@@ -51,43 +51,10 @@ def line_of(*words: object) -> str:
                      for word in map(str, words)])
 
 
-class Error(str):
-    """An error reply."""
-
-
-class Server:
-    def __init__(self, host: str, port: int):
-        self.host = host
-        self.socket = socket.create_connection((host, port))
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.replies = self.socket.makefile("rb")
-
-    def write(self, commands: list[list[str]]) -> None:
-        parts = []
-        for command in commands:
-            parts.append(b"*%d\r\n" % len(command))
-            parts += [b"$%d\r\n%s\r\n" % (len(word), word) for word in map(str.encode, command)]
-        self.socket.sendall(b"".join(parts))
-
-    def read(self) -> Any:
-        line = self.replies.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionResetError(f"{self.host} closed the connection")
-        mark, text = line[:1], line[1:-2].decode(errors="replace")
-        if mark not in b"$*":
-            return Error(text) if mark == b"-" else text
-        if text == "-1":
-            return None
-        if mark == b"*":
-            return [self.read() for _ in range(int(text))]
-        data = self.replies.read(int(text) + 2)
-        if len(data) < int(text) + 2:
-            raise ConnectionResetError(f"{self.host} closed the connection")
-        return data[:-2].decode(errors="replace")
-
-    def call(self, *commands: list[str]) -> list[Any]:
-        self.write(list(commands))
-        return [self.read() for _ in commands]
+def as_text(reply: Any) -> Any:
+    if isinstance(reply, list):
+        return [as_text(item) for item in reply]
+    return None if reply is None else str(reply)
 
 
 def paired(items: list[Any]) -> dict[str, Any]:
@@ -107,15 +74,14 @@ class Client(Connection):
         self.server = Server(store.host, self.port)
 
     def close(self) -> None:
-        self.server.replies.close()
-        self.server.socket.close()
+        self.server.close()
 
     def describe(self) -> Any:
-        docs, info = self.server.call(["COMMAND", "DOCS"], ["INFO", "cluster"])
-        if isinstance(docs, Error):
-            raise Rejected(docs)  # before version 7
+        docs, info = self.server.send([["COMMAND", "DOCS"], ["INFO", "cluster"]])
+        if isinstance(docs, ServerError):
+            raise Rejected(str(docs))  # before version 7
         commands = {}
-        known = {one[0]: one for top in self.server.call(["COMMAND"])[0] for one in [top, *top[9]]}
+        known = {one[0]: one for top in self.server.call("COMMAND") for one in [top, *top[9]]}
         for name, fields in paired(docs).items():
             doc = paired(fields)
             for full, own in paired(doc.get("subcommands", [name, fields])).items():
@@ -140,11 +106,11 @@ class Client(Connection):
             if other and waiter:
                 other.write([waiter])
                 time.sleep(0.003)
-            *answers, last = self.server.call(*asking, *commands, ["ECHO", END])[len(asking):]
+            *answers, last = self.server.send([*asking, *commands, ["ECHO", END]])[len(asking):]
             if last != END:  # Every later request would get the reply to an earlier one.
                 raise ConnectionError(f"the reply to ECHO was {last!r:.100}")
             answers += [other.read()] if other else []
-            errors = [answer for answer in answers if isinstance(answer, Error)]
+            errors = [str(answer) for answer in answers if isinstance(answer, ServerError)]
             moved = next((e.split() for e in errors if e.startswith(("MOVED ", "ASK "))), None)
             if not moved or (host := moved[2].rsplit(":", 1)[0]) not in self.hosts:
                 break
@@ -155,10 +121,10 @@ class Client(Connection):
                 raise ConnectionError(errors[0])
             raise Fail("temporarily-unavailable", errors[0], reconnect=True)
         if commands[-1] == ["EXEC"] and not errors:
-            errors = [answer for answer in answers[-1] if isinstance(answer, Error)]
+            errors = [str(answer) for answer in answers[-1] if isinstance(answer, ServerError)]
         if errors:
             raise Rejected(errors[0])
-        return answers[-1]
+        return as_text(answers[-1])
 
 
 def stream_id(r: Scope) -> str:

@@ -12,7 +12,10 @@ import os
 import socket
 import sys
 import time
-from typing import Any, Iterator, NoReturn, Sequence
+from typing import Any, Iterator, NoReturn
+
+import cleave_resp
+from cleave_resp import ServerError
 
 NOT_RESTORED, NOT_OFFERED, NOT_READY = 65, 69, 75
 SOON_MS = 600_000  # what expires within this time may vanish before the audit has ended
@@ -25,59 +28,17 @@ READS = {"string": ["GET"], "list": ["LRANGE", "0", "-1"], "set": ["SMEMBERS"], 
          "zset": ["ZRANGE", "0", "-1", "WITHSCORES"], "array": ["ARSCAN", "0", str(2**64 - 2)]}
 
 
-class Refusal(Exception):
-    """An error reply. `send` returns it among the answers."""
-
-
 def leave(code: int, why: object) -> NoReturn:
     print(why, file=sys.stderr)
     sys.exit(code)
 
 
-class Server:
-    """RESP2. Bytes are read as latin-1, so that any key or value survives."""
-
-    def __init__(self, address: tuple[str, int] | str):
-        if isinstance(address, str):
-            self.socket = socket.socket(socket.AF_UNIX)
-            self.socket.connect(address)
-        else:
-            self.socket = socket.create_connection(address, 30)
-        self.replies = self.socket.makefile("rb")
-
-    def send(self, commands: Sequence[Sequence[object]]) -> list[Any]:
-        text = "".join(f"*{len(command)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n"
-                                                        for w in map(str, command))
-                       for command in commands)
-        self.socket.sendall(text.encode("latin-1"))
-        return [self.read() for _ in commands]
-
-    def call(self, *command: object) -> Any:
-        answer = self.send([command])[0]
-        if isinstance(answer, Refusal):
-            raise answer
-        return answer
+class Server(cleave_resp.Server):
+    encoding = "latin-1"  # Any key or value survives it.
 
     def info(self, section: str) -> dict[str, str]:
         lines = self.call("INFO", section).splitlines()
         return dict(line.split(":", 1) for line in lines if ":" in line)
-
-    def read(self) -> Any:
-        line = self.replies.readline().decode("latin-1")
-        if not line.endswith("\r\n"):
-            raise ConnectionResetError("the server closed the connection")
-        kind, text = line[0], line[1:-2]
-        if kind in "+-":
-            return text if kind == "+" else Refusal(text)
-        number = int(text)
-        if kind == ":" or number < 0:
-            return number if kind == ":" else None
-        if kind != "$":
-            return [self.read() for _ in range(number)]
-        data = self.replies.read(number + 2)
-        if len(data) < number + 2:
-            raise ConnectionResetError("the server closed the connection")
-        return data[:-2].decode("latin-1")
 
 
 def pairs(flat: list[Any]) -> dict[str, Any]:
@@ -128,14 +89,14 @@ def key_lines(server: Server, prefix: str, keys: list[str]) -> Iterator[dict[str
     for key, kind, expiry, answer in zip(keys, kinds, expiries, answers):
         name = prefix + key
         for refusal in kind, answer:
-            if isinstance(refusal, Refusal) and not str(refusal).startswith(("MOVED", "ASK")):
+            if isinstance(refusal, ServerError) and not str(refusal).startswith(("MOVED", "ASK")):
                 raise refusal
-        if isinstance(expiry, Refusal):  # before version 7, only the time left is known
+        if isinstance(expiry, ServerError):  # before version 7, only the time left is known
             left = server.send([("PTTL", key)])[0]
-            expiry = left if left == -1 else 0 if isinstance(left, Refusal) or left < SOON_MS \
-                else soon
+            expiry = left if left == -1 else \
+                0 if isinstance(left, ServerError) or left < SOON_MS else soon
         # A key of a slot that is on its way cannot be read on every replica.
-        unreadable = isinstance(kind, Refusal) or isinstance(answer, Refusal) or kind == "none"
+        unreadable = kind == "none" or any(isinstance(one, ServerError) for one in (kind, answer))
         value = {"type": kind, "expiry": "later" if expiry == soon else expiry}
         times = [expiry]
         if kind == "hash" and not unreadable and answer:
@@ -212,10 +173,10 @@ def restored_lines(original: Server, through_log: bool) -> list[dict[str, Any]]:
              "--aof-use-rdb-preamble", "no", "--logfile", "log", *options], stdout=sys.stderr)
         while process.poll() is None:
             try:
-                server = Server("socket")
+                server = Server("socket", None)
                 server.call("DBSIZE")
                 return process, server
-            except (OSError, Refusal):
+            except (OSError, ServerError):
                 time.sleep(0.005)
         if not os.path.exists("log") or process.returncode == -9:
             leave(1, f"the second server ended with {process.returncode}")
@@ -242,12 +203,12 @@ def restored_lines(original: Server, through_log: bool) -> list[dict[str, Any]]:
 def main() -> None:
     step, host, port = sys.argv[1:]
     try:
-        server = Server((host, int(port)))
+        server = Server(host, int(port), timeout=30)
         lines = list(dump_lines(server)) if step == "dump" else \
             restored_lines(server, step == "rewritten-log")
     except (ConnectionError, socket.timeout) as error:
         leave(NOT_READY, error)
-    except Refusal as refusal:
+    except ServerError as refusal:
         waits = ("LOADING", "MASTERDOWN", "CLUSTERDOWN", "BUSY", "ERR Background save")
         leave(NOT_READY if str(refusal).startswith(waits) else 1, refusal)
     print("\n".join(map(json.dumps, lines)))

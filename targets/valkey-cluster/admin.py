@@ -14,7 +14,8 @@ import time
 from pathlib import Path
 from typing import Callable
 
-from wire import TAGS, Server, ServerError, tag_of
+from cleave_resp import Server, ServerError
+from tags import TAGS, tag_of
 
 SLOTS, PRIMARIES = 16384, 3
 TASK, HOME, PORT, PEERS = sys.argv[1], sys.argv[2], int(sys.argv[3]), sys.argv[4].split(",")

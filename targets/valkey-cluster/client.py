@@ -11,8 +11,9 @@ from typing import Any
 
 from cleave_access import HOST, RUN_PREFIX, node_at
 from cleave_client import Fail, serve
+from cleave_resp import Command, ServerError
 from connection import MOST_REDIRECTIONS, Server, address_in
-from wire import Command, ServerError, tag_of
+from tags import tag_of
 
 HOME, INTERFACE = (HOST or sys.argv[1], int(sys.argv[2])), sys.argv[3]
 # The server sends these before it executes anything.

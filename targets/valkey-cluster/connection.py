@@ -4,8 +4,8 @@ from __future__ import annotations
 import socket
 
 import cleave_access as access
-import wire
-from wire import ServerError
+import cleave_resp
+from cleave_resp import ServerError
 
 MOST_REDIRECTIONS = 4
 
@@ -16,7 +16,7 @@ def address_in(redirection: ServerError, asked: str) -> tuple[str, int]:
     return host or asked, int(port)
 
 
-class Server(wire.Server):
+class Server(cleave_resp.Server):
     def __init__(self, host: str, port: int, timeout: float | None = None):
         super().__init__(host, port, timeout)
         if access.USER or access.PASSWORD:

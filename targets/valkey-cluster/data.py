@@ -5,8 +5,8 @@ from typing import Any, Iterator
 
 import cleave_access as access
 from cleave_data import SECONDS, Data, Page, Refusal, main
+from cleave_resp import ServerError
 from connection import MOST_REDIRECTIONS, Server, address_in
-from wire import ServerError
 
 
 @functools.cache

@@ -1,5 +1,4 @@
-"""replies_test.py CLEAVE: no client of Redis takes a part of a reply for a whole one."""
-import runpy
+"""replies_test.py CLEAVE: the Python clients of Redis take no part of a reply for a whole one."""
 import socket
 import sys
 import unittest
@@ -9,25 +8,21 @@ TARGETS = Path(__file__).resolve().parents[3] / "targets"
 REPLY = b"*3\r\n+OK\r\n*1\r\n$4\r\na\r\nb\r\n$10\r\n0123456789\r\n"
 sys.argv.pop(1)
 sys.path.insert(0, str(TARGETS / "clients"))
+from cleave_resp import Server  # noqa: E402
 
 
 class Replies(unittest.TestCase):
     def test_each_cut_is_an_error(self):
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
-        address = listener.getsockname()
-        for file, arguments, method in [("redis/api.py", address, "read"),
-                                        ("redis/audit.py", [address], "read"),
-                                        ("valkey-cluster/wire.py", address, "_read")]:
-            connect = runpy.run_path(str(TARGETS / file))["Server"]
-            for size in range(len(REPLY) + 1):
-                read = getattr(connect(*arguments), method)
-                with listener.accept()[0] as server:
-                    server.sendall(REPLY[:size])
-                with self.subTest(file=file, size=size):
-                    if size < len(REPLY):
-                        self.assertRaises(ConnectionResetError, read)
-                    else:
-                        self.assertEqual(read(), ["OK", ["a\r\nb"], "0123456789"])
+        for size in range(len(REPLY) + 1):
+            read = Server(*listener.getsockname()).read
+            with listener.accept()[0] as server:
+                server.sendall(REPLY[:size])
+            with self.subTest(size=size):
+                if size < len(REPLY):
+                    self.assertRaises(ConnectionResetError, read)
+                else:
+                    self.assertEqual(read(), ["OK", ["a\r\nb"], "0123456789"])
 
 
 unittest.main(warnings="ignore")

@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """client.py IP PORT: keeps each order in the key order:ID, and its payment in payment:ID."""
 import json
-import socket
 import sys
+
+from cleave_resp import Server, ServerError
 
 READ_TABLES = """
 local function rows(name)
@@ -23,21 +24,13 @@ def command(f, key, version):
     return "MSET", f"order:{key}", version, f"payment:{key}", version
 
 
-def ask(*words):
-    """Returns the first character of the answer, which is its kind, and the text."""
-    server.write(f"*{len(words)}\r\n" + "".join(f"${len(str(w))}\r\n{w}\r\n" for w in words))
-    server.flush()
-    answer = server.readline()
-    return answer[0], server.readline() if answer[0] == "$" else answer[1:]
-
-
-server = socket.create_connection(sys.argv[1:]).makefile("rw", newline="")
+server = Server(sys.argv[1], int(sys.argv[2]))
 for line in sys.stdin:
     request = json.loads(line)
-    kind, text = ask(*command(request["f"], request["key"], request["value"]))
+    [reply] = server.send([command(request["f"], request["key"], request["value"])])
     answer = {"id": request["id"], "type": "ok"}
-    if kind == "-":  # The server is loading its data, or only a replica.
-        answer |= {"type": "fail", "error": "temporarily-unavailable", "text": text.strip()}
-    elif kind == "$":
-        answer["value"] = json.loads(text)
+    if isinstance(reply, ServerError):  # The server is loading its data, or only a replica.
+        answer |= {"type": "fail", "error": "temporarily-unavailable", "text": str(reply)}
+    elif request["f"] != "write":
+        answer["value"] = json.loads(reply)
     print(json.dumps(answer), flush=True)
