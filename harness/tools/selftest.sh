@@ -9,7 +9,8 @@ pgbouncer:a real pooler in the tests
 mariadb-server:a real database in the tests
 rsync:copies between the nodes of Galera
 openvswitch-common:a clustered database in the tests
-python3-psycopg2:the client of a workload in the tests
+python3-psycopg2:audits PostgreSQL
+python3-pymysql:audits MariaDB
 nodejs:the official client of Table Store
 npm:installs it
 $package_packages"
@@ -39,7 +40,6 @@ python3-etcd:lets it talk to etcd
 pg-auto-failover-cli:a shipped target
 postgresql-VERSION-auto-failover:its extension
 python3-pysyncobj:a shipped target
-python3-pymysql:the client of two shipped migrations
 mariadb-backup:the tool of a shipped migration"
 
 # What the user asked of selftest: which tests, what else ctest is told, and what runs beside them.

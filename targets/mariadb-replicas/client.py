@@ -7,7 +7,7 @@ import sys
 from cleave_client import Fail, serve
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "mariadb"))
-from wire import Session  # noqa: E402
+from session import Session  # noqa: E402
 
 
 class Client:

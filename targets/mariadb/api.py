@@ -11,7 +11,7 @@ import re
 from typing import Any, Iterator
 
 from cleave_api import Api, Connection, Fail, Kind, Rejected, Scope, Template
-from wire import Session, SqlError
+from session import Session, SqlError
 
 UNAVAILABLE = (1047, 1290)  # outside Galera's primary component; read-only
 CLOSED = (1053, 1927)

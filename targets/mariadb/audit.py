@@ -16,7 +16,7 @@ import sys
 import time
 from typing import Any, Iterator
 
-from wire import Row, Session, SqlError
+from session import Row, Session, SqlError
 
 DAMAGED, NOT_OFFERED, NOT_READY = 65, 69, 75
 # Too many connections, not prepared, shutdown, lock wait, deadlock, interrupted, killed.

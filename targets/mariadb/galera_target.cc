@@ -284,7 +284,8 @@ TargetInfo GaleraTarget() {
                           {"repeatable-read", "", 3},
                           {"read-committed", "", 3},
                           {"read-uncommitted", "read-uncommitted"}});
-  info.packages = {"mariadb-server", "rsync"};  // the server's package depends on Galera's
+  // The server's package depends on Galera's.
+  info.packages = {"mariadb-server", "rsync", "python3-pymysql"};
   info.nodes = 3;
   info.replaces_nodes = true;
   info.actions = GaleraActions();

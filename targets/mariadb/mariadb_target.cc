@@ -127,7 +127,7 @@ TargetInfo InnodbTarget(const std::string& snapshot_setting) {
                    {"read-committed", "", 3},
                    {"read-uncommitted", "read-uncommitted"}},
                   snapshot_setting);
-  info.packages = {"mariadb-server"};
+  info.packages = {"mariadb-server", "python3-pymysql"};
   info.nodes = 1;
   info.actions = MariadbActions();
   // Without a synced binary log, clients can read commits that a crash takes back.

@@ -11,7 +11,7 @@ import re
 from typing import Any, Iterator
 
 from cleave_api import Api, Connection, Fail, Kind, Rejected, Scope, Template, kind
-from wire import Session, SqlError
+from session import Session, SqlError
 
 DESCRIPTION = {
     "settings": """
@@ -89,6 +89,13 @@ class Client(Connection):
         return Session(self.store.host, self.store.port, user=self.store.user, database=database,
                        lock_timeout="200ms", statement_timeout="5s", jit="off")
 
+    def switch_to(self, database: str) -> Session:
+        try:
+            return self.connect(database)
+        except ConnectionError as error:
+            self.session.run("SELECT")  # If the server still answers, it has refused the database.
+            raise Rejected(error)
+
     def describe(self) -> Any:
         return {name: self.session.run(query) for name, query in DESCRIPTION.items()}
 
@@ -102,19 +109,17 @@ class Client(Connection):
         session, errors = self.session, []
         lines = iter(filter(None, text.split("\n")))
         for line in lines:
-            data = "\n".join(iter(lines.__next__, "\\.")) if "FROM STDIN" in line else ""
+            data = "\n".join(iter(lines.__next__, "\\.")) if "FROM STDIN" in line else None
             try:
                 if line.startswith("\\connect "):
                     opened.close()
-                    session = self.connect(line.split()[1])
+                    session = self.switch_to(line.split()[1])
                     opened.callback(session.close)
                 else:
                     session.run(line, data)
             except SqlError as error:
                 if error.state == "25006":
                     raise Fail("temporarily-unavailable", error, reconnect=True)
-                if error.fatal and line.startswith("\\connect "):
-                    raise Rejected(error)
                 if error.fatal:
                     raise
                 errors.append(error)

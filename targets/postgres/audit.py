@@ -15,7 +15,7 @@ import sys
 import time
 from typing import Any, Iterator
 
-from wire import Session, SqlError
+from session import Session, SqlError
 
 DAMAGED, NOT_OFFERED, NOT_READY = 65, 69, 75
 CORRUPTION = ("XX000", "XX001", "XX002", "58P01")  # internal, data, index, a missing file
@@ -259,11 +259,11 @@ def restore(host: str) -> None:
         try:
             while copy.poll() is None:
                 try:
-                    return dump(scratch)
-                except (OSError, SqlError) as error:
-                    if isinstance(error, SqlError) and error.state != "57P03":  # still starting
-                        raise
+                    connect(scratch).close()
+                except ConnectionError:  # It is still starting.
                     time.sleep(0.05)
+                else:
+                    return dump(scratch)
         finally:
             copy.send_signal(signal.SIGQUIT)
             copy.wait()

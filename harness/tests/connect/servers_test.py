@@ -188,14 +188,22 @@ class Postgres(Servers):
         self.assertIn("2 FAILOVERS, with at most 2 faults in at most 2 attempts", said)
 
     def test_the_audit_checks_only_the_constraints_that_cleave_has_written(self) -> None:
-        audit = [sys.executable, "-B", ROOT / "targets/postgres/audit.py", "integrity",
+        audit = ["/usr/bin/python3", "-B", ROOT / "targets/postgres/audit.py", "integrity",
                  "127.0.0.1", 7001, "admin"]
         for schema, code in ("app", 0), ("api001", 65):
             self.shell(f"""pg $PRIMARY "CREATE SCHEMA {schema};
                 CREATE TABLE {schema}.holds (ends timestamptz CHECK (ends >= now()));
                 INSERT INTO {schema}.holds VALUES (now())" """)
-            done = run(*audit)
+            # libpq would obey this variable, and the server has no TLS.
+            done = run(*audit, env={"PGCHANNELBINDING": "require"})
             self.assertEqual(done.returncode, code, done.stderr)
+
+    def test_an_audit_without_its_driver_fails_and_names_the_package(self) -> None:
+        for store, package in ("postgres", "psycopg2"), ("mariadb", "pymysql"):
+            done = run(sys.executable, "-BS", ROOT / "targets" / store / "audit.py", "dump",
+                       "127.0.0.1", 7001)
+            self.assertEqual(done.returncode, 1, done.stderr)
+            self.assertIn(f"install the package python3-{package}", done.stderr.splitlines()[-1])
 
 
 class Mariadb(Servers):
