@@ -26,28 +26,60 @@ std::set<ValueId> ElementsSpokenOf(const ObjectHistory& object,
   return elements;
 }
 
+struct PathOfModel {
+  /// The operations that explain a violation, beside its evidence.
+  enum Context : uint8_t {
+    kSameElements,
+    kAllChanges,
+    kNothing,  // How other processes used a lock says nothing about who holds it now.
+  };
+
+  std::string_view model;
+  FastResult (*check)(const ObjectHistory&, uint32_t permits, std::vector<uint32_t>* order);
+  Context context = kSameElements;
+};
+
+template <auto path>
+FastResult IgnoringPermits(const ObjectHistory& object, uint32_t, std::vector<uint32_t>* order) {
+  return path(object, order);
+}
+
+FastResult CheckMutexPath(const ObjectHistory& object, std::vector<uint32_t>* order) {
+  return CheckSemaphorePath(object, 1, order);
+}
+
+constexpr PathOfModel kPathsOfModels[] = {
+    {"fifo-queue", IgnoringPermits<CheckFifoPath>},
+    {"priority-queue", IgnoringPermits<CheckPriorityPath>},
+    {"unordered-queue", IgnoringPermits<CheckBagPath>},
+    {"stack", IgnoringPermits<CheckStackPath>},
+    {"linearizable-counter", IgnoringPermits<CheckCounterPath>, PathOfModel::kAllChanges},
+    {"linearizable-ids", IgnoringPermits<CheckIdsPath>},
+    {"list", IgnoringPermits<CheckListPath>},
+    {"linearizable-set", IgnoringPermits<CheckGrowSetPath>},
+    {"mutex", IgnoringPermits<CheckMutexPath>, PathOfModel::kNothing},
+    {"semaphore", CheckSemaphorePath, PathOfModel::kNothing},
+};
+
+/// Its `check` is nullptr if the model has no fast path.
+PathOfModel PathFor(std::string_view model) {
+  const auto* row = std::ranges::find(kPathsOfModels, model, &PathOfModel::model);
+  return row != std::end(kPathsOfModels) ? *row : PathOfModel{model, nullptr};
+}
+
 }  // namespace
 
 FastResult CheckFastPath(std::string_view model, const ObjectHistory& object, uint32_t permits,
                          std::vector<uint32_t>* order) {
-  if (model == "fifo-queue") return CheckFifoPath(object, order);
-  if (model == "priority-queue") return CheckPriorityPath(object, order);
-  if (model == "unordered-queue") return CheckBagPath(object, order);
-  if (model == "stack") return CheckStackPath(object, order);
-  if (model == "linearizable-counter") return CheckCounterPath(object, order);
-  if (model == "linearizable-ids") return CheckIdsPath(object, order);
-  if (model == "list") return CheckListPath(object, order);
-  if (model == "linearizable-set") return CheckGrowSetPath(object, order);
-  if (model == "mutex") return CheckSemaphorePath(object, 1, order);
-  if (model == "semaphore") return CheckSemaphorePath(object, permits, order);
-  return NotApplicable();
+  const PathOfModel path = PathFor(model);
+  return path.check != nullptr ? path.check(object, permits, order) : NotApplicable();
 }
 
 std::vector<uint32_t> WithWhatItSpeaksOf(std::string_view model, const ObjectHistory& object,
                                          const FastResult& violation) {
-  // How other processes used a lock says nothing about who holds it now.
-  if (model == "mutex" || model == "semaphore") return violation.evidence;
-  const bool sums = model == "linearizable-counter";
+  const PathOfModel::Context context = PathFor(model).context;
+  if (context == PathOfModel::kNothing) return violation.evidence;
+  const bool sums = context == PathOfModel::kAllChanges;
   const std::set<ValueId> elements = ElementsSpokenOf(object, violation.evidence);
   Position end = 0;
   for (const uint32_t i : violation.evidence) {
