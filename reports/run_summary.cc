@@ -65,8 +65,12 @@ std::string LoadOfRun(const ReportInput& input) {
     }
   }
   if (others > 0) parts.push_back(CountOf(others, "other fault"));
-  const std::string load = CountOf(input.history.operations().size(), "operation") + " met " +
-                           (parts.empty() ? "no fault" : JoinWithAnd(parts)) + ".";
+  const CheckResult* const judge = input.results.JudgeOfData();
+  const std::string work =
+      judge != nullptr && judge->data.contains("exchanges")
+          ? "About " + CountOf(CountAt(judge->data, "exchanges"), "exchange") + " with the store"
+          : CountOf(input.history.operations().size(), "operation");
+  const std::string load = work + " met " + (parts.empty() ? "no fault" : JoinWithAnd(parts)) + ".";
   const uint64_t changes = input.results.effort.value_or(RunEffort()).leader_changes;
   if (changes == 0) return load;
   return load + " Cleave saw " + CountOf(changes, "leader change") + ".";
@@ -86,6 +90,7 @@ std::string NounOfLevel(const std::string& level) {
 std::string HeadlineOfPass(const ReportInput& input, const Judgement& results) {
   const CheckResult* const judge = results.JudgeOfData();
   if (!input.test || judge == nullptr) return "No check found an anomaly.";
+  if (judge->data.contains("headline")) return TextAt(judge->data, "headline");
   if (judge->data.contains("compared-rows")) {
     return "All " + CountOf(CountAt(judge->data, "compared-rows"), "compared row") +
            " arrived at the destination.";
@@ -143,6 +148,7 @@ std::string ConsequenceOf(const ReportInput& input, const Judgement& results,
                           const CheckResult& check) {
   const std::string store = input.test ? input.test->target : "The store";
   const CheckInfo info = CheckNamed(check.checker);
+  if (check.data.contains("consequence")) return TextAt(check.data, "consequence");
   if (!info.consequence.empty()) return store + " " + std::string(info.consequence) + ".";
   if (info.Has(CheckInfo::kComparesRows)) return "The migration damaged the data.";
   const std::string broken = TextAt(check.data, "broken");

@@ -49,6 +49,11 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options);
 /// The same for functions that a user has named. Any of them may read, and a refusal is an answer.
 CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bool own_functions);
 
+/// The same rules for the faults, for a history whose operations need other ones. `missing` says
+/// what these have found, and `enough` what the run has done otherwise.
+CheckResult JudgeFaultsAlone(const History& history, const CheckOptions& options,
+                             std::vector<std::string> missing, const std::string& enough);
+
 /// Each read that misses or finds an acknowledged write bounds the lag of its node. If a fault came
 /// between, the lag counts from the fault's end. `type` is "register", "set" or "counter". `limit`
 /// is in nanoseconds; 0: there is none.

@@ -280,19 +280,10 @@ CheckResult CheckVacuous(const History& history, const CheckOptions& options) {
 }
 
 CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bool own_functions) {
-  CheckResult result;
-  result.checker = "vacuous";
   const ServedFunctions functions = CountService(history, own_functions);
-  std::vector<Position> calls;
-  const bool asks_for_faults = !options.requested_faults.empty() || !options.package_faults.empty();
-  uint64_t ok = 0;
-  Position last_ok = 0;
-  for (const Operation& op : history.operations()) {
-    ok += op.outcome == Outcome::kOk;
-    if (op.outcome == Outcome::kOk) last_ok = op.call;
-    if (asks_for_faults) calls.push_back(op.call);
-  }
+  const uint64_t ok = std::ranges::count(history.operations(), Outcome::kOk, &Operation::outcome);
   std::vector<std::string> missing;
+  std::vector<Unchecked> unchecked;
   if (ok == 0) {
     missing.push_back("no operation was ok" + QuoteCommonestError(history));
   } else if (ok < kFewestOk) {
@@ -312,9 +303,9 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
     if (row.ok[kAllCalls]) continue;
     // Deletes are rare, so the few of a short run may all meet the same fault.
     if (row.answered || (function == kDelete && row.called[kAllCalls] < kFewestOk)) {
-      result.unchecked.push_back({CheckEnding::kDoesNotApply,
-                                  "a successful " + Shortened(history.FunctionName(function)),
-                                  "none of " + std::to_string(row.called[kAllCalls]) + " was ok"});
+      unchecked.push_back({CheckEnding::kDoesNotApply,
+                           "a successful " + Shortened(history.FunctionName(function)),
+                           "none of " + std::to_string(row.called[kAllCalls]) + " was ok"});
       continue;
     }
     const auto same = [f = function](const Operation& op) { return op.function == f; };
@@ -331,9 +322,28 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
   }
   if (!own_functions && NothingRead(history, functions)) missing.push_back("nothing was ever read");
   if (std::string silent = SilentMvccWatches(history); !silent.empty()) missing.push_back(silent);
-  const std::vector<FaultSpan>& spans = history.course().faults;
-  const std::string down = HardlyServed(history, spans.size());
+  const std::string down = HardlyServed(history, history.course().faults.size());
   if (ok > 0 && !down.empty()) missing.push_back(down + QuoteCommonestError(history));
+  CheckResult result = JudgeFaultsAlone(history, options, std::move(missing),
+                                        std::to_string(ok) + " operations were ok");
+  result.unchecked.insert(result.unchecked.begin(), unchecked.begin(), unchecked.end());
+  return result;
+}
+
+CheckResult JudgeFaultsAlone(const History& history, const CheckOptions& options,
+                             std::vector<std::string> missing, const std::string& enough) {
+  CheckResult result;
+  result.checker = "vacuous";
+  std::vector<Position> calls;
+  const bool asks_for_faults = !options.requested_faults.empty() || !options.package_faults.empty();
+  uint64_t ok = 0;
+  Position last_ok = 0;
+  for (const Operation& op : history.operations()) {
+    ok += op.outcome == Outcome::kOk;
+    if (op.outcome == Outcome::kOk) last_ok = op.call;
+    if (asks_for_faults) calls.push_back(op.call);
+  }
+  const std::vector<FaultSpan>& spans = history.course().faults;
   // One fault of a package is enough, but each that was named must take effect.
   Unproven named, of_packages;
   std::set<std::string> faults;
@@ -360,7 +370,7 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
   }
   result.data = {{"ok", ok}, {"faults", spans.size()}, {"missing", missing}};
   if (missing.empty()) {
-    result.reason = std::to_string(ok) + " operations were ok";
+    result.reason = enough;
     if (asks_for_faults) {
       result.reason +=
           of_packages.empty()

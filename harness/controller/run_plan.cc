@@ -55,6 +55,7 @@
 #include "targets/common/tuning/tuning.h"
 #include "targets/described/audit/audit_scratch.h"
 #include "targets/releases/releases.h"
+#include "workloads/own/commands/commands_plan.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -330,6 +331,7 @@ std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::st
   for (const std::string& action : plan.way_back.actions) actions.push_back(action);
   for (const std::string& action : ConnectActions(plan)) actions.push_back(action);
   if (actions.empty()) return actions;  // a local run
+  for (const std::string& action : ActionsOfCommands(plan.options)) actions.push_back(action);
   for (const std::string& action : ControllerActions(plan.options)) actions.push_back(action);
   for (const std::string& action : AnnounceActions(plan)) actions.push_back(action);
   if (plan.options.on_failure == "hold") {

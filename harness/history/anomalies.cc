@@ -44,6 +44,10 @@ constexpr AnomalyInfo kRows[] = {
     {"two-leaders", 0, 0, kBrokenInvariant},
     {"rule-broken", 0, 0, kBrokenInvariant},
 
+    // A user's commands.
+    {"check-failed", 0, 0, kBrokenInvariant},
+    {"command-failed", 0, 0, kBrokenInvariant},
+
     // Liveness.
     {"did-not-recover", kStandstill | kStaysDown, 0, kNoRecovery},
     {"majority-unavailable", kStandstill, 0, kNoRecovery},

@@ -109,6 +109,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"recovery", CheckInfo::kRecovery, "did not recover"},
     {"majorities", 0, "stopped serving"},
     {"crashes", 0, "crashed"},
+    {"assertions"},
     {"audit",
      CheckInfo::kAudits | CheckInfo::kCitesHints | CheckInfo::kListsUnread | CheckInfo::kOptional,
      "failed the audit of its data"},

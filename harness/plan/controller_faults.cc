@@ -6,7 +6,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/record/logins/secrets.h"
+#include "harness/record/logins/shell_secrets.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -30,9 +30,7 @@ void RequireFaultCommands(const TestOptions& options) {
     if (!needed && !text.empty() && options.schedule.empty()) {
       throw UsageError("--fault-inject, --fault-heal and --fault-prove need --nemesis command");
     }
-    for (const std::string& secret : SecretsIn(text)) {
-      if (!secret.starts_with('$')) AddSecret(secret);
-    }
+    AddSecretsOfShellLine(text);
   }
   if (options.fault_timeout < kMillisecond || options.fault_timeout > 3600 * kSecond) {
     throw UsageError("--fault-timeout must be 1ms to 1h");
@@ -41,14 +39,7 @@ void RequireFaultCommands(const TestOptions& options) {
 
 std::unique_ptr<CommandGuard> GuardFaultCommands(const TestOptions& options) {
   if (!HasCommandFault(options)) return nullptr;
-  // The commands get the whole environment, and their output is recorded.
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string variable = *entry;
-    const size_t equals = variable.find('=');
-    const std::string value = variable.substr(equals + 1);
-    const bool harmless = value.size() < 6 || value.starts_with('/');  // a number, or a file
-    if (!harmless && IsSecretName(variable.substr(0, equals))) AddSecret(value);
-  }
+  AddSecretsOfEnvironment();
   return std::make_unique<CommandGuard>(
       FaultCommands{options.fault_inject, options.fault_heal, options.fault_prove,
                     std::chrono::milliseconds(options.fault_timeout / kMillisecond)});

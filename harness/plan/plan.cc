@@ -34,6 +34,7 @@
 #include "targets/described_targets.h"
 #include "targets/registry.h"
 #include "targets/releases/releases.h"
+#include "workloads/own/commands/commands_plan.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -290,6 +291,7 @@ Plan MakePlan(const TestOptions& options_given) {
   if (std::filesystem::exists(options.beside) && IsWorkloadPath(options.beside))
     options.beside = std::filesystem::absolute(options.beside);
   PlanSequences(*plan.target, &options);
+  FitOptionsToCommands(*plan.target, &options);
   const WorkloadSource source =
       FindWorkloadSource(plan.target, options.workload, options.target_flags);
   // The defaults too, so that a later change of a default does not change the recorded command.
@@ -299,6 +301,7 @@ Plan MakePlan(const TestOptions& options_given) {
   options.workload = source.word;
   options.command = ToCommand(options);
   options.workload = source.name;
+  TakeCommands(*plan.target, &options);
   plan.options = options;
   source.require(options);
   plan.workload = source.make(options);

@@ -20,6 +20,7 @@ std::string WhyNoClientClocks(const Plan& plan) {
     return "it needs a client program, and Cleave sends this target's requests itself";
   }
   // Linux lets only one process answer the system calls of a program.
+  if (!plan.options.run.empty()) return "it cannot be combined with --run";
   for (const std::string& word : plan.options.nemesis) {
     if (StrikesClients(*ResolveFault(word))) return "it cannot be combined with " + word;
   }

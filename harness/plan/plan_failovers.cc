@@ -93,7 +93,7 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
     options->online = false;  // It would stop at the first lost write.
   }
   const bool counts = std::ranges::count(target.offers, CountingWorkload(), &Offer::interface) > 0;
-  if (counts && !request.Has(&TestOptions::workload) &&
+  if (counts && !request.Has(&TestOptions::workload) && options->run.empty() &&
       (options->failovers != 0 || !options->max_rpo.empty())) {
     options->workload = CountingWorkload();
   }

@@ -35,6 +35,7 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "targets/s3/s3_run.h"
+#include "workloads/own/commands/command_record.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
@@ -86,8 +87,11 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
                           const Judges& judges) {
   const bool own = judges.own && judges.own->HasOwnCheck();
   const CheckInfo info = CheckNamed(name);
-  if (judges.own && !first && info.Has(CheckInfo::kVacuity))
-    return JudgeVacuous(history, judges.options, own);
+  const bool commands = judges.own && judges.own->HasCommands();
+  if (judges.own && !first && info.Has(CheckInfo::kVacuity)) {
+    return commands ? JudgeVacuousCommands(history, judges.options)
+                    : JudgeVacuous(history, judges.options, own);
+  }
   const CheckerInfo* checker = FindChecker(name);
   if (checker == nullptr && !(own && first)) {
     throw UsageError(UnknownWord("checker", name, CheckerNames()));
@@ -98,7 +102,8 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
   if (own && !first && info.Has(CheckInfo::kFigures)) result.verdict = Verdict::kValid;
   const bool only_counts = info.Has(CheckInfo::kCountsOnly);
   result.judged_data = first && !only_counts && !(own && judges.own->HasRequests());
-  if (first && !result.data.contains(kWorkloadMistake)) DoubtIfNothingWasChecked(history, &result);
+  if (first && !commands && !result.data.contains(kWorkloadMistake))
+    DoubtIfNothingWasChecked(history, &result);
   return result;
 }
 

@@ -263,6 +263,8 @@ bool OnlyLosesElements(const CheckResult& result) {
 std::optional<CheckResult> JudgeFailovers(const RunFacts& facts) {
   const std::vector<CheckResult>& earlier = facts.earlier.results;
   if (facts.run.history.operations().empty() || earlier.empty()) return {};
+  // An exchange may be a read, a write or an error.
+  if (facts.run.workload && facts.run.workload->HasCommands()) return {};
   // The probe sees few of a storm's elections, and none of them has a cause of its own.
   const TestOptions& options = facts.test.options;
   const bool limited = options.max_rto > 0 || !options.max_rpo.empty();

@@ -29,15 +29,19 @@ class RelayedLink : public ClientLink {
     return relay_->Connect(node_, socket, address, size);
   }
   void StartPrograms(const std::function<void()>& start) override {
-    if (!programs_) programs_ = std::make_unique<DivertedPrograms>(relay_.get(), node_);
+    if (!programs_) programs_ = std::make_unique<DivertedPrograms>(ToRelay(), node_);
     programs_->Start(start);
   }
   void StartSharedProgram(const std::function<void()>& start) override {
-    if (!shared_) shared_ = std::make_unique<DivertedPrograms>(relay_.get(), std::nullopt);
+    if (!shared_) shared_ = std::make_unique<DivertedPrograms>(ToRelay(), std::nullopt);
     shared_->Start(start);
   }
 
  private:
+  DivertedPrograms::Connector ToRelay() const {
+    return std::bind_front(&ClientRelay::Connect, relay_.get());
+  }
+
   const std::string node_;
   const std::shared_ptr<ClientRelay> relay_;
   std::unique_ptr<DivertedPrograms> programs_, shared_;

@@ -37,7 +37,8 @@ ScopedFd FilterSocketCalls() {
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
   };
   const sock_fprog program = {static_cast<uint16_t>(std::size(rules)), rules};
-  const std::string what = "faults of client programs need seccomp's user notification";
+  const std::string what =
+      "following the connections of programs needs seccomp's user notification";
   Checked(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), what);
   return ScopedFd(static_cast<int>(Checked(
       syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program),
@@ -80,8 +81,10 @@ ino_t SocketInode(const std::string& path) {
 
 }  // namespace
 
-DivertedPrograms::DivertedPrograms(ClientRelay* relay, std::optional<std::string> node)
-    : relay_(relay), node_(std::move(node)), stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
+DivertedPrograms::DivertedPrograms(Connector connect, std::optional<std::string> node)
+    : connect_(std::move(connect)),
+      node_(std::move(node)),
+      stop_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
   Start([this] { calls_ = FilterSocketCalls(); });
   if (!node_) Start(KeepThreadNames);
   server_ = std::thread([this] { Serve(); });
@@ -157,8 +160,7 @@ std::optional<int> DivertedPrograms::Connect(const seccomp_notif& call) {
   if (got != ssize_t{size} || ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &call.id) < 0) {
     return {};
   }
-  return relay_->Connect(*node, lent.mapped().socket.get(), reinterpret_cast<sockaddr*>(&address),
-                         size);
+  return connect_(*node, lent.mapped().socket.get(), reinterpret_cast<sockaddr*>(&address), size);
 }
 
 }  // namespace cleave

@@ -18,9 +18,14 @@ namespace cleave {
 
 class DivertedPrograms {
  public:
-  /// Throws if this machine forbids the filter. `relay` must outlive this object. Without a `node`,
-  /// the name of the connecting thread tells it: see kClientThreadPrefix.
-  DivertedPrograms(ClientRelay* relay, std::optional<std::string> node);
+  /// Gets a copy of the program's socket, on a thread of its own. It returns what
+  /// ClientLink::Connect does.
+  using Connector = std::function<std::optional<int>(const std::string& node, int socket,
+                                                     const sockaddr* address, socklen_t size)>;
+
+  /// Throws if this machine forbids the filter. Without a `node`, the name of the connecting thread
+  /// tells it: see kClientThreadPrefix.
+  DivertedPrograms(Connector connect, std::optional<std::string> node);
   ~DivertedPrograms();
 
   /// Calls `start` on a thread that has the filter, which its children inherit.
@@ -36,7 +41,7 @@ class DivertedPrograms {
   bool Lend(const seccomp_notif& call);
   std::optional<int> Connect(const seccomp_notif& call);
 
-  ClientRelay* const relay_;
+  const Connector connect_;
   const std::optional<std::string> node_;
   asio::thread_pool starter_{1};
   ScopedFd calls_, stop_;

@@ -434,9 +434,10 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   if (out.table.empty()) ReadClientUrl(in, &out);
   const bool written = out.table.empty() && !out.borrowed;
   if (out.borrowed) out.offers = ChooseOffers(in, out.offers);
-  if (written && (workloads.empty() || in.Find("offers"))) out.offers = ReadOffers(in);
-  // Its first workload is then the target's usual one.
-  if (out.offers.empty()) out.offers = {{workloads.begin()->first, {}}};
+  // A store without any client is for the commands of --run.
+  const bool needs_client = workloads.empty() && (in.Find("offers") || in.Find("client"));
+  if (written && (needs_client || in.Find("offers"))) out.offers = ReadOffers(in);
+  if (out.offers.empty()) out.offers = {{workloads.Usual(), {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadStartsAndPorts(in, kMostNodes, &out);
   ReadRoles(in, &out);
@@ -473,7 +474,7 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   ReadExits(in, &out);
   ReadFailures(in, &out);
   ReadLeader(in, &out);
-  if (workloads.empty()) in.Require("client", kCommandExpected);
+  if (needs_client) in.Require("client", kCommandExpected);
   if (written) out.client = in.CommandOf("client");
   if (in.Find("shared_client") != nullptr) {
     if (out.client.empty()) in.Fail(R"("shared_client" needs a program as "client")");

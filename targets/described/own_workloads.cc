@@ -2,25 +2,53 @@
 #include "targets/described/own_workloads.h"
 
 namespace cleave {
+namespace {
 
-std::map<std::string, std::filesystem::path> ReadOwnWorkloads(const DescriptionReader& in,
-                                                              const std::filesystem::path& file) {
-  std::map<std::string, std::filesystem::path> workloads;
+OwnWorkloads AllOwnWorkloadsOf(const TargetInfo& target) {
+  // A piped description has a path that cannot be read again, and then it lists none.
+  if (std::error_code none; !is_regular_file(target.file, none)) return {};
+  const Json json = ReadDescriptionFile(target.file);
+  return ReadOwnWorkloads(DescriptionReader(target.file, json), target.file);
+}
+
+}  // namespace
+
+OwnWorkloads ReadOwnWorkloads(const DescriptionReader& in, const std::filesystem::path& file) {
+  OwnWorkloads workloads;
   const Json* list = in.Find("workloads");
   if (list == nullptr) return workloads;
-  const std::string what = R"(a list of files with different names, e.g. ["orders.py"])";
-  for (const std::string& word : in.Words("workloads", what, *list)) {
-    const std::filesystem::path path = file.parent_path() / word;
-    if (!workloads.emplace(path.stem(), path).second) in.Expect("workloads", what, *list);
+  const std::string what = R"(a list of files with different names, e.g. ["orders.py"], or of )"
+                           R"(commands, e.g. [{"name": "load", "run": "./load"}])";
+  if (!list->is_array() || list->empty()) in.Expect("workloads", what, *list);
+  for (const Json& entry : *list) {
+    if (!entry.is_object() && (!entry.is_string() || entry == ""))
+      in.Expect("workloads", what, *list);
+    const JsonReader commands = in.Part("workloads", entry);
+    if (entry.is_object()) commands.RequireKeys({"name", "setup", "run", "check"}, {"name", "run"});
+    const std::filesystem::path path =
+        entry.is_object() ? commands.Text("name") : entry.get<std::string>();
+    const std::string name = path.stem();
+    if (workloads.files.contains(name) || workloads.commands.contains(name))
+      in.Expect("workloads", what, *list);
+    if (entry.is_string()) {
+      workloads.files[name] = file.parent_path() / path;
+      continue;
+    }
+    if (name.empty() || name != path)
+      commands.Expect("name", "a word without . or /", entry["name"]);
+    if (commands.Text("run").empty()) commands.Expect("run", "a shell line", entry["run"]);
+    workloads.commands[name] = {commands.Text("setup"), commands.Text("run"),
+                                commands.Text("check")};
   }
   return workloads;
 }
 
 std::map<std::string, std::filesystem::path> OwnWorkloadsOf(const TargetInfo& target) {
-  // A piped description has a path that cannot be read again, and then it lists none.
-  if (std::error_code none; !is_regular_file(target.file, none)) return {};
-  const Json json = ReadDescriptionFile(target.file);
-  return ReadOwnWorkloads(DescriptionReader(target.file, json), target.file);
+  return AllOwnWorkloadsOf(target).files;
+}
+
+std::map<std::string, ListedCommands> ListedCommandsOf(const TargetInfo& target) {
+  return AllOwnWorkloadsOf(target).commands;
 }
 
 bool HasDescribedClient(const TargetInfo& target) {

@@ -8,6 +8,7 @@
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
 #include "workloads/own/api/requests.h"
+#include "workloads/own/commands/command_record.h"
 #include "workloads/own/program.h"
 
 namespace cleave {
@@ -153,7 +154,9 @@ CheckResult RunOwnCheck(const WorkloadFile& file, const History& history,
   CheckResult result;
   result.verdict = Verdict::kUnknown;
   try {
-    if (file.command.argv.empty()) {
+    if (file.HasCommands()) {
+      result = JudgeCommands(history);
+    } else if (file.command.argv.empty()) {
       result.reason = "the run's own code judges it: read " + file.path.string() +
                       ", and give `cleave check` the option --execute-workload";
     } else {

@@ -40,18 +40,7 @@ struct OwnClients {
 
   ChildOptions CommandFor(const std::string& role, const Node& node) const {
     ChildOptions child = file->CommandFor(role);
-    std::map<std::string, std::string> values = target.Access(node);
-    values.insert(flags.begin(), flags.end());
-    std::vector<std::string> hosts;
-    for (const auto& other : cluster.nodes()) hosts.push_back(target.Access(*other).at("HOST"));
-    values.insert({{"PREFIX", ""}, {"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
-    for (const auto& [name, value] : values) {
-      // Drivers of PostgreSQL read these themselves, and must not follow the caller's.
-      const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
-      const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
-      child.environment[variable] = value;
-      if (name.starts_with("PG") && value.empty()) child.environment.erase(variable);
-    }
+    AddStoreVariables(target, cluster, node, flags, &child.environment);
     return child;
   }
 
@@ -190,6 +179,35 @@ class RecoveryOfOwnClients : public RunPart {
 };
 
 }  // namespace
+
+std::map<std::string, std::string> FlagsWithDefaults(const TargetInfo& target,
+                                                     std::map<std::string, std::string> flags) {
+  for (const TargetFlag& flag : target.flags) {
+    flags.emplace(flag.name, flag.values.empty() ? "" : flag.values.front());
+  }
+  // What the target says itself is more exact, and differs only in case.
+  for (const char* told : {"bin", "isolation"}) {
+    if (target.file.empty()) flags.erase(told);
+  }
+  return flags;
+}
+
+void AddStoreVariables(const Target& target, const Cluster& cluster, const Node& node,
+                       const std::map<std::string, std::string>& flags,
+                       std::map<std::string, std::string>* variables) {
+    std::map<std::string, std::string> values = target.Access(node);
+    values.insert(flags.begin(), flags.end());
+    std::vector<std::string> hosts;
+    for (const auto& other : cluster.nodes()) hosts.push_back(target.Access(*other).at("HOST"));
+    values.insert({{"PREFIX", ""}, {"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
+    for (const auto& [name, value] : values) {
+      // Drivers of PostgreSQL read these themselves, and must not follow the caller's.
+      const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
+      const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
+      (*variables)[variable] = value;
+      if (name.starts_with("PG") && value.empty()) variables->erase(variable);
+    }
+}
 
 void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
                      std::map<std::string, std::string> flags, bool own_functions,

@@ -9,6 +9,7 @@
 #include "targets/described/own_workloads.h"
 #include "targets/registry.h"
 #include "workloads/own/api/api_plan.h"
+#include "workloads/own/commands/commands_plan.h"
 #include "workloads/own/operations.h"
 #include "workloads/own/own_client.h"
 #include "workloads/types/data_types.h"
@@ -19,18 +20,6 @@ namespace {
 const Offer* OfferOf(const TargetInfo& target, const std::string& interface) {
   const auto offer = std::ranges::find(target.offers, interface, &Offer::interface);
   return offer == target.offers.end() ? nullptr : &*offer;
-}
-
-std::map<std::string, std::string> FlagsWithDefaults(const TargetInfo& target,
-                                                     std::map<std::string, std::string> flags) {
-  for (const TargetFlag& flag : target.flags) {
-    flags.emplace(flag.name, flag.values.empty() ? "" : flag.values.front());
-  }
-  // What the target says itself is more exact, and differs only in case.
-  for (const char* told : {"bin", "isolation"}) {
-    if (target.file.empty()) flags.erase(told);
-  }
-  return flags;
 }
 
 std::string DataTypeOfFile(const WorkloadFile& file, const TargetInfo& target) {
@@ -116,6 +105,7 @@ void SetUpOwnWorkload(const std::shared_ptr<const TargetInfo>& target, const Wor
 std::shared_ptr<const WorkloadFile> FindOwnWorkload(
     const TargetInfo& target, const std::string& word,
     const std::map<std::string, std::string>& given) {
+  if (auto commands = FindCommands(target, word)) return commands;
   const auto listed = OwnWorkloadsOf(target);
   if (listed.contains(word)) return LoadWorkloadFile(listed.at(word), target.name, given);
   if (word == kApiWorkload) return RequireRequestsFile(target, word, given);
@@ -137,10 +127,13 @@ std::vector<std::vector<std::string>> ChoicesOfOwnWorkload(const TargetInfo& tar
 std::vector<std::string> ListedWorkloads(const TargetInfo& target) {
   std::vector<std::string> names;
   for (const auto& [name, file] : OwnWorkloadsOf(target)) names.push_back(name);
+  for (const auto& [name, commands] : ListedCommandsOf(target)) names.push_back(name);
   return names;
 }
 
 std::vector<std::string> CheckersOfOwnWorkload(const WorkloadFile& file) {
+  // The operations of commands are looks at their traffic, which are not worth a count.
+  if (file.HasCommands()) return {file.name(), "availability", "vacuous"};
   return {file.HasOwnCheck() ? file.name() : file.check, "stats", "availability", "vacuous"};
 }
 
@@ -187,6 +180,11 @@ Workload WorkloadOfFile(const std::shared_ptr<const WorkloadFile>& file,
   workload.file = file;
   workload.follows_promise = !file->HasOwnCheck();
   workload.usual_values = false;
+  if (!file->HasCommands()) return workload;
+  // The controller's driver gives it a generator and clients.
+  workload.set_up = [file](TestSetup* setup) { StoreWorkloadFile(*file, setup->directory.path()); };
+  workload.form = DataForm::kNone;
+  workload.why_no_writes = "only your commands make any";
   return workload;
 }
 

@@ -41,14 +41,7 @@ fs::path FindWorkloadPath(const fs::path& path) {
 
 /// Unlike a server, the file is part of the user's own project, so it gets their environment.
 std::map<std::string, std::string> EnvironmentOfWorkload(const std::string& store) {
-  std::map<std::string, std::string> environment;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string variable = *entry;
-    const size_t equals = variable.find('=');
-    if (equals == std::string::npos || variable.starts_with("STORE_")) continue;
-    if (variable.starts_with(kSettingVariable)) continue;  // A replay would not repeat it.
-    environment[variable.substr(0, equals)] = variable.substr(equals + 1);
-  }
+  std::map<std::string, std::string> environment = CallersVariables();
   const auto append = [&](const char* variable, const std::string& folder) {
     std::string& list = environment[variable];
     list += (list.empty() ? "" : ":") + folder;
@@ -137,6 +130,7 @@ void ReadWorkloadCheck(const JsonReader& in, WorkloadFile* file) {
 void ReadWorkloadAnswer(const Json& answer, WorkloadFile* file) {
   const JsonReader in(answer, file->path, [](const Json& value) { return DumpJson(value); });
   ReadWorkloadCheck(in, file);
+  if (file->HasCommands()) in.Fail(UnknownWord("checker", file->check, CheckerNames()));
   in.RequireKeys({"id", "version", "check", "initial", "permits", "ops", "final", "client", "setup",
                   "keyed", "by_process", "threads", "data_type", "reads", "refusals", "files",
                   "interpreter", "settings", "notes"});
@@ -197,6 +191,18 @@ ChildOptions WorkloadFile::CommandFor(const std::string& role) const {
   return child;
 }
 
+std::map<std::string, std::string> CallersVariables() {
+  std::map<std::string, std::string> environment;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string variable = *entry;
+    const size_t equals = variable.find('=');
+    if (equals == std::string::npos || variable.starts_with("STORE_")) continue;
+    if (variable.starts_with(kSettingVariable)) continue;  // A replay would not repeat it.
+    environment[variable.substr(0, equals)] = variable.substr(equals + 1);
+  }
+  return environment;
+}
+
 bool IsWorkloadPath(const std::string& word) {
   return word.find_first_of("./") != std::string::npos;
 }
@@ -222,7 +228,7 @@ std::shared_ptr<const WorkloadFile> LoadWorkloadFile(
 
 void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
   std::vector<fs::path> files = file.modules;
-  files.push_back(file.path);
+  if (!file.HasCommands()) files.push_back(file.path);
   for (const fs::path& source : files) {
     const fs::path name = source.lexically_relative(file.path.parent_path());
     std::error_code error;
@@ -248,6 +254,7 @@ std::shared_ptr<const WorkloadFile> StoredWorkloadFile(const fs::path& run) {
   const JsonReader in(json, run / "workload.json");
   WorkloadFile file;
   ReadWorkloadCheck(in, &file);
+  file.has_client = file.HasCommands();
   file.path = fs::absolute(run) / "workload" / fs::path(in.Text("file")).filename();
   return std::make_shared<const WorkloadFile>(std::move(file));
 }

@@ -17,6 +17,8 @@ class WorkloadProgram;
 struct WorkloadFile {
   static constexpr char kFunction[] = "function", kModel[] = "model";
   static constexpr char kRequests[] = "requests";  // the check of the workload api: see api/
+  /// That of --run, which has a name and no file: see commands/.
+  static constexpr char kCommands[] = "commands";
 
   std::filesystem::path path = {};  // absolute
   /// Without the role, which is the last argument. No arguments: the file must not be executed.
@@ -37,9 +39,15 @@ struct WorkloadFile {
 
   std::string name() const { return path.filename(); }
   bool HasRequests() const { return check == kRequests; }
-  bool HasOwnCheck() const { return check == kFunction || check == kModel || HasRequests(); }
+  bool HasCommands() const { return check == kCommands; }
+  /// Whether a verdict needs the user's code.
+  bool JudgesByCode() const { return check == kFunction || check == kModel; }
+  bool HasOwnCheck() const { return JudgesByCode() || HasRequests() || HasCommands(); }
   ChildOptions CommandFor(const std::string& role) const;
 };
+
+/// Those of this process, apart from the ones that Cleave gives to a workload.
+std::map<std::string, std::string> CallersVariables();
 
 /// Whether a value of --workload or --model is a path. No built-in name has a dot or a slash.
 bool IsWorkloadPath(const std::string& word);

@@ -67,8 +67,8 @@ void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
 /// The help prints the group of --help first. A target's own options stay under its name.
 void PutCommonOptionsFirst(CLI::App* command) {
   for (const char* name :
-       {"--help", "--time-limit", "--nodes", "--seed", "--connect", "--workload", "--concurrency",
-        "--rate", "--nemesis", "--consistency", "--set", "--bin", "--json"}) {
+       {"--help", "--time-limit", "--nodes", "--seed", "--connect", "--workload", "--run",
+        "--concurrency", "--rate", "--nemesis", "--consistency", "--set", "--bin", "--json"}) {
     CLI::Option* option = command->get_option(name);
     if (option->get_group() == kTargetFlagsGroup) {
       option->description("run your build of the store: its folder, or the program of \"start\"");

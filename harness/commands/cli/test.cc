@@ -85,6 +85,7 @@ void AddTest(CLI::App& app, Action* action) {
       "verdict, 254 bad usage, 255 the environment failed and no violation was found before.\n\n"
       "Examples:\n"
       "  cleave test raft\n"
+      "  cleave test postgres --setup 'pgbench -i' --run 'pgbench -T 60' --check ./balance.sh\n"
       "  cleave test raft --bug stale-read --nemesis partition:leader --time-limit 2m\n"
       "  cleave test etcd --workload append --nemesis partition,kill,pause\n"
       "  cleave test etcd --serializable --seed 7\n"

@@ -22,6 +22,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 #include "targets/common/tuning/tuning.h"
+#include "targets/described/own_workloads.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -125,7 +126,9 @@ TestOptions ToTestOptions(const TestRequest& typed) {
   const auto target = RequireTarget(typed.options());
   const TestRequest request = WithoutJepsenNames(typed, *target);
   TestOptions options = WithAbsoluteFolders(request, request).options();
-  if (!request.Has(&TestOptions::workload)) options.workload = target->workload;
+  if (!request.Has(&TestOptions::workload)) {
+    options.workload = options.run.empty() ? target->workload : kCommandsWorkload;
+  }
   if (options.small_thresholds) ChooseSmallThresholds(*target, &options.target_flags);
   if (!request.Has(&TestOptions::nodes)) options.nodes = NodesOf(options, *target);
   if (!options.schedule.empty() || request.Text(&TestOptions::nemesis) == "none") {

@@ -33,7 +33,7 @@ SetUpPart SetUpMissingFaults, SetUpRepair, SetUpClientClocks, SetUpStandstillWat
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
-    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch,
+    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
@@ -45,7 +45,9 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpSequences,  // replaces the faults
     SetUpFirstWrite,  SetUpSpareClients,  SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,         SetUpLateAnswers,     SetUpLastLook, SetUpSnapshotWatch,
+    SetUpActions,     SetUpRelay,
+    SetUpDriver,  // replaces the clients, and needs the relay
+    SetUpLateAnswers, SetUpLastLook,      SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
     SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,    SetUpStorms,   SetUpResponses,

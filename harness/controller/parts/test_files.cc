@@ -22,7 +22,7 @@ namespace {
 
 CodeFiles FilesOfTestOption(const TestOption& option, const Plan& plan) {
   if (option.Sets(&TestOptions::workload)) {
-    if (!plan.workload.file) return {};
+    if (!plan.workload.file || plan.workload.file->HasCommands()) return {};
     const WorkloadFile& workload = *plan.workload.file;
     CodeFiles files = {workload.path};
     for (const std::filesystem::path& module : workload.modules) {
@@ -31,9 +31,12 @@ CodeFiles FilesOfTestOption(const TestOption& option, const Plan& plan) {
     return files;
   }
   if (option.Is(TestOption::kPath)) return {option.Text(plan.options)};
-  if (!option.Is(TestOption::kOfCommand)) return {};
+  const bool of_workload = option.Sets(&TestOptions::setup) || option.Sets(&TestOptions::run) ||
+                           option.Sets(&TestOptions::check);
+  if (!of_workload && !option.Is(TestOption::kOfCommand)) return {};
   // A command may also name the files that it writes.
-  CodeFiles files = FilesNamedBy(option.Text(plan.options), ".");
+  CodeFiles files =
+      FilesNamedBy(option.Text(plan.options), of_workload ? plan.options.folder : ".");
   std::erase_if(files, [](const auto& file) { return !IsCodeFile(file) || IsFileOfSystem(file); });
   return files;
 }

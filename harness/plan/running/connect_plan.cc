@@ -64,19 +64,23 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
 }
 
 /// Cleave diverts only TCP.
-void RequireTcpForClientFaults(const TargetInfo& target, const TestOptions& options) {
+void RequireTcpForWatchedClients(const TargetInfo& target, const TestOptions& options) {
   if (target.connect.schemes.empty()) return;  // A described client may make anything of a URL.
+  std::string needs = options.run.empty() ? "" : "--run";
   for (const std::string& word : options.nemesis) {
     const FaultInfo* fault = ResolveFault(word);
-    if (fault == nullptr || !StrikesClients(*fault)) continue;
-    for (StoreUrl url : ParseStoreUrls(options.connect)) {
-      const std::string shown = url.PublicText();
-      url = InOwnDialect(url);
-      if (url.host.empty() && OnMachines(options)) url.host = "its machine";
-      if (!LeadsToUnixSocket(url)) continue;
-      throw UsageError("the fault " + fault->name + " works only over TCP, and " + shown +
-                       " leads to a Unix socket: name a host, such as 127.0.0.1");
-    }
+    if (needs.empty() && fault != nullptr && StrikesClients(*fault))
+      needs = "the fault " + fault->name;
+  }
+  if (needs.empty()) return;
+  for (StoreUrl url : ParseStoreUrls(options.connect)) {
+    const std::string shown = url.PublicText();
+    url = InOwnDialect(url);
+    if (url.host.empty() && OnMachines(options)) url.host = "its machine";
+    if (!LeadsToUnixSocket(url)) continue;
+    throw UsageError(Join({needs, " works only over TCP, and ", shown,
+                           " leads to a Unix socket: name a host, such as 127.0.0.1"},
+                          ""));
   }
 }
 
@@ -182,7 +186,7 @@ void PlanRunningStore(Plan* plan) {
                      " configures a server that Cleave starts, and this store is running already");
   }
   if (!options.connect.empty()) RequireUrls(target, options);
-  if (!options.connect.empty()) RequireTcpForClientFaults(target, options);
+  if (!options.connect.empty()) RequireTcpForWatchedClients(target, options);
   if (OnlyConnects(options)) RequireClientSideFaults(options);
   options.scope = NewScope();
   if (!target.connect.why_not) return;
@@ -263,13 +267,17 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   if (options.rate == 0) load << ", as fast as the store answers";
   const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
   std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
+  if (!options.run.empty()) {
+    actions[0] = "let your commands work with " + ServersOf(options) + " for " +
+                 Duration(options.time_limit) + ", and then until they end";
+  }
   if (const double requests = RequestsToBucket(plan); requests > 0) {
     actions.push_back((std::isfinite(requests)
                            ? "send up to about " + Grouped(std::llround(requests)) + " requests"
                            : "send any number of requests") +
                       " in a run, for which a cloud charges");
   }
-  if (!plan.workload.client_file.empty()) {
+  if (!plan.workload.client_file.empty() && options.run.empty()) {
     actions.push_back("run the client of " + plan.workload.client_file +
                       " with your login. Cleave tells it that place, and removes all that is "
                       "there at the end, but CANNOT keep it from touching other data");

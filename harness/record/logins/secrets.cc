@@ -143,7 +143,8 @@ void RedactRecord(TestRecord* record) {
       value = hidden;
     }
   }
-  for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove}) {
+  for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove,
+                            &options.setup, &options.run, &options.check}) {
     const std::string hidden = RedactWord(*line);
     std::ranges::replace(options.command, *line, hidden);
     *line = hidden;

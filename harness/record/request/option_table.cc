@@ -36,6 +36,18 @@ const std::vector<TestOption>& TestOptionTable() {
       {"Workload", "workload", &O::workload, "", kAlways | kPath, 2,
        "what the clients do: one of `cleave list workloads`, or a file of your own (default: "
        "register, or the first that the target offers)"},
+      {"Workload", "run", &O::run, "", kSecret, 41,
+       "your own test or load as the workload: a shell line that finds the store by $STORE_URL, "
+       "and starts again until the time limit; without --check, its failure is the anomaly",
+       "LINE"},
+      {"Workload", "setup", &O::setup, "", kSecret, 40,
+       "shell line that runs once before --run, to make its tables or data", "LINE"},
+      {"Workload", "check", &O::check, "", kSecret, 42,
+       "shell line that judges the data before the faults, after them, and after the audit's "
+       "restart: 0 passes, 1 is an anomaly, and any other code means to try again",
+       "LINE"},
+      {"Workload", "folder", &O::folder, "", kPath, 43,
+       "where these three run (default: the working directory)", "DIR"},
       {"Workload", "concurrency", &O::concurrency, "10", kEachRun | kAlways, 22,
        "concurrent clients"},
       {"Workload", "rate", &O::rate, "1000", kEachRun | kAlways, 23,

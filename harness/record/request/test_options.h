@@ -13,6 +13,8 @@ namespace cleave {
 struct TestOptions {
   std::string target;
   std::string workload = "register";
+  std::string setup, run, check;           // shell lines of a workload that is a user's commands
+  std::filesystem::path folder;            // where they run
   std::string beside;                      // "api" or a file: requests beside the workload
   std::filesystem::path requests;          // a list that the workload api sends
   std::vector<std::string> skip_requests;  // kinds that it never sends

@@ -126,7 +126,7 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   // The formats without times define their initial state.
   open.initial = !run.test && !own && run.history.real_time() && !read.records.has_initial &&
                  open.guesses.initial.empty();
-  if (model.empty() && own && !run.workload->HasRequests()) {
+  if (model.empty() && own && run.workload->JudgesByCode()) {
     if (arguments.execute_workload) run.workload = LoadFor(run, run.workload->path);
     if (!arguments.execute_workload) run.directory.clear();  // Its verdict must not be overwritten.
   }

@@ -67,7 +67,9 @@ class StepsOnStore : public AuditSteps {
     left_out_.AddPatterns(plan_.not_kept);
     if (backups && !dumps_.empty()) co_await CompareBackups();
     if (restart == AuditPlan::kNever) co_return;
-    if (dumps_.empty()) {
+    if (dumps_.empty() && !setup_.options.check.empty()) {
+      co_await Restart(restart);  // The user's check then looks at the data.
+    } else if (dumps_.empty()) {
       co_await CompareReadsAcross(restart);
     } else {
       const bool back = co_await Restart(restart);

@@ -36,7 +36,8 @@ void NoteMissingNodes(const Recovery& back, AuditPlan::Restart how, AuditRecord*
 AuditPlan::Restart HowToRestart(const AuditPlan& plan, const TestSetup& setup,
                                 AuditPlan::Restart of_faults) {
   if (plan.restart != AuditPlan::kUnknown) return plan.restart;
-  const bool demands = setup.workload.follows_promise || setup.options.audit;
+  const bool demands = 
+      setup.workload.follows_promise || setup.options.audit || !setup.options.check.empty();
   if (demands && of_faults != AuditPlan::kUnknown) return of_faults;
   return setup.options.audit ? AuditPlan::kStop : AuditPlan::kNever;
 }

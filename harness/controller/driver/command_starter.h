@@ -1,0 +1,53 @@
+// Starts a user's shell line on the store, follows it to its end, and records how it ended.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "harness/base/kept_process.h"
+#include "harness/controller/driver/command_output.h"
+#include "harness/controller/driver/store_traffic.h"
+#include "harness/run/test.h"
+#include "workloads/own/commands/command_record.h"
+
+namespace cleave {
+
+class CommandStarter {
+ public:
+  /// `variables` are those of the store on a node: see StoreVariables.
+  using Variables = std::function<std::map<std::string, std::string>(const Node&)>;
+
+  CommandStarter(const TestSetup& setup, StoreTraffic* traffic, Variables variables);
+
+  /// Ties the clock to that of the history.
+  void SetTime(int64_t now);
+  int64_t Now() const;
+
+  /// Runs the line of this role until it ends, or until `enough` holds for the nanoseconds since
+  /// its start. Then it gets SIGTERM, and SIGKILL two seconds later. One command runs at a time.
+  asio::awaitable<RecordedCommand> Run(RecordedCommand::Role role, RecordedCommand::Moment moment,
+                                       std::function<bool(int64_t age)> enough);
+  /// Kills the present command, and all later ones at their start.
+  void Close();
+  bool closed() const { return closed_; }
+  /// "--check", or "" if no command runs.
+  std::string Running() const { return process_ ? option_ : ""; }
+  std::vector<std::string> Warnings() const;
+
+ private:
+  asio::awaitable<const Node*> ChooseNode();
+  asio::awaitable<void> FindPlaces(const Node& chosen);
+  asio::awaitable<bool> Follow(ScopedFd output, std::function<bool(int64_t age)> enough);
+
+  const TestSetup& setup_;
+  StoreTraffic& traffic_;
+  const Variables variables_;
+  CommandOutput output_;
+  std::chrono::steady_clock::time_point epoch_;
+  std::optional<KeptProcess> process_;
+  std::string option_;
+  std::map<std::string, int> left_;  // processes that outlived their commands, by option
+  bool closed_ = false;
+};
+
+}  // namespace cleave

@@ -1,0 +1,70 @@
+// Sees the exchanges between a user's commands and the nodes of the store. A seccomp filter tells
+// which connections the commands make, and the kernel counts what these carry. Their bytes pass
+// through Cleave only in a run with faults of clients.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/controller/driver/tcp_counters.h"
+#include "nemesis/clients/diverted_programs.h"
+
+namespace cleave {
+
+class StoreTraffic {
+ public:
+  /// How often Look is worth calling, and so the precision of all times.
+  static constexpr std::chrono::milliseconds kTick{20};
+
+  /// Where commands reach a node.
+  struct Place {
+    std::string node;
+    asio::ip::address address;
+    uint16_t port = 0;  // 0: any
+  };
+  /// Both only grow.
+  struct Counts {
+    uint64_t requests = 0;  // and attempts to connect
+    uint64_t answers = 0;   // An error is an answer too.
+  };
+
+  /// `faults` is the relay of the faults of clients, or nullptr. Throws if the kernel lacks a part.
+  explicit StoreTraffic(ClientRelay* faults);
+
+  /// With `on_loopback`, a connection to that port on loopback leads to that node, unless somebody
+  /// listens there. Many test suites know no other address.
+  void SetPlaces(std::vector<Place> places, std::optional<Place> on_loopback);
+  /// Calls `start`. The programs that it starts are watched.
+  void Start(const std::function<void()>& start) { programs_.Start(start); }
+
+  /// Brings the counts up to date, unless that was done just now.
+  void Look();
+  Counts Of(const std::string& node) const;
+  uint64_t answers() const;
+
+ private:
+  struct Watched {
+    std::string node;
+    std::chrono::steady_clock::time_point seen;
+    uint32_t sent = 0, received = 0;
+  };
+
+  std::optional<int> Connect(int socket, const sockaddr* address, socklen_t size);
+
+  ClientRelay* const faults_;
+  std::optional<ClientRelay> from_loopback_;
+  TcpCounters counters_;
+  std::chrono::steady_clock::time_point looked_;
+  mutable std::mutex mutex_;  // Connect has a thread of its own.
+  std::vector<Place> places_;
+  std::optional<Place> on_loopback_;
+  std::map<uint64_t, Watched> watched_;  // by cookie
+  std::map<std::string, Counts> counts_;
+  DivertedPrograms programs_;
+};
+
+}  // namespace cleave

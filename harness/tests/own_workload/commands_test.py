@@ -1,0 +1,249 @@
+"""commands_test.py CLEAVE [CLASS]: workloads that are a user's commands."""
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import uuid
+from pathlib import Path
+
+from scripted_test import needs_namespaces, run, run_and_report
+
+CLEAVE = sys.argv.pop(1)
+# kv.py put VALUE, expect VALUE, or load. It exits with 3 if the store does not answer.
+KV = """
+import os, sys, urllib.request
+def ask(body=None):
+    url = os.environ.get("URL", os.environ["STORE_URL"]) + "/v1/kv/x"
+    request = urllib.request.Request(url, body, method="PUT" if body else "GET")
+    return urllib.request.urlopen(request, timeout=60).read().decode()
+try:
+    while sys.argv[1] == "load":
+        ask(b'{"value":1}')
+    if sys.argv[1] == "put":
+        ask(b'{"value":%s}' % sys.argv[2].encode())
+    elif sys.argv[2] not in (found := ask()):
+        sys.exit("found " + found)
+except OSError as error:
+    print(error)
+    sys.exit(3)
+"""
+KV_PY = f"{sys.executable} -I kv.py"
+PUT, LOAD = f"{KV_PY} put 1", f"{KV_PY} load"
+CHECK_ONE = ["--setup", PUT, "--check", f"{KV_PY} expect 1"]
+CALM = ["--nemesis", "none", "--time-limit", "3s"]
+
+
+def processes_with(word):
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            if word.encode() in (process / "environ").read_bytes():
+                found.append(process.name)
+        except OSError:
+            pass
+    return found
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        needs_namespaces()
+        self.folder = Path(tempfile.mkdtemp()).resolve()
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.folder.chmod(0o755)
+        (self.folder / "kv.py").write_text(KV)
+
+    def cleave(self, code, *words, **variables):
+        done = run(CLEAVE, *words, cwd=self.folder, env=os.environ | variables)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def raft(self, code, *words, **variables):
+        return self.cleave(code, "test", "raft", "--nodes", "1", *words, **variables)
+
+    def file(self, name):
+        return (self.folder / "store/latest" / name).read_text()
+
+    def anomalies(self):
+        return [anomaly["name"] for check in json.loads(self.file("results.json"))["checkers"]
+                for anomaly in check.get("anomalies", [])]
+
+    def ends(self, option):
+        events = map(json.loads, self.file("history.jsonl").splitlines())
+        return [event["value"] for event in events
+                if event["f"] == "command" and event["value"]["option"] == option]
+
+
+class Verdicts(Case):
+    KILLS = ("--nemesis", "kill", "--time-limit", "6s", "--nemesis-interval", "2s")
+
+    def test_a_fault_explains_the_failures_of_a_checked_load(self):
+        said = self.raft(0, *CHECK_ONE, "--run", LOAD, *self.KILLS)
+        self.assertIn("No consistency model was checked", said)
+        self.assertIn(3, [end.get("code") for end in self.ends("run")])
+        self.assertTrue(self.ends("run")[-1]["stopped"])
+        self.assertEqual([end["moment"] for end in self.ends("check")],
+                         ["before-faults", "after-faults", "after-restart"])
+        # The verdict needs neither the commands nor their folder.
+        (self.folder / "kv.py").unlink()
+        self.assertIn("Your check passed", self.cleave(0, "check", "store/latest"))
+
+    def test_without_a_check_the_failure_is_the_anomaly_but_not_the_stores(self):
+        said = self.raft(1, "--run", LOAD, *self.KILLS)
+        self.assertEqual(self.anomalies(), ["command-failed"])
+        self.assertRegex(said, "exited with 3 (during|after) the kill")
+        self.assertIn("no bug of the store", self.file("results.json"))
+
+    def test_a_check_that_fails_after_the_load_is_quoted(self):
+        said = self.raft(1, *CHECK_ONE, "--run", f"{KV_PY} put 2", *CALM)
+        self.assertEqual(self.anomalies(), ["check-failed"])
+        self.assertIn('found {"value":2}', said)
+
+    def test_a_check_runs_again_after_the_audits_restart(self):
+        third = f"{KV_PY} expect 1 && echo >> checks && test $(wc -l < checks) != 3"
+        said = self.raft(1, "--setup", PUT, "--check", third, "--run", PUT, *self.KILLS)
+        self.assertIn("failed after the audit's restart", said)
+
+    def test_a_check_that_does_not_decide_is_no_pass_and_no_anomaly(self):
+        for later in ("exit 2", "exit 1", "sleep 999"):  # The second one has not asked the store.
+            with self.subTest(later):
+                (self.folder / "checked").unlink(missing_ok=True)
+                check = f"if test -e checked; then {later}; fi; touch checked; {KV_PY} expect 1"
+                said = self.raft(2, "--setup", PUT, "--check", check, "--run", PUT, *CALM,
+                                 "--recovery-time", "5s")
+                self.assertIn("did not decide within --recovery-time", said)
+
+    def test_a_load_must_work_again_at_the_end(self):
+        spoilt = f"{PUT} || touch spoilt; test ! -e spoilt"
+        said = self.raft(2, *CHECK_ONE, "--run", spoilt, *self.KILLS, "--recovery-time", "5s")
+        self.assertIn("did not succeed again", said)
+
+    def test_a_command_that_never_reaches_the_store_is_vacuous_at_once(self):
+        for line in ("echo hello", "echo hello; exit 1"):
+            with self.subTest(line):
+                said = self.raft(2, "--run", line, "--time-limit", "1h")
+                self.assertRegex(said, "^VACUOUS(?s:.*)never got an answer from the store")
+
+    def test_a_command_whose_work_ends_before_the_faults_is_vacuous(self):
+        once = f"test -e done || {PUT}; touch done"
+        said = self.raft(2, "--run", once, *self.KILLS, "--recovery-time", "3s")
+        self.assertRegex(said, "VACUOUS(?s:.*)got no answer after the last fault")
+
+    def test_a_test_that_does_not_end_is_no_pass(self):
+        said = self.raft(2, "--run", f"{PUT}; sleep 999", *CALM, "--recovery-time", "3s")
+        self.assertIn("had not ended when the run did", said)
+
+    def test_faults_of_clients_reach_the_command_also_by_localhost(self):
+        said = self.raft(1, "--run", f"URL=http://localhost:$STORE_PORT {LOAD}",
+                         "--nemesis", "answer-lost", "--time-limit", "20s")
+        self.assertRegex(said, "exited with 3 (during|after) the answer-lost")
+
+
+class Mistakes(Case):
+    def test_a_command_that_cannot_work_ends_the_run_with_its_words(self):
+        for words, expected in [
+                (["--run", "./missing"], "a command was not found"),
+                (["--run", "./kv.py"], "a command cannot be executed"),
+                (["--run", PUT, "--setup", "echo no tables; exit 4"], "exited with 4:\nno tables"),
+                (["--run", PUT, "--check", "false"], "must pass before the first fault"),
+                (["--run", PUT, "--setup", "sleep 999", "--recovery-time", "1s"],
+                 "did not end within --recovery-time")]:
+            with self.subTest(words):
+                self.assertIn(expected, self.raft(255, *words, "--time-limit", "1h"))
+
+    def test_options_that_do_not_fit_are_refused(self):
+        for words, expected in [
+                (["--check", "true"], "--run is missing"),
+                (["--run", "true", "--workload", "set"], "leave out --workload set"),
+                (["--run", "true", "--max-rto", "1s"], "--max-rto does not work with --run"),
+                (["--run", "true", "--folder", "nowhere"], "there is no folder nowhere")]:
+            with self.subTest(words):
+                self.assertIn(expected, self.raft(254, *words))
+
+    def test_a_flood_of_output_is_cut_and_its_end_is_kept(self):
+        said = self.raft(1, "--run", f"{PUT}; yes | head -c 30000000; echo at last; exit 5", *CALM)
+        self.assertIn("printed more than commands.log takes", said)
+        self.assertIn("at last", said)
+        self.assertLess(len(self.file("commands.log")), 9 << 20)
+        self.assertIn("run: at last", self.file("commands.log"))
+
+    def test_daemons_end_with_their_command(self):
+        # The check sees the lock only if the daemon has outlived --run.
+        daemon = f"flock lock setsid -f env -i sleep 999; {PUT}"
+        said = self.raft(0, "--run", daemon, "--check", "flock -n lock true", *CALM)
+        self.assertRegex(said, r"--run left \d+ process")
+
+    def test_secrets_stay_out_of_the_results(self):
+        line = f'{PUT}; echo "$API_TOKEN http://me:hunter22@host/"; exit 1'
+        self.raft(1, "--run", line, *CALM, API_TOKEN="swordfish")
+        self.assertIn("run: ***", self.file("commands.log"))
+        for file in (self.folder / "store/latest/").rglob("*"):
+            for secret in (b"swordfish", b"hunter22"):
+                self.assertFalse(file.is_file() and secret in file.read_bytes(), file)
+
+
+class Places(Case):
+    def store(self, **keys):
+        (self.folder / "web.json").write_text(json.dumps(
+            {"name": "web", "nodes": 1, "ports": {"port": 7000}, "ready": "tcp://{ip}:{port}",
+             "start": [sys.executable, "-m", "http.server", "-d", "{data}", "{port}"]} | keys))
+        return "web.json"
+
+    GET = (f"{sys.executable} -I -c 'import sys, urllib.request as u; u.urlopen(sys.argv[1])' "
+           "$STORE_URL")
+
+    def test_a_target_file_lists_commands_that_run_in_its_folder(self):
+        self.store(workloads=[{"name": "get", "setup": "touch made", "run": self.GET}])
+        (self.folder / "elsewhere").mkdir()
+        done = run(CLEAVE, "test", "../web.json", *CALM, cwd=self.folder / "elsewhere")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("workload get", done.stdout)
+        self.assertTrue((self.folder / "made").exists())
+
+    def test_a_target_file_needs_no_client(self):
+        self.cleave(0, "test", self.store(), "--run", self.GET, *CALM)
+        self.assertIn("--run is missing", self.cleave(254, "test", "web.json"))
+
+    def running_redis(self):
+        if not shutil.which("redis-server"):
+            self.skipTest("redis-server is not installed")
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = str(free.getsockname()[1])
+        server = subprocess.Popen(["redis-server", "--port", port, "--bind", "127.0.0.1",
+                                   "--save", ""], cwd=self.folder, stdout=subprocess.DEVNULL)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        while run("redis-cli", "-p", port, "ping").returncode != 0:
+            self.assertIsNone(server.poll())
+        return ["test", "redis", "--connect", f"redis://127.0.0.1:{port}"]
+
+    def test_a_running_store_gets_the_commands_only_with_consent(self):
+        words = [*self.running_redis(), "--run", 'touch ran; redis-cli -u "$REDIS_URL" incr n',
+                 "--time-limit", "1s"]
+        self.assertIn("CANNOT limit", self.cleave(254, *words))
+        self.assertFalse((self.folder / "ran").exists())
+        self.assertIn("Your command passed", self.cleave(0, *words, "--yes"))
+
+    def test_nothing_outlives_a_killed_cleave(self):
+        mark = f"MARK={uuid.uuid4()}"
+        line = f"{mark} setsid -f sleep 999; touch ran; {mark} sleep 999"
+        cleave = subprocess.Popen([CLEAVE, *self.running_redis(), "--run", line, "--yes"],
+                                  cwd=self.folder, stdout=subprocess.DEVNULL,
+                                  stderr=subprocess.DEVNULL, start_new_session=True)
+        while len(processes_with(mark)) < 2:
+            self.assertIsNone(cleave.poll())
+        os.killpg(cleave.pid, signal.SIGKILL)
+        cleave.wait()
+        deadline = time.monotonic() + 120
+        while processes_with(mark) and time.monotonic() < deadline:
+            time.sleep(0.1)
+        self.assertEqual(processes_with(mark), [])
+
+
+if __name__ == "__main__":
+    run_and_report()

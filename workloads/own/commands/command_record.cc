@@ -1,0 +1,79 @@
+// See command_record.h.
+#include "workloads/own/commands/command_record.h"
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+
+#include "harness/base/json_at.h"
+#include "harness/base/text.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::array<std::string_view, 3> kCommandRoles = {"setup", "run", "check"};
+constexpr std::array<std::string_view, 4> kCommandMoments = {"before-faults", "during-faults",
+                                                             "after-faults", "after-restart"};
+/// A shell adds this to the signal that has ended its child.
+constexpr int kCodeOfSignal = 128;
+
+template <class Enum>
+Enum EnumOfMark(const auto& names, const std::string& name) {
+  return static_cast<Enum>((std::ranges::find(names, name) - names.begin()) % names.size());
+}
+
+}  // namespace
+
+bool RecordedCommand::Refutes(bool asks_store) const {
+  const int by = signal != 0 ? signal : code - kCodeOfSignal;
+  const bool crashed = by == SIGSEGV || by == SIGBUS || by == SIGABRT || by == SIGILL;
+  return !stopped && (code == 1 || crashed) && (answers > 0 || !asks_store);
+}
+
+std::string RecordedCommand::Option() const { return "--" + std::string(kCommandRoles[role]); }
+
+std::string RecordedCommand::Subject() const {
+  return Option() + " `" + WithReplaced(line, '\n', ' ') + "`";
+}
+
+std::string RecordedCommand::Ending() const {
+  if (stopped) return "was stopped by Cleave";
+  if (code < 0) return "was killed by signal " + std::to_string(signal);
+  const char* const why = code == 127   ? " (a command was not found)"
+                          : code == 126 ? " (a command cannot be executed)"
+                                        : "";
+  return "exited with " + std::to_string(code) + why;
+}
+
+Json RecordedCommand::ToJson() const {
+  Json json = {{"option", kCommandRoles[role]},
+               {"moment", kCommandMoments[moment]},
+               {"line", line},
+               {"began", began},
+               {"answers", answers}};
+  if (code >= 0) json["code"] = code;
+  if (signal != 0) json["signal"] = signal;
+  if (stopped) json["stopped"] = true;
+  if (!said.empty()) json["said"] = said;
+  return json;
+}
+
+RecordedCommand RecordedCommand::FromJson(const Json& json) {
+  return {.role = EnumOfMark<Role>(kCommandRoles, TextAt(json, "option")),
+          .moment = EnumOfMark<Moment>(kCommandMoments, TextAt(json, "moment")),
+          .line = TextAt(json, "line"),
+          .began = static_cast<int64_t>(CountAt(json, "began")),
+          .code = json.contains("code") ? static_cast<int>(CountAt(json, "code")) : -1,
+          .signal = static_cast<int>(CountAt(json, "signal")),
+          .stopped = At(json, "stopped") == true,
+          .answers = CountAt(json, "answers"),
+          .said = TextAt(json, "said")};
+}
+
+const std::string& LineOf(RecordedCommand::Role role, const TestOptions& options) {
+  return role == RecordedCommand::kSetup ? options.setup
+         : role == RecordedCommand::kRun ? options.run
+                                         : options.check;
+}
+
+}  // namespace cleave

@@ -1,0 +1,55 @@
+// See command_variables.h.
+#include "workloads/own/commands/command_variables.h"
+
+#include "harness/record/logins/store_url.h"
+#include "workloads/own/own_client.h"
+
+namespace cleave {
+namespace {
+
+using CommandVariables = std::map<std::string, std::string>;
+
+/// Each pair is a variable that clients read, and the one whose value it gets. PostgreSQL's own are
+/// among those of every workload.
+std::vector<std::pair<const char*, const char*>> UsualVariables(const TargetInfo& target,
+                                                                const std::string& url) {
+  if (url.starts_with("postgres")) return {{"DATABASE_URL", "STORE_URL"}};
+  if (url.starts_with("redis")) return {{"REDIS_URL", "STORE_URL"}};
+  if (url.starts_with("mysql") || url.starts_with("mariadb")) {
+    return {{"DATABASE_URL", "STORE_URL"},
+            {"MYSQL_HOST", "STORE_HOST"},
+            {"MYSQL_TCP_PORT", "STORE_PORT"},
+            {"MYSQL_PWD", "STORE_PASSWORD"}};
+  }
+  const bool etcd = std::ranges::count(target.offers, "mvcc", &Offer::interface) > 0;
+  if (etcd) return {{"ETCDCTL_ENDPOINTS", "STORE_URL"}};
+  return {};
+}
+
+void AppendToList(std::string* list, char separator, const std::string& entry) {
+  *list += (list->empty() ? "" : std::string(1, separator)) + entry;
+}
+
+}  // namespace
+
+CommandVariables VariablesOfCommands(const TargetInfo& target, const TestSetup& setup,
+                                     const Node& node) {
+  CommandVariables all = CallersVariables();
+  AddStoreVariables(setup.target, setup.cluster, node,
+                    FlagsWithDefaults(target, setup.options.target_flags), &all);
+  if (all.contains("STORE_PORT")) {
+    const std::vector<std::string>& schemes = target.connect.schemes;
+    all.emplace("STORE_URL", (schemes.empty() ? "http" : schemes.front()) + "://" +
+                                 HostAndPort(all["STORE_HOST"], std::stoi(all["STORE_PORT"])));
+  }
+  for (const auto& [usual, own] : UsualVariables(target, all["STORE_URL"])) all[usual] = all[own];
+  if (!all["STORE_BIN"].empty()) AppendToList(&all["PATH"], ':', all["STORE_BIN"]);
+  // A proxy would hide the store's address.
+  for (const char* name : {"no_proxy", "NO_PROXY"})
+    AppendToList(&all[name], ',', all["STORE_HOSTS"]);
+  all.emplace("PYTHONUNBUFFERED", "1");  // Each line gets the time at which it arrives.
+  all["PWD"] = setup.options.folder;
+  return all;
+}
+
+}  // namespace cleave

@@ -1,0 +1,229 @@
+// Judges a run of a user's commands by how they ended, and by their exchanges with the store.
+//
+// With --check, a fault explains any failure of --run, but the command must work again at the end.
+// Without it, each failure of --run is an anomaly. Neither says whether the store is to blame.
+#include <algorithm>
+#include <optional>
+
+#include "checkers/run/run_checkers.h"
+#include "harness/base/words.h"
+#include "harness/history/run_course.h"
+#include "harness/history/verdict_words.h"
+#include "workloads/own/commands/command_record.h"
+
+namespace cleave {
+namespace {
+
+struct MarkedEnd : RecordedCommand {
+  FaultMoment at;
+};
+using MarkedEnds = std::vector<MarkedEnd>;
+
+MarkedEnds EndsOfRole(const History& history, RecordedCommand::Role role) {
+  MarkedEnds ends;
+  for (const RunMark& mark : history.course().Marks({kCommandMark})) {
+    RecordedCommand end = RecordedCommand::FromJson(mark.value);
+    if (end.role == role) ends.push_back({std::move(end), mark});
+  }
+  return ends;
+}
+
+uint64_t AnswersInHistory(const History& history) {
+  uint64_t answers = 0;
+  for (const Operation& op : history.operations()) {
+    if (op.outcome != Outcome::kOk || op.output == kNoValue) continue;
+    const Json count = history.values().ToJson(op.output);
+    if (count.is_number_integer()) answers += count.get<uint64_t>();
+  }
+  return answers;
+}
+
+/// The last fault that was asked for before the command ended; nullptr if there is none.
+const FaultSpan* LastFaultBefore(const History& history, const MarkedEnd& end) {
+  const FaultSpan* last = nullptr;
+  for (const FaultSpan& fault : history.course().faults) {
+    if (fault.asked.position < end.at.position) last = &fault;
+  }
+  return last;
+}
+
+Anomaly AnomalyOfEnd(const char* name, const MarkedEnd& end, const std::string& what) {
+  return {.name = name,
+          .explanation = what + (end.said.empty() ? "" : "\n" + end.said),
+          .operations = {},
+          .detail = {{"command", end.line}}};
+}
+
+Anomaly FailureOfRun(const MarkedEnd& end, const FaultSpan* fault) {
+  std::string when = " before any fault";
+  if (fault != nullptr) {
+    when = (fault->last() > end.at.position ? " during the " : " after the ") + fault->fault +
+           " at " + Duration(fault->asked.time);
+  }
+  Anomaly anomaly =
+      AnomalyOfEnd(kCommandFailed, end, end.Subject() + " " + end.Ending() + when + ".");
+  anomaly.detail["event"] = end.at.position;
+  anomaly.detail["time"] = end.at.time;
+  return anomaly;
+}
+
+class CommandsJudge {
+ public:
+  explicit CommandsJudge(const History& history)
+      : history_(history),
+        runs_(EndsOfRole(history, RecordedCommand::kRun)),
+        checks_(EndsOfRole(history, RecordedCommand::kCheck)) {}
+
+  CheckResult Judge() {
+    JudgeRuns();
+    if (!checks_.empty()) JudgeChecks();
+    result_.anomaly_count = result_.anomalies.size();
+    result_.data["exchanges"] = AnswersInHistory(history_);
+    result_.data["starts"] = runs_.size();
+    result_.unchecked.push_back({CheckEnding::kDoesNotApply, "a consistency model and lost writes",
+                                 "Cleave did not see the operations of your command"});
+    if (!result_.anomalies.empty()) {
+      result_.verdict = Verdict::kInvalid;
+      result_.reason = WhatHappened(result_.anomalies[0].explanation);
+      result_.reason.pop_back();
+    } else if (!doubts_.empty()) {
+      result_.verdict = Verdict::kUnknown;
+      result_.reason = Join(doubts_, "; ");
+    } else {
+      result_.reason = Join(passed_, "; ") + "; no consistency model was checked";
+      result_.data["headline"] =
+          checks_.empty() ? "Your command passed every time. No consistency model was checked."
+                          : "Your check passed. No consistency model was checked.";
+    }
+    return std::move(result_);
+  }
+
+ private:
+  static std::string LastWords(const RecordedCommand& end) {
+    return end.said.empty() ? "" : ": " + end.said.substr(end.said.rfind('\n') + 1);
+  }
+
+  void JudgeRuns() {
+    bool reached = false;
+    size_t explained = 0;
+    for (const MarkedEnd& end : runs_) {
+      reached = reached || end.answers > 0;
+      if (!end.Failed() || !reached) continue;
+      const FaultSpan* const fault = LastFaultBefore(history_, end);
+      if (fault != nullptr && !checks_.empty()) {
+        ++explained;
+      } else if (result_.anomalies.empty()) {
+        result_.anomalies.push_back(FailureOfRun(end, fault));
+        result_.data["consequence"] =
+            fault == nullptr ? "Your command fails on a healthy store."
+                             : "Your command did not withstand the faults. A store may answer with "
+                               "errors then, so this alone shows no bug of the store.";
+      }
+    }
+    if (!reached) {
+      doubts_.emplace_back("--run has not worked with the store");
+      return;
+    }
+    const MarkedEnd& last = runs_.back();
+    if (last.Failed()) {
+      doubts_.push_back(last.Subject() +
+                        " did not succeed again within --recovery-time after the " +
+                        "faults, and " + last.Ending() + LastWords(last));
+    } else if (last.stopped && checks_.empty()) {
+      doubts_.push_back(last.Subject() + " had not ended when the run did, so its result is not " +
+                        "known: give it more --time-limit or --recovery-time, or judge a load " +
+                        "that never ends with --check");
+    }
+    passed_.push_back("--run was started " + CountOf(runs_.size(), "time") +
+                      (explained == 0
+                           ? " and never failed"
+                           : ", and faults explain its " + CountOf(explained, "failure")));
+  }
+
+  const MarkedEnd* LastCheckAt(RecordedCommand::Moment moment) const {
+    const auto last =
+        std::ranges::find(checks_.rbegin(), checks_.rend(), moment, &MarkedEnd::moment);
+    return last == checks_.rend() ? nullptr : &*last;
+  }
+
+  void JudgeChecks() {
+    const MarkedEnd* const healed = LastCheckAt(RecordedCommand::kAfterFaults);
+    const MarkedEnd* const restarted = LastCheckAt(RecordedCommand::kAfterRestart);
+    if (healed == nullptr) {
+      if (doubts_.empty()) doubts_.emplace_back("the run ended before --check could judge it");
+      return;
+    }
+    const bool faults = !history_.course().faults.empty();
+    const std::string middle = faults ? "the faults" : "--run";
+    const MarkedEnd& last = restarted != nullptr ? *restarted : *healed;
+    const std::string cause = restarted != nullptr ? "the audit's restart" : middle;
+    if (last.Refutes(checks_.front().answers > 0)) {
+      result_.anomalies.insert(
+          result_.anomalies.begin(),
+          AnomalyOfEnd(kCheckFailed, last,
+                       last.Subject() + " failed after " + cause + ", and had passed before."));
+      std::string consequence = "The cause may be in the store or in your command.";
+      if (restarted != nullptr) consequence = "Your command did not run in between.";
+      if (restarted == nullptr && !runs_.empty() && runs_.back().stopped)
+        consequence += " Cleave had stopped --run with a signal, because it did not end by itself.";
+      result_.data["consequence"] = consequence;
+    } else if (!last.Succeeded()) {
+      const char* const unanswered = last.code == 1 ? " without an answer of the store" : "";
+      doubts_.push_back(last.Subject() + " did not decide within --recovery-time after " + cause +
+                        ", and " + last.Ending() + unanswered + LastWords(last));
+    }
+    passed_.insert(passed_.begin(), "--check passed before and after " + middle +
+                                        (restarted != nullptr ? ", and after a restart" : ""));
+    if (restarted != nullptr) return;
+    result_.unchecked.push_back(
+        {CheckEnding::kDoesNotApply, "--check after a restart", "the audit made none"});
+  }
+
+  const History& history_;
+  const MarkedEnds runs_, checks_;
+  std::vector<std::string> doubts_, passed_;
+  CheckResult result_;
+};
+
+std::vector<std::string> WhatExchangesLack(const History& history) {
+  const MarkedEnds runs = EndsOfRole(history, RecordedCommand::kRun);
+  const std::string command = runs.empty() ? "--run" : runs.back().Subject();
+  std::string last;
+  if (!runs.empty()) last = "; the last start " + runs.back().Ending() + runs.back().Quote();
+  std::optional<Position> first_answer, last_call;
+  for (const Operation& op : history.operations()) {
+    if (op.outcome != Outcome::kOk) continue;
+    first_answer = std::min(first_answer.value_or(kNever), op.ret);
+    last_call = op.call;
+  }
+  if (!first_answer || !last_call) {
+    return {command + " never got an answer from the store over TCP: it must connect to " +
+            "$STORE_URL" + last};
+  }
+  std::vector<std::string> lacks;
+  const RunCourse& course = history.course();
+  Position healed = 0;
+  for (const FaultSpan& fault : course.faults) {
+    if (fault.last() != kNever) healed = std::max(healed, fault.last());
+  }
+  if (!course.faults.empty() && !course.phases.faults_from_start &&
+      course.faults.back().asked.position < *first_answer) {
+    lacks.push_back(command + " got its first answer only after the faults");
+  }
+  if (*last_call < healed) lacks.push_back(command + " got no answer after the last fault" + last);
+  return lacks;
+}
+
+}  // namespace
+
+CheckResult JudgeCommands(const History& history) { return CommandsJudge(history).Judge(); }
+
+CheckResult JudgeVacuousCommands(const History& history, const CheckOptions& options) {
+  const uint64_t answers = AnswersInHistory(history);
+  // Without an answer no fault has begun, and that needs no words.
+  return JudgeFaultsAlone(history, answers > 0 ? options : CheckOptions(),
+                          WhatExchangesLack(history),
+                          "the store answered --run about " + CountOf(answers, "time"));
+}
+
+}  // namespace cleave
