@@ -73,7 +73,8 @@ const std::vector<NeighbourRow> kBesidePostgres = {
 const std::vector<NeighbourRow> kBesideMariadb = {
     {"", "app@127.0.0.1:$BALANCER/shop", "--yes", 0, "binary log.*VALID"},
     {"my replica 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 1; START SLAVE'",
-     "app@127.0.0.1:$PRIMARY,127.0.0.1:$REPLICA/shop?reads=replica", "--yes", 1, "INVALID"},
+     "app@127.0.0.1:$PRIMARY,127.0.0.1:$REPLICA/shop?reads=replica",
+     "--yes --ops 10000 --rate 200", 1, "INVALID"},
     {"my replica 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 0; START SLAVE'; "
      "filter \"replicate_do_db = 'shop'\"",
      "app@127.0.0.1:$PRIMARY/shop", "--yes", 0, "VALID"},

@@ -90,7 +90,7 @@ class Compose(lab_test.Lab):
               set -- $(docker inspect -f '{{.State.Status}} {{.State.Pid}}' $c); echo $c $1
               [ $2 = 0 ] || { nsenter -t $2 -n nft list ruleset 2>/dev/null | grep 'table.*cleave'
                 (cd /proc/$2/root && ls -A . dev tmp data 2>&1 | grep cleave); }
-            done; pgrep -c cleave-agent; ls "$XDG_STATE_HOME/cleave" 2>/dev/null"""))
+            done; pgrep -c cleave-agent; ls -I data "$XDG_STATE_HOME/cleave" 2>/dev/null"""))
 
     def up(self, services: dict[str, Service], port: int = 2379, sharers: int = 0,
            **more: Any) -> None:

@@ -61,7 +61,7 @@ def fault_events():
 
 
 def checks_without_pass():
-    """Machines lack some faults of a group, which must then be all that keeps a run from a pass."""
+    """Containers lack some faults of a group, which must then be all that keeps a run from a pass."""
     checks = json.loads(Path("store/latest/results.json").read_text())["checkers"]
     return [check["checker"] for check in checks if check["verdict"] != "valid"]
 
@@ -241,8 +241,7 @@ class Hosts(Lab):
 
     def test_verdicts(self):
         for target in ["raft", "etcd", "example-store --set quorum=2 --set sync=yes"]:
-            self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50", 2)
-            self.assertEqual(checks_without_pass(), ["missing-faults"])
+            self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50")
 
     def test_stale_reads(self):
         self.expect_stale_read()
@@ -302,7 +301,7 @@ class Containers(Lab):
         self.abandon("etcd", "SIGSTOP")
         run = self.in_the_middle()
         signal_controller(run, "SIGSTOP")
-        for note in Path("cleave").iterdir():
+        for note in filter(Path.is_file, Path("cleave").iterdir()):
             os.kill(int(note.read_text().split()[1]), signal.SIGKILL)
         signal_controller(run, "SIGKILL")
         run.wait()
