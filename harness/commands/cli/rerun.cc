@@ -10,6 +10,7 @@
 #include "harness/base/duration.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
+#include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/cli/suites/suite_console.h"
 #include "harness/commands/cli/suites/suite_rows.h"
@@ -18,6 +19,7 @@
 #include "harness/commands/shrink/test_words.h"
 #include "harness/controller/run_plan.h"
 #include "harness/project/build/build.h"
+#include "harness/project/recorded_variables.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "reports/facts.h"
@@ -73,6 +75,29 @@ void ChooseWorkloadOfRun(bool yes, Original* original) {
   if (stored && !IsUnchanged(*stored, file)) file = stored->path;
   RequireConsent({"execute the code of the run's workload, " + Printable(file.string())}, yes);
   original->request.Set(&TestOptions::workload, file);
+}
+
+/// The run's commands and variables can do anything, so they need consent too. A variable that is
+/// set now keeps its value.
+void TakeCommandsOfRun(const Original& original, const TestRequest& executed, bool yes) {
+  constexpr size_t kMostNamed = 12;
+  const MissingVariables missing = VariablesMissingHere(original.directory);
+  std::vector<std::string> actions, names;
+  for (const auto line : {&TestOptions::setup, &TestOptions::run, &TestOptions::check}) {
+    if (!executed.Has(line)) continue;
+    actions.push_back("execute the run's --" + TestOptionOf(line).name + ", " +
+                      Printable(executed.Text(line)));
+  }
+  for (const auto& [name, value] : missing.known) names.push_back(Printable(name));
+  if (!names.empty()) actions.push_back("set the run's variables " + Join(names));
+  if (!missing.unknown.empty()) {
+    const auto end = std::ranges::next(missing.unknown.begin(), kMostNamed, missing.unknown.end());
+    std::cerr
+        << "cleave: note: the run had variables whose values it did not store; set them if its "
+        << "commands need them: " << Printable(Join({missing.unknown.begin(), end})) << "\n";
+  }
+  if (!actions.empty()) RequireConsent(actions, yes);
+  for (const auto& [name, value] : missing.known) setenv(name.c_str(), value.c_str(), 0);
 }
 
 /// The recorded options. It takes from the changes only what the run could not store: secrets, and
@@ -156,7 +181,7 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
       ->type_name("DIR");
   command->add_flag("--yes,-y", a->yes,
                     "do not ask before touching other machines or a running store, or before "
-                    "executing the run's workload file");
+                    "executing the run's workload file or commands");
   command->add_flag("--quiet", a->quiet, "print only the result");
   command->add_option("--suite-pid", a->parent)->group("");
 }
@@ -186,6 +211,9 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   original->request = FixedRequest(recorded, changes, original->as_run.ends_itself);
   if (command == "replay") original->request = original->request.With(FailoverRequest(recorded));
   if (!changes.Has(&TestOptions::workload)) ChooseWorkloadOfRun(arguments.yes, original);
+  const auto unchanged = [&](const GivenOption& given) { return !changes.Mentions(given); };
+  TakeCommandsOfRun(*original, arguments.compare ? recorded : recorded.Edited(unchanged),
+                    arguments.yes);
   if (const std::string beside = original->request.options().beside;
       IsWorkloadPath(beside) && !changes.Has(&TestOptions::beside)) {
     RequireConsent({"execute the code of the run's requests, " + Printable(beside)}, arguments.yes);

@@ -5,6 +5,7 @@
 
 #include "harness/base/words.h"
 #include "harness/commands/explore/kinds.h"
+#include "harness/history/faults/requested_fault.h"
 #include "harness/plan/plan_storm.h"
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/sequences/move_strikes.h"
@@ -12,6 +13,19 @@
 #include "workloads/registry.h"
 
 namespace cleave {
+
+std::set<std::string> FixedOptions(const TestRequest& request) {
+  std::set<std::string> fixed;
+  for (const GivenOption& given : request.given()) fixed.insert(given.option->name);
+  // A user's command is the workload, and makes its own load.
+  if (fixed.contains("run")) fixed.insert({"workload", "rate", "concurrency", "op-timeout"});
+  return fixed;
+}
+
+bool NeedsOtherNodes(const std::string& word) {
+  const std::string fault = RequestedFault(word).fault;
+  return fault == "replace" || fault == "damage" || fault == "disk-lies";
+}
 
 const FaultSequence& SequenceNamed(const std::string& name) {
   return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);

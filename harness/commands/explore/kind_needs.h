@@ -5,6 +5,12 @@
 
 namespace cleave {
 
+/// The names of the options that a search must not vary.
+std::set<std::string> FixedOptions(const TestRequest& request);
+
+/// Whether a store survives this fault only with the help of another node.
+bool NeedsOtherNodes(const std::string& word);
+
 /// The sequence must exist.
 const FaultSequence& SequenceNamed(const std::string& name);
 

@@ -242,6 +242,17 @@ const RunKind& RunKindNamed(const std::string& name) {
        .timeouts = {"500ms", "2s", "500ms", "10s"},
        .loads = {kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad, kSteadyLoad, kIdleLoad},
        .stalls = {true, false, false}},
+      // For a user's command. Its mistakes lie in what it does after an error, so each run has one
+      // kind of error many times. An answer that is lost hides whether the request took effect.
+      {.name = kOneFaultKind,
+       .workloads = {kAnyModel},
+       .thresholds = {kVaried},
+       .nodes = {3},
+       .rates = {100},
+       .clients = {5},
+       .timeouts = {"2s"},
+       .faults = {"answer-lost", "kill", "partition", "pause", "client-reset", "request-delayed",
+                  "power-loss", "client-cut"}},
       // Races between clients need a high load, and no faults. A store that offers a workload for
       // bugs of isolation gets such a run after each other one.
       {.name = kCalmKind,

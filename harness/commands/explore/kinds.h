@@ -21,7 +21,7 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kRequestsKind[] = "requests", kStormKind[] = "storms",
                       kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
                       kLargeValuesKind[] = "large-values", kMovesKind[] = "moves";
-inline constexpr char kAimedWritesKind[] = "aimed-writes";
+inline constexpr char kAimedWritesKind[] = "aimed-writes", kOneFaultKind[] = "one-fault";
 /// Each plays the sequence of its name, on a store with logs.
 inline constexpr char kLastReplicaKind[] = "last-replica", kLateRequestsKind[] = "late-requests";
 /// Each is also the selector of its storm.

@@ -82,7 +82,7 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
   }
   if (judgement.DataOf("durability").contains("warning")) covered.insert(kSignOfLateSync);
-  if (CountAt(total, "ok") > 0) run->covered.assign(covered.begin(), covered.end());
+  if (CountAt(At(results, "counts"), "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 
   if (!failovers.empty()) {
     run->failover = MedianOf(failovers);

@@ -36,17 +36,11 @@ std::vector<std::string> Both(std::vector<std::string> first,
   return first;
 }
 
-/// Whether a store survives this fault only with the help of another node.
-bool NeedsOtherNodes(const std::string& word) {
-  const std::string fault = RequestedFault(word).fault;
-  return fault == "replace" || fault == "damage" || fault == "disk-lies";
-}
-
 }  // namespace
 
 SearchSpace::SearchSpace(ExploreSetup setup)
     : setup_(std::move(setup)), base_(setup_.plan(setup_.request)) {
-  for (const GivenOption& given : setup_.request.given()) fixed_.insert(given.option->name);
+  fixed_ = FixedOptions(setup_.request);
   const TestOptions& options = base_.options;
   limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid)};
   RequireAvoidable(limits_.avoid);
@@ -264,6 +258,7 @@ void SearchSpace::AddVariants() {
       if (!needs_variant_ && std::ranges::any_of(options.given(), fixed)) continue;
       setup_.plan(setup_.request.With(Variant(variant)));
     } catch (const UsageError& error) {
+      if (!base_.options.run.empty()) continue;  // It may be for Cleave's own workloads.
       throw UsageError(Join({"the target's variant", variant, "is wrong:", error.what()}, " "));
     }
     Add("variant", variant, static_cast<double>(std::ranges::count(variants, variant)));
@@ -422,6 +417,7 @@ void SearchSpace::AddOrders() {
     return AddKind(kCalmKind, base_.target->steps.empty());
   }
   AddKind(kRandomKind, true);
+  AddKind(kOneFaultKind, !base_.options.run.empty() && !Fixed("nemesis"));
   AddOption("nemesis-overlap", {"none", "minority"});
   // Faults that overlap freely can add up to one that the store need not survive.
   const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {

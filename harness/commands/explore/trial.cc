@@ -253,7 +253,11 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
   for (const auto& one : space.Values("workload")) {
     isolation = isolation || TraitsOfWorkload(one.first).needs_no_faults;
   }
+  // A user's command has more bugs than the store below it.
+  constexpr size_t kFirstRunsOfCommands = 3;
+  kinds.insert(kinds.end(), kFirstRunsOfCommands, kOneFaultKind);
   for (const std::string& kind : PreferencesOfSearch().kinds) {
+    if (space.Has("order", kind)) kinds.emplace_back(kOneFaultKind);
     kinds.push_back(kind);
     if (isolation && space.Has("order", kind)) kinds.emplace_back(kCalmKind);
   }

@@ -54,6 +54,7 @@ class FaultChooser {
     run_.seconds = trial_.seconds;
     if (kind == kWrittenKind) AddWritten();
     if (kind == kRandomKind) AddRandom();
+    if (kind == kOneFaultKind) AddOneFault();
     if (kind == kComposedKind) AddComposed();
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
@@ -176,6 +177,14 @@ class FaultChooser {
     Set("nemesis-overlap", Pick("nemesis-overlap"));
     run_.seconds = std::max(run_.seconds, PreferencesOfSearch().late.seconds);  // They must meet.
     Scatter(kBeatsPerFault * beat_);
+  }
+
+  /// A command is usually on the leader, or on the only node.
+  void AddOneFault() {
+    const std::string fault = turns_.PickListed(space_, "fault", turns_.kind().faults);
+    if (!MayAdd(1, {fault + ":leader"})) AddShapeOf(fault);
+    ShortenRecovery();
+    Scatter(std::max(1.0, kBeatsPerFault * beat_));
   }
 
   /// A short search must outlast a majority or a shard that is stuck. A slow store still gets

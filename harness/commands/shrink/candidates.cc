@@ -53,7 +53,7 @@ std::vector<size_t> Suspects(const Original& original) {
 
 /// Clients that wait for a node that is away can neither overwrite nor read anything.
 Scenario Impatient(const Original& original, Scenario scenario) {
-  if (original.about_time || scenario.schedule.faults.empty()) return scenario;
+  if (original.about_time || scenario.own_load || scenario.schedule.faults.empty()) return scenario;
   scenario.op_timeout = std::min(scenario.op_timeout, 300 * kMillisecond);
   scenario.keep_asking |= scenario.clients >= 2 * scenario.schedule.nodes;
   return scenario;
@@ -178,6 +178,7 @@ Scenarios FoldedFaults(const Original& original, const Scenario& scenario) {
 
 // The boldest come first, because a miss costs one run, and a hit saves many steps.
 Scenarios LeastLoad(const Original& original, const Scenario& scenario) {
+  if (scenario.own_load) return {};
   Scenarios list;
   const bool has_steps = scenario.ends_itself && scenario.ops == 0;
   if (FaultCount(scenario) > 0 || has_steps || original.about_time) return list;
@@ -260,6 +261,7 @@ Scenarios LessLoad(const Original& original, const Scenario& scenario) {
   constexpr int kFewOperations = 100;  // in all, or a second
   const int nodes = scenario.schedule.nodes;
   Scenarios list;
+  if (scenario.own_load) return list;
   if (scenario.rate >= 2 * kFewOperations) {
     Propose("a lower rate", scenario, &list).rate =
         std::max<double>(kFewOperations, std::round(scenario.rate / 10));

@@ -154,6 +154,8 @@ void FixComparison::Discount(const std::vector<RunReach>& failures,
   for (const TestOption& option : TestOptionTable()) {
     if (option.Is(TestOption::kEachRun)) needs.Waive(option.name);
   }
+  // The fix may be in a user's command. The check must stay, because it says what is wrong.
+  for (const char* option : {"setup", "run"}) needs.Waive(option);
   for (const RunReach& run : passes) {
     std::string missing = WhatRunLacks(needs, run);
     if (missing.empty()) continue;

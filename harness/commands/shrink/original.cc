@@ -94,6 +94,7 @@ Scenario AsRun(const fs::path& run, const TestOptions& options, const MainPhase&
                     .op_timeout = options.op_timeout,
                     .keep_going = options.keep_going,
                     .keep_asking = options.keep_asking};
+  scenario.own_load = !options.run.empty();
   const bool overtime = std::ranges::any_of(scenario.schedule.faults, [&](const auto& fault) {
     return options.schedule.empty() && !fault.early && fault.at > options.time_limit;
   });

@@ -158,8 +158,10 @@ std::string ScheduleText(const Scenario& scenario) { return ToText(ScheduleToRun
 TestRequest OptionsOfScenario(const Scenario& scenario, const std::string& schedule_file) {
   TestRequest request;
   request.Set(&TestOptions::nodes, scenario.schedule.nodes);
-  request.Set(&TestOptions::concurrency, scenario.clients);
-  request.Set(&TestOptions::rate, scenario.rate);
+  if (!scenario.own_load) {
+    request.Set(&TestOptions::concurrency, scenario.clients);
+    request.Set(&TestOptions::rate, scenario.rate);
+  }
   request.Add(TestOptionOf(&TestOptions::op_timeout), TimeWord(scenario.op_timeout));
   if (!scenario.ends_itself) {
     request.Add(TestOptionOf(&TestOptions::time_limit),
@@ -182,8 +184,8 @@ std::string SizeInWords(const Scenario& scenario) {
   const size_t faults = FaultCount(scenario);
   std::string text = faults == 0 ? "no faults" : CountOf(faults, "fault");
   if (scenario.schedule.repeat) text += " (repeated)";
-  text +=
-      ", " + CountOf(scenario.schedule.nodes, "node") + ", " + CountOf(scenario.clients, "client");
+  text += ", " + CountOf(scenario.schedule.nodes, "node");
+  if (!scenario.own_load) text += ", " + CountOf(scenario.clients, "client");
   if (scenario.one_key) text += ", 1 key at a time";
   if (scenario.ops > 0) return text + ", " + CountOf(scenario.ops, "operation");
   return scenario.ends_itself ? text : text + ", " + PlainSeconds(scenario.time);

@@ -23,6 +23,7 @@ struct Scenario {
   std::optional<uint64_t> seed = std::nullopt;  // not set: a fresh one for each run
   std::string change = "";                      // how it came about: "fewer nodes"
   bool one_key = false;                         // at a time; otherwise as many as the run had
+  bool own_load = false;                        // --run makes it, whatever `clients` and `rate` say
   bool least_load = false;                      // it comes from LeastLoad, and gets no more clients
   bool after_write = false;                     // its first fault waits until a write has succeeded
 };

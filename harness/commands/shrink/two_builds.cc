@@ -113,13 +113,22 @@ TwoBuilds RequireTwoBuilds(const fs::path& run, const ProjectMove& move, const P
     TakeProgramsFrom(new_bin, build, after.target->file.parent_path(), &builds);
   }
   const auto used = [&build](const auto& file) { return WasUsed(build, file.first); };
-  builds.may_be_same = std::ranges::none_of(builds.old_files, used) &&
+  const auto commands = [](const TestOptions& of) {
+    return std::tie(of.setup, of.run, of.check, of.folder);
+  };
+  builds.may_be_same = commands(before.options) == commands(after.options) &&
+                       std::ranges::none_of(builds.old_files, used) &&
                        OptionsOfStore(before) == OptionsOfStore(after);
   if (builds.may_be_same && old_bin == new_bin &&
       FlagOfPlan(before, "release") == FlagOfPlan(after, "release")) {
     throw UsageError(
         "--compare needs a new build, but nothing has changed that a server of the run "
-        "ran. Build the store again, or name the new build at the end: -- --bin DIR");
+        "ran. Build the store again, or name the new build at the end: -- --bin DIR" +
+        std::string(
+            after.options.run.empty()
+                ? ""
+                : ". A run keeps no copy of your commands' files, so name their new version "
+                  "with -- --run LINE or -- --folder DIR"));
   }
   return builds;
 }

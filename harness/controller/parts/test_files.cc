@@ -12,6 +12,7 @@
 #include "harness/project/build/code_files.h"
 #include "harness/project/build/file_hash.h"
 #include "harness/project/build/key_sides.h"
+#include "harness/project/recorded_variables.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/test_request.h"
 #include "harness/record/test_record.h"
@@ -78,6 +79,7 @@ class TestFilesPart : public RecordPart {
 }  // namespace
 
 void SetUpTestFiles(const LiveRun& run) {
+  if (!run.plan.options.run.empty()) RecordVariables(run.plan.options, run.setup.directory.path());
   run.setup.parts.push_back(
       std::make_shared<TestFilesPart>(run.plan, run.setup.target.Description()));
 }

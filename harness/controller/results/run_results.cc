@@ -73,7 +73,8 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
       std::ranges::none_of(ops, [&](const auto& op) { return IsCasFromNull(history, op); })) {
     untried.emplace_back("create-if-absent");
   }
-  if (target != nullptr) AddUntriedWorkloads(*target, options, history, &untried);
+  if (target != nullptr && options.run.empty())
+    AddUntriedWorkloads(*target, options, history, &untried);
   const std::vector<std::string> faults = UntriedFaults(options, history);
   if (!faults.empty()) untried.push_back("the faults " + Join(faults) + ", among others");
   return untried;

@@ -10,6 +10,9 @@
 
 namespace cleave {
 
+/// A shorter value of a variable is a number or a switch.
+inline constexpr size_t kShortestSecretVariable = 6;
+
 inline void AddSecretsOfShellLine(const std::string& line) {
   for (const std::string& secret : SecretsIn(line)) {
     if (!secret.starts_with('$')) AddSecret(secret);
@@ -21,7 +24,7 @@ inline void AddSecretsOfEnvironment() {
     const std::string variable = *entry;
     const size_t equals = variable.find('=');
     const std::string value = variable.substr(equals + 1);
-    const bool harmless = value.size() < 6 || value.starts_with('/');  // a number, or a file
+    const bool harmless = value.size() < kShortestSecretVariable || value.starts_with('/');
     if (!harmless && IsSecretName(variable.substr(0, equals))) AddSecret(value);
     AddSecretsOfShellLine(value);
   }

@@ -1,4 +1,5 @@
 """commands_test.py CLEAVE [CLASS]: workloads that are a user's commands."""
+import itertools
 import json
 import os
 import shutil
@@ -10,6 +11,7 @@ import tempfile
 import time
 import unittest
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from scripted_test import needs_namespaces, run, run_and_report
@@ -243,6 +245,84 @@ class Places(Case):
         while processes_with(mark) and time.monotonic() < deadline:
             time.sleep(0.1)
         self.assertEqual(processes_with(mark), [])
+
+
+class ManyRuns(Case):
+    # It fails once the store has been away, if the variable says so.
+    FRAGILE = f'{PUT} || test "$MODE" != gives-up-at-once'
+    KILLS = ("--nemesis", "kill", "--time-limit", "6s", "--nemesis-interval", "2s")
+
+    def fail_once(self):
+        self.raft(1, "--run", self.FRAGILE, *self.KILLS, MODE="gives-up-at-once", FAST="1")
+
+    def test_a_replay_gets_the_folder_and_the_variables_after_consent(self):
+        self.fail_once()
+        variables = json.loads(self.file("variables.json"))
+        self.assertEqual((variables["FAST"], variables["MODE"]), ("1", None))
+        replay = [CLEAVE, "replay", self.folder / "store/latest", "--runs", "1", "--output"]
+        (self.folder / "elsewhere").mkdir()
+        self.assertIn("execute the run's --run", run(*replay, "a", cwd=self.folder).stderr)
+        self.assertFalse((self.folder / "a").exists())
+        self.assertIn("failed 1 of 1",
+                      run(*replay, "b", "--yes", cwd=self.folder / "elsewhere").stdout)
+        # A published run lacks its data folder, and so the long values.
+        (self.folder / "store/latest/data-folder.txt").unlink()
+        self.assertRegex(run(*replay, "c", cwd=self.folder, env=os.environ | {"FAST": ""}).stderr,
+                         "did not store.*MODE")
+
+    def test_a_comparison_shows_that_another_command_mends_it(self):
+        self.fail_once()
+        said = self.cleave(0, "replay", "store/latest", "--compare", "--yes", "--",
+                           "--run", f"until {PUT}; do sleep 0.1; done")
+        self.assertRegex(said.lower(), "fixed")
+
+    def test_a_suite_runs_commands_beside_its_file_and_names_each_finding(self):
+        arguments = ["raft", "--nodes", "1", "--run", LOAD, *self.KILLS]
+        rows = [{"name": "load", "args": arguments}]
+        (self.folder / "suite.json").write_text(json.dumps({"name": "mine", "tests": rows}))
+        (self.folder / "elsewhere").mkdir()
+        done = run(CLEAVE, "suite", "../suite.json", cwd=self.folder / "elsewhere")
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        self.assertIn("id:command-failed-after-kill", done.stdout)
+
+    def test_a_search_begins_with_lost_answers(self):
+        said = self.cleave(1, "explore", "raft", "--run", LOAD, "--first", "--jobs", "1",
+                           "--budget", "5m")
+        self.assertRegex(said, r"failed: raft \(.*answer-lost.*command-failed")
+
+
+class Saboteur(Case):
+    PROGRAM = [sys.executable, "-I", str(Path(__file__).resolve().parent / "sabotaged_set.py")]
+
+    def verdict(self, misbehaviour):
+        """The second start of the nodes ends the fault, and the third one is the audit's."""
+        folder = self.folder / "-".join(misbehaviour)
+        folder.mkdir()
+        store = {"name": "set", "nodes": 2, "ports": {"port": 7000}, "ready": "tcp://{ip}:{port}",
+                 "start": [*self.PROGRAM, "serve", "{port}", "{node}", "{data}", str(folder),
+                           *misbehaviour]}
+        faults = [{"after": {"ok": 5}, "f": "start-kill", "value": {"nodes": ["n1", "n2"]}},
+                  {"after": {"ms": 500}, "f": "stop-kill"}]
+        (folder / "set.json").write_text(json.dumps(store))
+        (folder / "faults.json").write_text(json.dumps({"faults": faults}))
+        program = " ".join(self.PROGRAM)
+        waits = misbehaviour[0] in ("refuses", "hangs")
+        done = run(CLEAVE, "test", "set.json", "--run", f"{program} load", "--check",
+                   f"{program} check", "--schedule", "faults.json", "--time-limit", "6s",
+                   "--recovery-time", "6s" if waits else "2m", cwd=folder)
+        return done.returncode, done.stdout + done.stderr
+
+    def test_no_misbehaviour_is_valid(self):
+        cases = [("nothing", "all", "1"), *itertools.product(
+            ["refuses", "hangs", "drops", "stops", "forgets"], ["all", "n2"], "123")]
+        with ThreadPoolExecutor(4) as pool:
+            for case, (code, said) in zip(cases, pool.map(self.verdict, cases), strict=True):
+                what, _, when = case
+                # The first check meets what is wrong from the start, and ends the run.
+                expected = (0 if what == "nothing" else 255 if when == "1"
+                            else 2 if what in ("refuses", "hangs") else 1)
+                with self.subTest(case):
+                    self.assertEqual(code, expected, said)
 
 
 if __name__ == "__main__":

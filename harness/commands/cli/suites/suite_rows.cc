@@ -21,7 +21,10 @@ namespace cleave {
 namespace {
 
 /// Descriptions, schedules and programs beside the suite file are found from every directory.
-TestRequest WithPathsFrom(const std::filesystem::path& folder, const TestRequest& request) {
+/// Commands run beside it.
+TestRequest WithPathsFrom(const std::filesystem::path& folder, TestRequest request) {
+  if (request.Has(&TestOptions::run) && !request.Has(&TestOptions::folder))
+    request.Set(&TestOptions::folder, ".");
   return request.Edited([&folder](GivenOption& given) {
     const bool workload =
         given.option->Sets(&TestOptions::workload) || given.option->Sets(&TestOptions::beside);
@@ -44,11 +47,19 @@ void SetTimes(const TestOptions& options, SuiteTest* test) {
   const double paced = options.rate > 0 ? static_cast<double>(options.ops) / options.rate : 0;
   test->estimate =
       1 + (limit > 0 && options.ops > 0 ? std::min(limit, paced) : std::max(limit, paced));
+  // Beside the store, --setup, three checks and the last --run each have the recovery time.
+  const double waits = options.run.empty() ? 1 : 6;
   if (test->timeout == 0) {
     test->timeout = (limit > 0 ? 2 * limit : 2 * paced + kWithoutTimeLimit) +
-                    static_cast<double>(options.recovery_time) / 1e9 + kToStartAndJudge;
+                    waits * static_cast<double>(options.recovery_time) / 1e9 + kToStartAndJudge;
   }
   test->estimate = std::min(test->estimate, test->timeout);
+}
+
+/// The plan finds the secrets in these.
+bool IsShellLine(const TestOption& option) {
+  return option.Sets(&TestOptions::setup) || option.Sets(&TestOptions::run) ||
+         option.Sets(&TestOptions::check);
 }
 
 void AddSecretsOfValue(const std::string& text) {
@@ -113,7 +124,8 @@ void CheckSuiteRows(Suite* suite) {
       if (from_file)
         test.request = WithPathsFrom(test.beside, ParseTestWords(test.written, search));
       for (const auto& [option, text] : test.request.given()) {
-        if (option->Is(TestOption::kSecret)) AddSecretsOfValue(text);
+        // A shell line may begin with a variable, and then the rest of it is no secret.
+        if (option->Is(TestOption::kSecret) && !IsShellLine(*option)) AddSecretsOfValue(text);
       }
       const Plan plan = PlanOfRequest(test.request);
       const TestOptions& options = plan.options;

@@ -48,7 +48,7 @@ Harder HarderBy(const TestOption& option) {
   if (is(&O::no_audit, &O::no_facts)) return Harder::kIfOff;
   // Conditions say what has come of these.
   if (is(&O::consistency, &O::nemesis, &O::online, &O::keep_going, &O::upgrade_flags,
-         &O::fault_timeout, &O::failover_timeout)) {
+         &O::fault_timeout, &O::failover_timeout, &O::folder)) {
     return Harder::kNever;
   }
   const bool of_test = option.group == "Workload" || option.group == "Faults" ||
