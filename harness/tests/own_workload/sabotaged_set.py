@@ -12,7 +12,7 @@ from pathlib import Path
 from socketserver import StreamRequestHandler, ThreadingTCPServer
 
 
-def serve(port, node, data, folder, what, where, when):
+def serve(port: str, node: str, data: str, folder: str, what: str, where: str, when: str) -> None:
     starts, shared = Path(data, "starts"), Path(folder, "set")
     with starts.open("a") as file, shared.open("a"):
         file.write(".")
@@ -21,7 +21,7 @@ def serve(port, node, data, folder, what, where, when):
     frozen = shared.read_text()
 
     class Handler(StreamRequestHandler):
-        def handle(self):
+        def handle(self) -> None:
             element = self.rfile.readline().decode().strip()
             if what == "hangs":
                 time.sleep(999)
@@ -35,7 +35,7 @@ def serve(port, node, data, folder, what, where, when):
     ThreadingTCPServer(("", int(port)), Handler).serve_forever()
 
 
-def ask(host, element=""):
+def ask(host: str, element: str = "") -> set[str]:
     """Exits with 2 unless the node serves."""
     try:
         with socket.create_connection((host, int(os.environ["STORE_PORT"])), timeout=999) as server:
@@ -48,7 +48,7 @@ def ask(host, element=""):
     return set(words)
 
 
-def work(role):
+def work(role: str) -> None:
     hosts = os.environ["STORE_HOSTS"].split(",")
     for host in hosts:
         element = uuid.uuid4().hex

@@ -61,7 +61,7 @@ def fault_events():
 
 
 def checks_without_pass():
-    """Containers lack some faults of a group, which must then be all that keeps a run from a pass."""
+    """Containers lack some faults of a group. Nothing else may keep a run from a pass."""
     checks = json.loads(Path("store/latest/results.json").read_text())["checkers"]
     return [check["checker"] for check in checks if check["verdict"] != "valid"]
 
