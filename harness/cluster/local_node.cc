@@ -19,6 +19,7 @@
 #include "harness/cluster/processes/node_run.h"
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/server_tree.h"
+#include "harness/run/nodes/assertion_file.h"
 
 namespace cleave {
 namespace {
@@ -30,8 +31,10 @@ constexpr milliseconds kStartLimit(10'000);
 constexpr milliseconds kKillLimit(10'000);
 constexpr milliseconds kPauseLimit(2'000), kPauseInTrap(30);
 
-std::vector<std::string> Environment(const Program& program, const std::filesystem::path& home) {
+std::vector<std::string> Environment(const Program& program, const std::filesystem::path& home,
+                                     const std::filesystem::path& logs) {
   std::map<std::string, std::string> variables = MinimalEnvironment(home);
+  if (exists(logs / kAssertionFile)) variables[kAssertionVariable] = logs / kAssertionFile;
   for (const auto& [name, value] : program.environment) variables[name] = value;
   std::vector<std::string> lines;
   for (const auto& [name, value] : variables) lines.push_back(name + "=" + value);
@@ -126,7 +129,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
                                         std::to_string(board.get()),
                                         ProgramPath(program.argv.at(0))};
   arguments.insert(arguments.end(), program.argv.begin() + 1, program.argv.end());
-  std::vector<std::string> environment = Environment(program, data_directory_);
+  std::vector<std::string> environment = Environment(program, data_directory_, log_directory_);
   if (view_) environment.push_back(kViewOfNode + ("=" + std::to_string(view.get())));
   if (starts_in_data_) environment.push_back(kStartInData + std::string("=1"));
   if (program.private_tmp) {

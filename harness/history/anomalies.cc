@@ -43,6 +43,7 @@ constexpr AnomalyInfo kRows[] = {
     {"term-went-back", 0, 0, kBrokenInvariant},
     {"two-leaders", 0, 0, kBrokenInvariant},
     {"rule-broken", 0, 0, kBrokenInvariant},
+    {"assertion-failed", 0, 0, kBrokenInvariant},
 
     // A user's commands.
     {"check-failed", 0, 0, kBrokenInvariant},

@@ -6,6 +6,7 @@
 
 #include "harness/history/checks.h"
 #include "harness/record/severity.h"
+#include "harness/verdict/judge_assertions.h"
 #include "harness/verdict/judge_failovers.h"
 #include "harness/verdict/judge_groups.h"
 #include "harness/verdict/judge_repair.h"
@@ -75,6 +76,7 @@ constexpr RunCheck kRunChecks[] = {
     {"revived-writes", JudgeRevivedWrites, NameOfFirstAnomaly},
     {"crashes", [](const RunFacts& facts) { return JudgeCrashes(facts.run.history); },
      NameOfFirstAnomaly},
+    {"assertions", JudgeAssertions, NameOfFirstAnomaly},
     {"stops", SummarizeStops},
     {"members", JudgeMembers, NameOfFirstAnomaly},
     {"groups", JudgeGroups},

@@ -230,6 +230,11 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
     first.moment = clock.At({static_cast<Position>(CountAt(detail, "event")),
                              static_cast<int64_t>(CountAt(detail, "time"))});
     first.what = "the majority still did not serve";
+  } else if (first.anomaly.detail.contains("moment")) {
+    const Json& detail = first.anomaly.detail;
+    first.moment = clock.At({static_cast<Position>(CountAt(detail, "event")),
+                             static_cast<int64_t>(CountAt(detail, "time"))});
+    first.what = TextAt(detail, "moment");
   } else if (events.empty() || check.Has(CheckInfo::kCitesHints)) {
     first.moment = clock.end();
     first.what = "the run ended, and its final checks found this";

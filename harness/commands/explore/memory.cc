@@ -7,6 +7,7 @@
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/run_files.h"
+#include "harness/record/recorded_assertion.h"
 
 namespace cleave {
 namespace {
@@ -50,6 +51,12 @@ double SearchMemory::FailoverOf(const std::string& variant) const {
   return failovers.contains(variant) ? failovers.at(variant) : failover;
 }
 
+double SearchMemory::FavourByAssertions(const std::string& choice) const {
+  const auto reached = fruitful.find(kSignOfAssertion + choice);
+  if (reached == fruitful.end() || !tries.contains(choice)) return 1;
+  return 1 + (2 * reached->second / (tries.at(choice) + 1));
+}
+
 std::vector<std::string> SearchMemory::Add(const NightRun& run) {
   const ExploredRun& explored = run.explored;
   std::vector<std::string> news;
@@ -57,9 +64,12 @@ std::vector<std::string> SearchMemory::Add(const NightRun& run) {
     if (seen.size() < kMostSeen && seen.insert(sign).second) news.push_back(sign);
   }
   ++runs;
+  const auto of_assertion = [](const auto& sign) { return sign.starts_with(kSignOfAssertion); };
+  const bool reached = std::ranges::any_of(news, of_assertion);
   for (const std::string& choice : explored.chosen) {
     ++tries[choice];
     if (!news.empty()) ++fruitful[choice];
+    if (reached) ++fruitful[kSignOfAssertion + choice];
   }
   if (run.first.judgement.verdict == Verdict::kValid) {
     Blend(explored.overhead, &overhead);

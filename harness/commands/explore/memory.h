@@ -30,6 +30,8 @@ struct SearchMemory {
 
   /// Of all runs, if this variant has had no failover yet.
   double FailoverOf(const std::string& variant) const;
+  /// From 1 to 3, by the share of this choice's runs in which a Sometimes held for the first time.
+  double FavourByAssertions(const std::string& choice) const;
   /// Returns those of the run's news that are new.
   std::vector<std::string> Add(const NightRun& run);
 };

@@ -9,6 +9,7 @@
 #include "harness/commands/suite/run_files.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/record/crash_words.h"
+#include "harness/record/recorded_assertion.h"
 #include "harness/record/results.h"
 #include "harness/record/run_effort.h"
 #include "nemesis/registry.h"
@@ -93,6 +94,8 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   if (asked.is_number()) run->overhead -= asked.get<double>() / 1000;
   for (const auto& error : At(total, "errors").items())
     signs.insert("error: " + Shorten(error.key(), 80));
+  for (const Json& id : ListAt(judgement.DataOf("assertions"), "reached"))
+    signs.insert(kSignOfAssertion + DumpJson(id));
   AddLogTemplates(directory, &signs);
   run->news.assign(signs.begin(), signs.end());
 }

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/base/temporary_directory_test.h"
+#include "harness/commands/explore/memory.h"
 
 namespace cleave {
 namespace {
@@ -12,7 +13,7 @@ TEST(ObserveRun, CoverageAndPaceComeFromEvents) {
   const TemporaryDirectory directory;
   directory.Write("harness.log", "played the sequence blackout\nthe failover took 9000 ms\n");
   directory.Write("results.json", R"({
-      "checkers": [{"checker": "stats", "data": {"total": {"ok": 1}}}],
+      "counts": {"ok": 1},
       "sequences": [{"played": "crash-all"}, {"failover-ms": 1500},
                     {"move-turn": "move back"}]})");
   ExploredRun run;
@@ -24,14 +25,28 @@ TEST(ObserveRun, CoverageAndPaceComeFromEvents) {
 TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
   for (const int changes : {0, 1}) {
     const TemporaryDirectory directory;
-    directory.Write("results.json", R"({"checkers": [
-        {"checker": "stats", "data": {"total": {"ok": 1}}},
+    directory.Write("results.json", R"({"counts": {"ok": 1}, "checkers": [
         {"checker": "availability", "data": {"faults": [{"fault": "storm", "effective": true}]}}],
         "effort": {"leader-changes": )" + std::to_string(changes) + "}}");
     ExploredRun run = {.chosen = {"order=storms", "shape=storm:chase"}};
     ObserveRun(directory.path(), &run);
     EXPECT_EQ(std::ssize(run.covered), 3 * changes);
   }
+}
+
+TEST(ObserveRun, OnlyTheFirstRunThatReachesASometimesIsFavoured) {
+  const TemporaryDirectory directory;
+  directory.Write("results.json",
+                  R"({"checkers": [{"checker": "assertions", "data": {"reached": ["rare"]}}]})");
+  SearchMemory memory;
+  for (const char* choice : {"fault=kill", "fault=pause"}) {
+    NightRun run;
+    run.explored.chosen = {choice};
+    ObserveRun(directory.path(), &run.explored);
+    memory.Add(run);
+  }
+  EXPECT_EQ(memory.FavourByAssertions("fault=kill"), 2);
+  EXPECT_EQ(memory.FavourByAssertions("fault=pause"), 1);
 }
 
 }  // namespace

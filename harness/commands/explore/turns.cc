@@ -118,6 +118,7 @@ std::string ChoiceTurns::Pick(const SearchSpace& space, const std::string& dimen
     if (space.setup().favour_new) {
       weight *= 0.5 + (CountIn(memory_.fruitful, choice) + 1) / (ever + 2);
     }
+    weight *= memory_.FavourByAssertions(choice);
     // Earlier searches count for less than one round, so that a new value does not take over.
     const double earlier = std::max(0.0, ever - 2 * count.begun);
     const double turns = TurnsTaken(dimension, count) + random_.Unit() + 0.5;

@@ -3,10 +3,12 @@
 
 #include <fcntl.h>
 
+#include "harness/controller/assertions/assertion_watch.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/live/store_view.h"
+#include "harness/run/nodes/assertion_file.h"
 #include "harness/run/sleep.h"
 
 namespace cleave {
@@ -22,9 +24,11 @@ uint16_t PortAmong(const std::map<std::string, std::string>& access) {
 
 }  // namespace
 
-CommandStarter::CommandStarter(const TestSetup& setup, StoreTraffic* traffic, Variables variables)
+CommandStarter::CommandStarter(const TestSetup& setup, StoreTraffic* traffic,
+                               AssertionWatch* assertions, Variables variables)
     : setup_(setup),
       traffic_(*traffic),
+      assertions_(*assertions),
       variables_(std::move(variables)),
       output_(setup.directory.path() / kCommandsLog) {}
 
@@ -84,14 +88,16 @@ asio::awaitable<RecordedCommand> CommandStarter::Run(RecordedCommand::Role role,
   {
     const ScopedFd written(ends[1]),
         input(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "open"));
-    const ChildOptions child = {{"/bin/sh", "-c", line}, variables_(*node),
-                                setup_.options.folder,   input.get(),
-                                written.get(),           written.get()};
+    ChildOptions child = {{"/bin/sh", "-c", line}, variables_(*node),
+                          setup_.options.folder,   input.get(),
+                          written.get(),           written.get()};
+    child.environment[kAssertionVariable] = assertions_.CommandStarts(option_);
     traffic_.Start([&] { process_.emplace(child); });
   }
   end.stopped = co_await Follow(std::move(output), enough);
   const KeptProcess::Ending ending = process_->Kill();
   process_.reset();
+  assertions_.CommandEnded();
   end.code = ending.code;
   end.signal = ending.signal;
   if (ending.left > 0 && !end.stopped) left_[option_] += ending.left;

@@ -12,12 +12,15 @@
 
 namespace cleave {
 
+class AssertionWatch;
+
 class CommandStarter {
  public:
   /// `variables` are those of the store on a node: see StoreVariables.
   using Variables = std::function<std::map<std::string, std::string>(const Node&)>;
 
-  CommandStarter(const TestSetup& setup, StoreTraffic* traffic, Variables variables);
+  CommandStarter(const TestSetup& setup, StoreTraffic* traffic, AssertionWatch* assertions,
+                 Variables variables);
 
   /// Ties the clock to that of the history.
   void SetTime(int64_t now);
@@ -41,6 +44,7 @@ class CommandStarter {
 
   const TestSetup& setup_;
   StoreTraffic& traffic_;
+  AssertionWatch& assertions_;
   const Variables variables_;
   CommandOutput output_;
   std::chrono::steady_clock::time_point epoch_;

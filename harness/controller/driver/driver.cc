@@ -1,6 +1,7 @@
 // Runs a workload that is a user's commands: --setup once, --run again and again, and --check
 // before the faults, after them, and after the audit's restart. It only decides what runs when. The
 // verdict comes from the marks: see workloads/own/commands/judge_commands.cc.
+#include "harness/controller/assertions/assertion_watch.h"
 #include "harness/controller/driver/command_starter.h"
 #include "harness/controller/driver/exchanges.h"
 #include "harness/controller/parts/parts.h"
@@ -36,7 +37,8 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
                                                 : TestOptions().recovery_time),
         traffic_(run.nemesis.context().clients),
         exchanges_(&traffic_, NamesOfServingNodes(setup_), setup_.options.op_timeout),
-        starter_(setup_, &traffic_, [&run](const Node& node) {
+        assertions_(AssertionWatch::Of(setup_)),
+        starter_(setup_, &traffic_, &assertions_, [&run](const Node& node) {
           return VariablesOfCommands(*run.plan.target, run.setup, node);
         }) {
     setup_.workload.generator = exchanges_.Until([this] { return IsOver(); });
@@ -157,13 +159,13 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
   }
 
   /// A stop can leave half-done work behind, so a command that is known to end may do so. Without
-  /// --check, only its end can judge the run.
+  /// --check or an Always, only its end can judge the run.
   bool HasRunEnough(int64_t age) const {
     if (!recovered_at_) return false;
     const int64_t waited = std::min(age, starter_.Now() - *recovered_at_);
     if (waited > limit_ || violated_ || !HasReachedStore()) return true;
-    return has_check() && HasReachedStoreAgain() && waited > kLastLoad &&
-           age > kLastLoad + (2 * longest_success_);
+    return (has_check() || assertions_.JudgesRun()) && HasReachedStoreAgain() &&
+           waited > kLastLoad && age > kLastLoad + (2 * longest_success_);
   }
 
   asio::awaitable<void> RunAgainAndAgain() {
@@ -196,6 +198,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
   const int64_t limit_;  // nanoseconds for --setup, for --check, and for the end of --run
   StoreTraffic traffic_;
   Exchanges exchanges_;
+  AssertionWatch& assertions_;
   CommandStarter starter_;
   uint64_t answers_before_run_ = 0, answers_at_recovery_ = 0;
   int64_t longest_success_ = 0;

@@ -33,7 +33,7 @@ SetUpPart SetUpMissingFaults, SetUpRepair, SetUpClientClocks, SetUpStandstillWat
 SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequences,
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
-    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver,
+    SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
@@ -45,12 +45,12 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpSequences,  // replaces the faults
     SetUpFirstWrite,  SetUpSpareClients,  SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,
-    SetUpDriver,  // replaces the clients, and needs the relay
+    SetUpActions,     SetUpRelay,         SetUpAssertions,
+    SetUpDriver,  // replaces the clients, and needs the relay and the assertions
     SetUpLateAnswers, SetUpLastLook,      SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,    SetUpStorms,   SetUpResponses,
+    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,    SetUpStorms,    SetUpResponses,
     SetUpRepair,      SetUpClientClocks,  SetUpStandstillWatch, SetUpTestFiles, SetUpOwnSpeed,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };

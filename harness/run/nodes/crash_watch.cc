@@ -20,8 +20,6 @@
 namespace cleave {
 namespace {
 
-/// A server may notice late what a fault did to it.
-constexpr std::chrono::seconds kAftermath{30};
 /// A server that crashes so often in a row, each time so soon, will not recover.
 constexpr int kHopelessStarts = 6;
 constexpr std::chrono::seconds kEarlyCrash{20};
@@ -143,23 +141,11 @@ void CrashWatch::Starts(const Node& node, const Program& program) {
 
 void CrashWatch::NoteFaults() {
   if (nemesis_ == nullptr) return;
-  const auto now = std::chrono::steady_clock::now();
-  for (auto& [node, life] : lives_) {
-    for (const Excuse& excuse : nemesis_->ExcusesOf(node->name())) {
-      if (excuse.lingers) life.excuses[excuse.worst] = {excuse.fault, now + kAftermath};
-    }
-  }
+  for (auto& [node, life] : lives_) life.excuses.Note(*nemesis_, node->name());
 }
 
 std::string CrashWatch::FaultBehind(const Node& node, const Life& life, ExitKind ending) const {
-  if (nemesis_ == nullptr) return "";
-  for (const Excuse& excuse : nemesis_->ExcusesOf(node.name())) {
-    if (ending <= excuse.worst) return excuse.fault;
-  }
-  for (const auto& [worst, last] : life.excuses) {
-    if (ending <= worst && std::chrono::steady_clock::now() <= last.second) return last.first;
-  }
-  return "";
+  return nemesis_ == nullptr ? "" : life.excuses.FaultBehind(*nemesis_, node.name(), ending);
 }
 
 void CrashWatch::Ended(const Node& node, ServerExit exit, bool asked) {

@@ -11,6 +11,7 @@
 #include "harness/history/event.h"
 #include "harness/run/faults/nemesis_driver.h"
 #include "harness/run/nodes/crash_evidence.h"
+#include "harness/run/nodes/server_excuses.h"
 #include "harness/run/nodes/server_logs.h"
 #include "harness/run/target.h"
 
@@ -65,8 +66,7 @@ class CrashWatch : public NodeWatcher {
     /// A memory error of another process than the first, and when it was noticed.
     std::optional<WorkerCrash> worker;
     std::chrono::steady_clock::time_point worker_noticed;
-    /// The last fault that excused each ending, and until when it does.
-    std::map<ExitKind, std::pair<std::string, std::chrono::steady_clock::time_point>> excuses;
+    ServerExcuses excuses;
     std::set<std::string> logged;  // the faults of the failures in its logs; "": none
     bool memory_error = false;     // its logs have reported one
     bool aborted_first = false;    // before any memory error, they have reported an abort

@@ -2,6 +2,7 @@
 //
 // With --check, a fault explains any failure of --run, but the command must work again at the end.
 // Without it, each failure of --run is an anomaly. Neither says whether the store is to blame.
+// Assertions do not change that, because a test may also fail in its own way.
 #include <algorithm>
 #include <optional>
 
@@ -9,6 +10,7 @@
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/recorded_assertion.h"
 #include "workloads/own/commands/command_record.h"
 
 namespace cleave {
@@ -72,7 +74,8 @@ class CommandsJudge {
   explicit CommandsJudge(const History& history)
       : history_(history),
         runs_(EndsOfRole(history, RecordedCommand::kRun)),
-        checks_(EndsOfRole(history, RecordedCommand::kCheck)) {}
+        checks_(EndsOfRole(history, RecordedCommand::kCheck)),
+        asserts_(std::ranges::any_of(AssertionsOf(history), &RecordedAssertion::JudgesRun)) {}
 
   CheckResult Judge() {
     JudgeRuns();
@@ -91,9 +94,10 @@ class CommandsJudge {
       result_.reason = Join(doubts_, "; ");
     } else {
       result_.reason = Join(passed_, "; ") + "; no consistency model was checked";
-      result_.data["headline"] =
-          checks_.empty() ? "Your command passed every time. No consistency model was checked."
-                          : "Your check passed. No consistency model was checked.";
+      const std::string passed = !checks_.empty() ? "Your check passed."
+                                 : asserts_       ? "No assertion of your command failed."
+                                                  : "Your command passed every time.";
+      result_.data["headline"] = passed + " No consistency model was checked.";
     }
     return std::move(result_);
   }
@@ -129,10 +133,10 @@ class CommandsJudge {
       doubts_.push_back(last.Subject() +
                         " did not succeed again within --recovery-time after the " +
                         "faults, and " + last.Ending() + LastWords(last));
-    } else if (last.stopped && checks_.empty()) {
+    } else if (last.stopped && checks_.empty() && !asserts_) {
       doubts_.push_back(last.Subject() + " had not ended when the run did, so its result is not " +
                         "known: give it more --time-limit or --recovery-time, or judge a load " +
-                        "that never ends with --check");
+                        "that never ends with --check or with assertions");
     }
     passed_.push_back("--run was started " + CountOf(runs_.size(), "time") +
                       (explained == 0
@@ -181,6 +185,7 @@ class CommandsJudge {
 
   const History& history_;
   const MarkedEnds runs_, checks_;
+  const bool asserts_;  // --run has evaluated an Always, so it need not end.
   std::vector<std::string> doubts_, passed_;
   CheckResult result_;
 };

@@ -9,6 +9,7 @@
 #include "harness/history/verdict.h"
 #include "harness/record/anomaly_context.h"
 #include "harness/record/crash_words.h"
+#include "harness/record/recorded_assertion.h"
 
 namespace cleave {
 namespace {
@@ -64,6 +65,8 @@ struct FindingName {
     const AnomalyContext context = ContextOf(speaker.needs);
     if (!speaker.bug.id.empty()) {
       stem = speaker.bug.id;
+    } else if (speaker.name == kAssertionFailed) {
+      stem = speaker.kind;  // It names one place in the code, whichever fault has led there.
     } else if (speaker.needs.is_null() || !speaker.features.empty()) {
       stem = BroadId(run.first.anomalies, speaker);
       narrow = !speaker.features.empty() || !speaker.log_line.empty();
@@ -151,6 +154,7 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
     text = "a whole family of anomalies";
   }
   if (speaker.name == "rule-broken") text = "every breach of this rule";
+  if (speaker.name == kAssertionFailed) text = "every failure of this assertion";
   if (!speaker.log_line.empty()) text += " with this message";
   if (!name.requests.empty()) text += " in a scope that got " + Join(name.requests, " and ");
   if (!name.faults.empty()) text += " that follows " + Join(name.faults, " and ");
