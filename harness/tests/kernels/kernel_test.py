@@ -101,7 +101,7 @@ class Kernel(unittest.TestCase):
         self.make_disk()
         said = sh("timeout 1500 qemu-system-x86_64 -nodefaults -nographic -serial stdio -nic none"
                   f" -m 2G -no-reboot -kernel disk/boot/vmlinuz-{version} -initrd initramfs"
-                  " -append 'console=ttyS0 quiet panic=-1 mitigations=off'"
+                  " -append 'console=ttyS0 quiet panic=-1 mitigations=off no_timer_check'"
                   " -drive file=disk.img,format=raw,if=virtio,cache=unsafe -virtfs"
                   " local,path=/,mount_tag=root,security_model=none,readonly=on,multidevs=remap"
                   " </dev/null || true")
