@@ -114,6 +114,34 @@ void UpgradeSchedule(Json* file) {
   }
 }
 
+/// The nodes with this role. Any other word stands for itself.
+std::vector<std::string> NodesOfWord(const std::vector<NodeRole>& roles, const std::string& word) {
+  std::vector<std::string> nodes;
+  for (size_t i = 0; i < roles.size(); ++i) {
+    if (word == roles[i].name) nodes.push_back("n" + std::to_string(i + 1));
+  }
+  if (nodes.empty()) nodes.push_back(word);
+  return nodes;
+}
+
+/// Appends the nodes for which a word stands, or the links for which "app>db" does.
+void AppendNodesOf(const std::vector<NodeRole>& roles, const std::string& word, Json* list) {
+  const size_t arrow = word.find('>');
+  const std::vector<std::string> senders = NodesOfWord(roles, word.substr(0, arrow));
+  for (const std::string& from : senders) {
+    if (arrow == std::string::npos) {
+      list->push_back(from);
+      continue;
+    }
+    const std::vector<std::string> receivers = NodesOfWord(roles, word.substr(arrow + 1));
+    for (const std::string& to : receivers) {
+      // A link from a node to itself is a mistake only if the user has written it.
+      if (from != to || senders.size() * receivers.size() == 1)
+        list->push_back(Join({from, to}, ">"));
+    }
+  }
+}
+
 void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
   if (!parameters->is_structured()) return;
   for (const auto& member : parameters->items()) {
@@ -122,11 +150,11 @@ void PutNodes(const std::vector<NodeRole>& roles, Json* parameters) {
   if (!parameters->is_array()) return;
   Json put = Json::array();
   for (const Json& value : *parameters) {
-    const size_t before = put.size();
-    for (size_t i = 0; i < roles.size(); ++i) {
-      if (value == roles[i].name) put.push_back("n" + std::to_string(i + 1));
+    if (value.is_string()) {
+      AppendNodesOf(roles, value.get<std::string>(), &put);
+    } else {
+      put.push_back(value);
     }
-    if (put.size() == before) put.push_back(value);
   }
   *parameters = std::move(put);
 }

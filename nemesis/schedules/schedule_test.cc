@@ -65,13 +65,16 @@ TEST(Schedule, ARoleStandsForItsNodesWhereverNodesAreListed) {
     {"at":1,"f":"start-kill","value":{"nodes":["data"]}},
     {"at":2,"f":"start-partition","value":{"groups":[["monitor"],["n2"]]}},
     {"at":3,"f":"start-pause","value":{"shape":"data"}},
-    {"at":4,"f":"stop-kill"}]})",
+    {"at":4,"f":"stop-kill"},
+    {"at":5,"f":"start-hold","value":{"links":["leader>monitor","monitor>data","data>data"]}}]})",
                                     "s.json");
   PutNodesForRoles({{"monitor", 1}, {"data", 2}, {"data", 2}}, &schedule);
   EXPECT_EQ(schedule.faults[0].value, ParseJson(R"({"nodes":["n2","n3"]})"));
   EXPECT_EQ(schedule.faults[1].value, ParseJson(R"({"groups":[["n1"],["n2"]]})"));
   EXPECT_EQ(schedule.faults[2].value, ParseJson(R"({"shape":"data"})"));
   EXPECT_TRUE(schedule.faults[3].value.is_null());
+  EXPECT_EQ(schedule.faults[4].value["links"],
+            ParseJson(R"(["leader>n1","n1>n2","n1>n3","n2>n3","n3>n2"])"));
 }
 
 TEST(Schedule, ErrorsSayFileAndPlaceAndReason) {
