@@ -33,6 +33,9 @@ class ForwardingTarget : public Target {
   bool AfterClients() override { return inner_->AfterClients(); }
   std::string Step() const override { return inner_->Step(); }
   asio::awaitable<std::optional<std::string>> Leader() override { return inner_->Leader(); }
+  asio::awaitable<std::optional<std::string>> LeaderSeenFrom(const Node& node) override {
+    return inner_->LeaderSeenFrom(node);
+  }
   asio::awaitable<std::vector<std::string>> NeedSnapshot() override {
     return inner_->NeedSnapshot();
   }

@@ -174,6 +174,11 @@ class Target {
   /// The name of the leader, if the target has one and knows it. A store with several replica
   /// groups tells their leaders through group_teller.
   virtual asio::awaitable<std::optional<std::string>> Leader() = 0;
+  /// Where the clients of this node find the leader, if the node has an opinion of its own. During
+  /// a partition, two nodes may name different leaders. Only called if ClientsFollowLeader.
+  virtual asio::awaitable<std::optional<std::string>> LeaderSeenFrom(const Node&) {
+    co_return std::nullopt;
+  }
   /// The nodes that lack entries which the others have dropped, so that only a snapshot helps them.
   /// Nodes that do not answer are left out. Only called if TargetInfo::knows_snapshots.
   virtual asio::awaitable<std::vector<std::string>> NeedSnapshot() {

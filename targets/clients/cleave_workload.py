@@ -12,10 +12,10 @@ import random
 import sys
 from typing import Any, Collection, Dict, Generator, Iterator, Sequence
 
-from cleave_client import Fail, seconds_left
+from cleave_client import Fail, Unknown, seconds_left
 
 __all__ = ["Anomalies", "BARRIER", "Fail", "History", "ILLEGAL", "Operation", "Ops", "Store",
-           "Thread", "Workload", "anomaly", "op", "seconds_left", "sleep"]
+           "Thread", "Unknown", "Workload", "anomaly", "op", "seconds_left", "sleep"]
 
 
 class Mistake(BaseException):

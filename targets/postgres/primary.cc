@@ -9,13 +9,13 @@ namespace {
 /// A client asks its own node's server again after this long.
 constexpr std::chrono::milliseconds kAskAgain{100};
 
+}  // namespace
+
 /// SHOW needs no snapshot. A standby gives none to a serializable transaction.
-asio::awaitable<bool> Follows(SqlConnection& connection) {
+asio::awaitable<bool> IsStandby(SqlConnection& connection) {
   const SqlResult result = co_await connection.Run("SHOW in_hot_standby");
   co_return result.rows.at(0).at(0) == "on";
 }
-
-}  // namespace
 
 asio::awaitable<void> PostgresPrimary::Connect(std::unique_ptr<SqlConnection>& connection) {
   if (other_) {
@@ -35,11 +35,11 @@ asio::awaitable<std::unique_ptr<SqlConnection>> PostgresPrimary::Find(
   std::unique_ptr<SqlConnection> own = std::move(asked_);  // given back after success
   if (own && !own->Idle()) own.reset();
   if (!own) own = co_await PostgresConnection::Open(own_);
-  const bool own_follows = co_await Follows(*own);
+  const bool own_follows = co_await IsStandby(*own);
   if (!own_follows) co_return own;
   if (!connection) {
     connection = co_await PostgresConnection::Open(*other_);
-    const bool follows = co_await Follows(*connection);
+    const bool follows = co_await IsStandby(*connection);
     if (follows) throw StoreError("no-primary", "both servers follow");
   }
   asked_at_ = now;

@@ -9,6 +9,8 @@
 
 namespace cleave {
 
+asio::awaitable<bool> IsStandby(SqlConnection& connection);
+
 /// A client belongs to a node and believes that node's server. The server says either that it is a
 /// primary, or that it follows the other one. So during a partition the clients on each side
 /// believe their own side.

@@ -161,6 +161,12 @@ class RedisSentinel : public Target, public ReplicaProbe {
     co_return std::nullopt;
   }
 
+  asio::awaitable<std::optional<std::string>> LeaderSeenFrom(const Node& node) override {
+    const std::string master = co_await MasterBy(node.address());
+    if (!names_.contains(master)) co_return std::nullopt;
+    co_return names_.at(master);
+  }
+
   asio::awaitable<std::string> Act(const StoreAction& action, Node& node, bool) override {
     return MaintainRedis(node.address(), action);
   }

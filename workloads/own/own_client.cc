@@ -10,6 +10,7 @@
 #include "harness/run/workload_error.h"
 #include "targets/described/client.h"
 #include "targets/described/errors.h"
+#include "workloads/own/leader_views.h"
 
 namespace cleave {
 namespace {
@@ -25,6 +26,7 @@ struct OwnClients {
   bool own_functions;
   Target& target;
   Cluster& cluster;
+  std::shared_ptr<LeaderViews> leaders = std::make_shared<LeaderViews>(target, cluster);
   UserClients programs = {};
   std::map<std::string, int> failures = {};  // by function; -1 once it has been answered
   bool answered = false, final = false;
@@ -42,16 +44,6 @@ struct OwnClients {
     ChildOptions child = file->CommandFor(role);
     AddStoreVariables(target, cluster, node, flags, &child.environment);
     return child;
-  }
-
-  /// Where the target's own clients would go from `usual`.
-  asio::awaitable<Node*> Destination(Node* usual) {
-    if (!target.ClientsFollowLeader() || cluster.nodes().size() == 1) co_return usual;
-    const std::optional<std::string> leader = co_await target.Leader();
-    for (const auto& node : cluster.nodes()) {
-      if (node->name() == leader) co_return node.get();
-    }
-    co_return usual;
   }
 };
 
@@ -73,13 +65,20 @@ void MarkAnswer(const OwnClients& clients, Completion* done) {
 class OwnClient : public Client {
  public:
   OwnClient(std::shared_ptr<OwnClients> clients, Node& node, int32_t process)
-      : clients_(std::move(clients)), node_(&node) {
+      : clients_(std::move(clients)), home_(node), node_(&node) {
     if (!clients_->file->has_client) inner_ = clients_->target.Open(node, process);
   }
 
   asio::awaitable<Completion> Invoke(const Invocation& invocation) override {
     const bool own = clients_->file->has_client;
-    if (own && !served_) Connect(co_await clients_->Destination(node_));
+    if (own && served_) {
+      const auto executor = co_await asio::this_coro::executor;
+      const Node* const leader = clients_->leaders->Recent(executor, home_);
+      // The workload must see a failure, because it may be in the middle of a session.
+      served_ = leader == nullptr || leader == node_;
+      if (!served_) co_return Refused("unreachable", "the leader is now " + leader->name());
+    }
+    if (own && !served_) Connect(co_await clients_->leaders->Find(home_));
     Invocation sent = invocation;
     if (sent.key.is_string()) sent.key = prefix_ + sent.key.get<std::string>();
     Completion done;
@@ -150,7 +149,8 @@ class OwnClient : public Client {
   }
 
   const std::shared_ptr<OwnClients> clients_;
-  Node* node_;
+  Node& home_;
+  Node* node_;  // to which it is connected
   std::unique_ptr<Client> inner_;
   std::map<std::string, std::string> environment_;  // of inner_
   std::string prefix_;   // of the run's keys in a running store
@@ -158,7 +158,7 @@ class OwnClient : public Client {
 };
 
 asio::awaitable<void> RunOwnSetup(std::shared_ptr<OwnClients> clients, Node* first) {
-  const Node* node = co_await clients->Destination(first);
+  const Node* node = co_await clients->leaders->Find(*first);
   ChildOptions child = clients->CommandFor("setup", *node);
   child.environment["CLEAVE_SETUP_SECONDS"] = std::to_string(kSetupTime.count() - 5);
   const CommandResult result = co_await RunCommand(child, kSetupTime);
