@@ -58,16 +58,29 @@ bool OldLeaderRewinds(const Plan& plan) {
   return store != nullptr && store->RiskOf(Upset::kFailover).empty();
 }
 
-FailoverStage StageOfPlan(const Plan& plan) {
+/// The replicas are the nodes with clients, unless `leaders` shows that a service stands between
+/// the clients and the store. Like a proxy, such a service is never cut off.
+void CastNodes(const Plan& plan, const NodeSet& leaders, FailoverStage* stage) {
+  std::vector<NodeRole> roles = RolesOfRun(*plan.target, plan.options);
+  if (roles.empty()) roles.resize(plan.options.nodes);
+  const auto name = [](size_t i) { return "n" + std::to_string(i + 1); };
+  std::set<std::string> leading;
+  for (size_t i = 0; i < roles.size(); ++i) {
+    if (!roles[i].clients && leaders.contains(name(i))) leading.insert(roles[i].name);
+  }
+  for (size_t i = 0; i < roles.size(); ++i) {
+    if (roles[i].name == kProxyRole && std::cmp_greater_equal(i, plan.options.nodes)) continue;
+    const bool replica = leading.empty() ? roles[i].clients : leading.contains(roles[i].name);
+    auto& rest = roles[i].clients ? stage->services : stage->coordinators;
+    (replica ? stage->replicas : rest).push_back(name(i));
+  }
+}
+
+FailoverStage StageOfPlan(const Plan& plan, const NodeSet& leaders = {}) {
   const TestOptions& options = plan.options;
   FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
                          options.nemesis};
-  std::vector<NodeRole> roles = RolesOfRun(*plan.target, options);
-  if (roles.empty()) roles.resize(options.nodes);
-  for (size_t i = 0; i < roles.size(); ++i) {
-    if (roles[i].name == kProxyRole && std::cmp_greater_equal(i, options.nodes)) continue;
-    (roles[i].clients ? stage.replicas : stage.coordinators).push_back("n" + std::to_string(i + 1));
-  }
+  CastNodes(plan, leaders, &stage);
   // Clients that wait for the old leader give up first, unless --op-timeout makes them patient.
   stage.overlap = std::min(options.op_timeout, 4 * kSecond) + kSecond / 2;
   // An engine starts a container that it has killed only when it is told to.
@@ -138,6 +151,10 @@ void RequireCountableLoss(const Plan& plan) {
 
 void ScheduleFailovers(Plan* plan) {
   if (plan->options.failovers > 0) plan->schedule = FailoverSchedule(StageOfPlan(*plan));
+}
+
+Schedule FailoversAround(const Plan& plan, const NodeSet& leaders) {
+  return FailoverSchedule(StageOfPlan(plan, leaders));
 }
 
 std::string FailoverAction(const Plan& plan) {

@@ -1,6 +1,7 @@
 // What --failovers, --max-rto and --max-rpo change in a run.
 #pragma once
 
+#include "harness/history/store_shape.h"
 #include "harness/plan/plan.h"
 #include "harness/record/request/test_request.h"
 
@@ -15,6 +16,9 @@ void RequireCountableLoss(const Plan& plan);
 
 /// Makes the schedule of --failovers from the faults that have turned out to be possible.
 void ScheduleFailovers(Plan* plan);
+/// The same schedule for a store that has named its leaders. Only they show which role is the
+/// store. It has no fault that the plan's schedule lacks.
+Schedule FailoversAround(const Plan& plan, const NodeSet& leaders);
 /// For the confirmation. It stays true if some of the faults are left out later.
 std::string FailoverAction(const Plan& plan);
 

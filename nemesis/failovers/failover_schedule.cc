@@ -46,7 +46,7 @@ std::vector<FailoverWay> WaysOf(const FailoverStage& stage) {
 
 /// The parameters of a partition between the old leader and these nodes.
 Json CutFromOld(const FailoverStage& stage, bool replicas, bool coordinators) {
-  Json spared = Json::array();
+  Json spared = stage.services;
   for (const std::string& node : stage.replicas) {
     if (!replicas) spared.push_back(node);
   }

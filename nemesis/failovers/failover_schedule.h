@@ -21,6 +21,7 @@ struct FailoverStage {
   /// Those that may be used: kill, pause, partition, command, and an action that is a switchover.
   std::vector<std::string> faults = {};
   std::vector<std::string> replicas = {}, coordinators = {};  // nodes; the leader is a replica
+  std::vector<std::string> services = {};  // nodes that pass the clients' requests on to the store
   int64_t overlap = 0;  // for so long the fault goes on after the new leader has taken a write
   bool restarts_itself = false;  // a killed server may be back before its lease has ended
   int64_t lag = 0;               // for so long the replicas get nothing before some faults

@@ -18,10 +18,10 @@ constexpr int64_t kGetReady = 20 * kMillisecond;  // to choose nodes, and to obs
 
 }  // namespace
 
-Cues::Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cluster,
-           Target& target, NamedNodes& names)
+Cues::Cues(asio::any_io_executor executor, Schedule schedule, Cluster& cluster, Target& target,
+           NamedNodes& names)
     : executor_(std::move(executor)),
-      schedule_(schedule),
+      schedule_(std::move(schedule)),
       cluster_(cluster),
       target_(target),
       names_(names) {}

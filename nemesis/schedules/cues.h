@@ -29,7 +29,7 @@ class Cues {
   static constexpr int64_t kPoll = 5 * kMillisecond;
 
   /// Everything must outlive the run of `executor`.
-  Cues(asio::any_io_executor executor, const Schedule& schedule, Cluster& cluster, Target& target,
+  Cues(asio::any_io_executor executor, Schedule schedule, Cluster& cluster, Target& target,
        NamedNodes& names);
   Cues(const Cues&) = delete;
   Cues& operator=(const Cues&) = delete;
@@ -42,6 +42,11 @@ class Cues {
   void Watch(LeaderWatch* watch) { watch_ = watch; }
   /// Plays the guide's steps. The schedule must be empty.
   void Follow(std::unique_ptr<StepGuide> guide) { guide_ = std::move(guide); }
+  /// Plays these steps in place of the schedule's. Call it before Begin.
+  void Replace(std::vector<ScheduledFault> faults) {
+    schedule_.faults = std::move(faults);
+    steps_.assign(schedule_.faults.begin(), schedule_.faults.end());
+  }
   bool guided() const { return guide_ != nullptr; }
   /// Whether no step is left, --failovers has done its work, or the store is not fit for more.
   bool over() const { return over_ || (steps_.empty() && !guided()); }
@@ -97,7 +102,7 @@ class Cues {
   static asio::awaitable<void> AskForLaggards(Target& target, std::shared_ptr<Laggards> answer);
 
   const asio::any_io_executor executor_;
-  const Schedule& schedule_;
+  Schedule schedule_;
   Cluster& cluster_;
   Target& target_;
   NamedNodes& names_;

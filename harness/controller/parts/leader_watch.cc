@@ -5,7 +5,9 @@
 
 #include "harness/controller/parts/parts.h"
 #include "harness/history/convergence.h"
+#include "harness/plan/plan_failovers.h"
 #include "harness/run/clients/outage_pacer.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -15,6 +17,26 @@ asio::awaitable<void> PaceClients(TestSetup* setup) {
   workload.generator =
       PacedInOutages(setup->options, workload.repeatable_reads, workload.generator);
   co_return;
+}
+
+/// In a stack, the nodes with clients may be a service, and the store may have another role.
+asio::awaitable<void> AimAtLeadingRole(const LiveRun* run) {
+  constexpr std::chrono::milliseconds kAskAgain{20};
+  const auto deadline = std::chrono::steady_clock::now() +
+                        std::chrono::nanoseconds(run->plan.options.failover_timeout);
+  std::optional<std::string> leader = co_await run->nemesis.context().Leader();
+  while (!leader && std::chrono::steady_clock::now() < deadline) {
+    co_await Sleep(kAskAgain);
+    leader = co_await run->nemesis.context().Leader();
+  }
+  if (!leader) co_return;  // The schedule's first wait reports that.
+  NodeSet leaders = {*leader};
+  const StoreShape& shape = run->setup.view->groups().shape();
+  const bool serves = std::ranges::count(NodesWithClients(run->setup), *leader, &Node::name) > 0;
+  for (const ReplicaGroup& group : shape.groups) {
+    if (shape.grouped() && !serves) leaders.insert(group.members.begin(), group.members.end());
+  }
+  run->cues.Replace(FailoversAround(run->plan, leaders).faults);
 }
 
 /// The verdict of --failovers depends on who leads, and a store that only converges needs none.
@@ -44,6 +66,8 @@ void SetUpLeaderWatch(const LiveRun& run) {
   run.nemesis.context().ask_for_leader = [watch = watch.get()] { return watch->Ask(); };
   setup->parts.push_back(ListeningPart(watch));
   if (failovers) setup->parts.push_back(PartOf({[setup] { return PaceClients(setup); }}));
+  if (failovers && !std::ranges::all_of(setup->roles, &NodeRole::clients))
+    setup->parts.push_back(PartOf({[&run] { return AimAtLeadingRole(&run); }}));
 }
 
 }  // namespace cleave
