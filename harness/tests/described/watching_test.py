@@ -73,6 +73,15 @@ class Scripts(Watched):
         self.verdict()
         self.assertTrue(list(self.data().glob("nodes/n1/data/root/**/greeted")))
 
+    def test_a_worker_of_a_procfile_is_not_left_out(self):
+        self.store()
+        web = f"release: true\nweb: {KV} 9001\n"
+        self.write("Procfile", web + "mailer: python3 -S -c 'import signal; signal.pause()'\n")
+        self.init(254, "--procfile", "Procfile")
+        self.assertIn("mailer keeps running but listens on no port", self.said)
+        self.write("Procfile", web)
+        self.init(0, "--procfile", "Procfile")
+
     def test_the_output_of_a_single_command_needs_no_folder(self):
         self.store()
         self.init(0, "--ports", 9001, "--start", f"{KV} {{port}} >logs/n1.log 2>&1 &")

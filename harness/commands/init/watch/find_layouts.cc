@@ -30,19 +30,41 @@ constexpr const char* kAboutContainers =
     "`init` cannot watch servers in containers. Give --start the server's own command, or start "
     "the containers yourself and test them with --cluster: see docs/clusters.md";
 
-std::vector<std::string> LinesOfProcfile(const std::filesystem::path& file) {
+struct Procfile {
+  std::vector<std::string> names, commands;
+};
+
+Procfile ReadProcfile(const std::filesystem::path& file) {
   if (!std::ifstream(file)) throw UsageError("cannot read the Procfile " + file.string());
   std::istringstream in(ReadUserText(file));
-  std::vector<std::string> commands;
+  Procfile lines;
   int number = 0;
   for (std::string line; std::getline(in, line);) {
     ++number;
     if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
-    if (RE2::FullMatch(line, R"(\s*[\w.-]+\s*:\s*(.*?)\s*)", &commands.emplace_back())) continue;
+    if (RE2::FullMatch(line, R"(\s*([\w.-]+)\s*:\s*(.*?)\s*)", &lines.names.emplace_back(),
+                       &lines.commands.emplace_back())) {
+      continue;
+    }
     throw UsageError(file.string() + ": line " + std::to_string(number) + " must be NAME: COMMAND");
   }
-  if (commands.empty()) throw UsageError(file.string() + " has no command");
-  return commands;
+  if (lines.names.empty()) throw UsageError(file.string() + " has no command");
+  return lines;
+}
+
+/// Only servers become nodes. A test without the workers of an application would pass too easily.
+void RequireNoWorkers(const SeenStart& seen, const std::filesystem::path& procfile) {
+  std::set<size_t> workers;
+  for (const SeenProgram& program : seen.programs) {
+    if (program.parent >= 0 && !program.status) workers.insert(program.line);
+  }
+  for (const SeenServer& server : seen.servers) workers.erase(seen.programs[server.program].line);
+  if (workers.empty()) return;
+  throw UsageError(
+      procfile.string() + ": " + ReadProcfile(procfile).names.at(*workers.begin()) +
+      " keeps running but listens on no port, so `init` cannot make a node of it. Leave that line "
+      "out. If the test needs it, give it a role in the new file: see \"Nodes with roles\" in "
+      "docs/target-files.md");
 }
 
 /// A run keeps a server's output in a log of its own, so a single command needs no such folder.
@@ -220,7 +242,7 @@ void UseWholeLines(const SeenStart& seen, const std::vector<ChosenProgram>& chos
 
 WatchedLines LinesToWatch(const ReadmeCommands& commands) {
   const bool listed = commands.procfile.empty();
-  WatchedLines watched = {listed ? commands.starts : LinesOfProcfile(commands.procfile),
+  WatchedLines watched = {listed ? commands.starts : ReadProcfile(commands.procfile).commands,
                           commands.ports};
   watched.files = {std::filesystem::current_path(), HomeOfUser()};
   if (!listed) watched.variables = DotEnvOfProject();
@@ -273,6 +295,10 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
     for (const SeenProgram& program : seen.programs) named += " " + program.words.front();
     if (RE2::PartialMatch(named, kContainerTools)) throw UsageError(kAboutContainers);
   }
+  const auto is_open = [&seen](int port) { return seen.past_ports.contains(port); };
+  const bool serves = !seen.servers.empty() && std::ranges::all_of(watched.ports, is_open);
+  if (serves && !commands.procfile.empty() && of_lines.empty())
+    RequireNoWorkers(seen, commands.procfile);
 
   std::vector<StoreLayout> layouts;
   if (WhyNotStarted(seen, watched).empty()) {
