@@ -312,7 +312,7 @@ bool LooksAbsent(const RequestAnswer& answer) {
   const Response::Sense sense = answer.response.sense;
   if (sense == Response::kUntold && answer.body.is_discarded()) return true;
   const std::string text = answer.Quote();
-  if (RE2::PartialMatch(text, kOfSomethingElse)) return false;
+  if (sense == Response::kUnavailable || RE2::PartialMatch(text, kOfSomethingElse)) return false;
   return sense == Response::kNotFound || RE2::PartialMatch(text, kAbsent);
 }
 

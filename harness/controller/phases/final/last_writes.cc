@@ -38,7 +38,8 @@ std::vector<KeyProbe> ProbesOfUsedKeys(const LastPhase& phase, const TestOptions
   const std::vector<Op> ops = may_fill ? std::vector<Op>() : make();
   if (ops.empty()) {
     recovery->LeaveOut({CheckEnding::kDoesNotApply, "writes to the keys that were in use",
-                        may_fill ? "they could fill the store" : "the workload has none"});
+                        may_fill ? "they could fill the store"
+                                 : "Cleave cannot make such writes for this workload"});
   }
   std::vector<Node*> nodes = phase.nodes;
   std::erase_if(nodes, [&](const Node* node) { return !writes.writable().contains(node); });
