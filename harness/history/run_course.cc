@@ -70,7 +70,7 @@ RunCourse::RunCourse(const History& history) {
     } else if (name == kGroupMark && mark.value.is_object()) {
       const ReplicaGroup& group = shapes.Take(now.time, mark.value).group;
       reports.push_back({now, group.leader, group.name, group.guessed});
-    } else if (name == "server-exit") {
+    } else if (name == kServerExitMark) {
       exits.push_back(ExitOfMark(mark));
     } else {
       marks.push_back(std::move(mark));

@@ -16,6 +16,8 @@
 
 namespace cleave {
 
+inline constexpr char kServerExitMark[] = "server-exit";
+
 /// When each phase began. A run that broke off lacks the later ones, and another tool's lacks all.
 struct RunPhases {
   FaultMoment main, heal, recovery, final, done;

@@ -34,7 +34,7 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpFirstWrite, SetUpSpareClients, SetUpAudit, SetUpWorkload, SetUpActions, SetUpRelay,
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
-    SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles;
+    SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -50,8 +50,9 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpLateAnswers, SetUpLastLook,      SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,    SetUpStorms,    SetUpResponses,
-    SetUpRepair,      SetUpClientClocks,  SetUpStandstillWatch, SetUpTestFiles, SetUpOwnSpeed,
+    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,  SetUpStorms,
+    SetUpResponses,   SetUpRepair,        SetUpClientClocks,  SetUpStandstillWatch,
+    SetUpTestFiles,   SetUpOwnSpeed,      SetUpSupervisor,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

@@ -6,6 +6,7 @@
 
 #include "harness/controller/phases/test_state.h"
 #include "harness/history/convergence.h"
+#include "harness/history/run_course.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/phase_file.h"
 #include "harness/record/request/run_place.h"
@@ -31,7 +32,7 @@ void RunningTest::NoteExit(Json exit) {
   Log("server-exit " + DumpJson(exit));
   if (exit["cause"] == "crash" && EndsForDaemon(exit["node"])) return;
   if (exit["cause"] == "crash") Violated("a crash of the server of " + exit.value("node", ""));
-  Mark("server-exit", std::move(exit));
+  Mark(kServerExitMark, std::move(exit));
   // The run is invalid by now. Only the recovery can show whether the server ever starts again.
   const auto at_start = [this](const auto& node) { return crashes_.CrashedAtStart(*node); };
   const bool may_stop = Phase() == kMain && !setup_.options.keep_going;

@@ -1,0 +1,74 @@
+"""stack.py ROLE IP DATABASES: a set in a database with an asynchronous standby, and its users.
+
+The role app passes requests on to the database. A worker exits as soon as the database is away.
+"""
+import http.server
+import json
+import sys
+import threading
+import time
+import urllib.request
+from pathlib import Path
+
+ROLE, IP, DATABASES = sys.argv[1], sys.argv[2], sys.argv[3].split(",")
+OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+LOG = Path("elements")
+SILENCE = 2.5  # seconds after which the standby takes over
+
+
+def ask(path, hosts):
+    for host in hosts:
+        try:
+            return json.load(OPENER.open(f"http://{host}:8000{path}", timeout=1))
+        except (OSError, ValueError, http.client.HTTPException):
+            continue
+    return None
+
+
+class Database:
+    def __init__(self):
+        self.leads = DATABASES[0] == IP and (len(DATABASES) == 1 or not LOG.exists())
+        self.log = LOG.open("a", buffering=1)
+        self.elements = {int(line) for line in LOG.read_text().split()}
+        threading.Thread(target=self.follow, daemon=True).start()
+
+    def follow(self):
+        heard = None
+        while not self.leads:
+            copy = ask("/read", set(DATABASES) - {IP})
+            if copy is not None:
+                self.elements, heard = set(copy), time.monotonic()
+            self.leads = heard is not None and time.monotonic() - heard > SILENCE
+            time.sleep(0.05)
+
+    def answer(self, path):
+        if self.leads and path.startswith("/add/"):
+            print(path[5:], file=self.log)
+            self.elements.add(int(path[5:]))
+        return list(self.elements) if self.leads else None
+
+
+def forward(path):
+    return None if path == "/leads" else ask(path, DATABASES)
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        answer = ANSWER(self.path)
+        self.send_response(503 if answer is None else 200)
+        self.end_headers()
+        self.wfile.write(json.dumps(answer).encode())
+
+    def log_message(self, *_):
+        pass
+
+
+if ROLE == "worker":
+    while ask("/leads", DATABASES) is None:
+        time.sleep(0.05)
+    print("working", flush=True)
+    while ask("/leads", DATABASES) is not None:
+        time.sleep(0.05)
+    sys.exit("the database is away")
+ANSWER = Database().answer if ROLE == "db" else forward
+http.server.ThreadingHTTPServer((IP, 8000), Handler).serve_forever()
