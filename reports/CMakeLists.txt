@@ -9,6 +9,7 @@ add_custom_command(OUTPUT ${embedded}
   DEPENDS embed.cmake ${assets}/report.css ${assets}/data.js ${assets}/view.js ${assets}/charts.js
           ${assets}/gaps.js ${assets}/nodes.js ${assets}/timeline.js ${assets}/logs.js
           ${assets}/storm.js ${assets}/legend.js ${assets}/page.js ${assets}/frame.js
+          ${assets}/commands.js
   VERBATIM)
 add_custom_target(cleave_reports_assets DEPENDS ${embedded})
 

@@ -5,6 +5,7 @@
 #include "harness/history/faults/storm_steps.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict.h"
+#include "harness/record/recorded_command.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -91,14 +92,24 @@ std::string Warnings(const ReportInput& input, const Judgement& results) {
          CountOf(count - kMostWarnings, "more warning") + ".</p>";
 }
 
-std::string FiguresOfRun(const ReportInput& input) {
+std::string FiguresOfWork(const ReportInput& input) {
+  if (HasExchanges(input.history)) {
+    const std::vector<MarkedCommand> all = CommandsOf(input.history);
+    const auto starts = std::ranges::count(all, RecordedCommand::kRun, &MarkedCommand::role);
+    return Figure(Grouped(AnswersInHistory(input.history)), "answers, approximately") +
+           Figure(Grouped(starts), starts == 1 ? "start of --run" : "starts of --run");
+  }
   uint64_t counts[3] = {};
   for (const Operation& op : input.history.operations()) ++counts[static_cast<size_t>(op.outcome)];
   const uint64_t mismatches = CountMismatches(input.history);
-  std::string html = Figure(Grouped(counts[0]), "ok") +
-                     (mismatches == 0 ? "" : Figure(Grouped(mismatches), "cas met another value")) +
-                     Figure(Grouped(counts[1] - mismatches), "fail") +
-                     Figure(Grouped(counts[2]), "info (unknown outcome)");
+  return Figure(Grouped(counts[0]), "ok") +
+         (mismatches == 0 ? "" : Figure(Grouped(mismatches), "cas met another value")) +
+         Figure(Grouped(counts[1] - mismatches), "fail") +
+         Figure(Grouped(counts[2]), "info (unknown outcome)");
+}
+
+std::string FiguresOfRun(const ReportInput& input) {
+  std::string html = FiguresOfWork(input);
   const Clock clock(input.history);
   if (input.test && clock.has_times()) html += Figure(Duration(clock.end()), "from start to stop");
   const std::vector<FaultSpan>& faults = input.history.course().faults;

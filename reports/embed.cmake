@@ -2,7 +2,7 @@
 # page's content security policy. The build runs: cmake -DASSETS=dir -DOUTPUT=file -P embed.cmake
 file(READ ${ASSETS}/report.css css)
 set(script "'use strict';(() => {\n")
-foreach(part data view gaps charts storm nodes timeline legend logs page)
+foreach(part data view gaps charts storm nodes timeline commands legend logs page)
   file(READ ${ASSETS}/${part}.js text)
   string(APPEND script "${text}")
 endforeach()

@@ -100,11 +100,19 @@ CheckResult ResultOfJudge(const std::string& name, bool first, const History& hi
                                     : RunChecker(*checker, history, judges.options);
   // A user's function may be one that must always be refused. `vacuous` knows the difference.
   if (own && !first && info.Has(CheckInfo::kFigures)) result.verdict = Verdict::kValid;
+  if (commands && info.Has(CheckInfo::kFigures)) FitFiguresToExchanges(history, &result);
   const bool only_counts = info.Has(CheckInfo::kCountsOnly);
   result.judged_data = first && !only_counts && !(own && judges.own->HasRequests());
   if (first && !commands && !result.data.contains(kWorkloadMistake))
     DoubtIfNothingWasChecked(history, &result);
   return result;
+}
+
+/// It comes from the durations of the operations, which for a user's commands are no latencies.
+void DropWarningOfSlowness(Json* health) {
+  if (!health->contains("warnings")) return;
+  std::erase_if((*health)["warnings"].get_ref<Json::array_t&>(),
+                [](const Json& warning) { return TextAt(warning, "name") == "slow"; });
 }
 
 bool IsRunOnBucket(const RecordedRun& run) {
@@ -339,6 +347,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     if (IsRunOnBucket(run)) TellInS3Requests(run.history, run.test->options, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
+    if (HasExchanges(run.history)) DropWarningOfSlowness(&judgement.health);
     WarnOfExcusedExits(run.history, &judgement.health);
     judgement.left_out = OmissionsOfRun(run, *run.test, judgement.verdict);
   }

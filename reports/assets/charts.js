@@ -145,7 +145,8 @@ const drawQuantiles = (context, source, scale, yOf, height) => {
 };
 
 // The completions of each outcome in each bin. If they are `coarse`, `step` is a multiple of the histogram's width.
-const countCompletions = (coarse, start, step, bins) => {
+// With `answers`, an operation counts as often as its result says.
+const countCompletions = (coarse, answers, start, step, bins) => {
   const counts = outcomes.map(() => new Float64Array(bins));
   const add = (time, outcome, count) => {
     const bin = Math.floor((time - start) / step);
@@ -153,8 +154,12 @@ const countCompletions = (coarse, start, step, bins) => {
   };
   if (coarse) {
     run.histogram.completions.forEach((count, i) => add(Math.floor(i / 3) * run.histogram.width, i % 3, count));
+  } else if (answers) {
+    for (let i = 0; i < run.count; ++i)
+      if (run.outcome[i] === 0) add(endOf(i), 0, +run.text(run.output[i]) || 0);
   } else {
-    for (let i = 0; i < run.count; ++i) if (run.duration[i] >= 0) add(endOf(i), run.outcome[i], 1);
+    for (let i = 0; i < run.count; ++i)
+      if (run.duration[i] >= 0) add(endOf(i), run.outcome[i], 1);
   }
   return counts;
 };
@@ -162,10 +167,12 @@ const countCompletions = (coarse, start, step, bins) => {
 const drawThroughput = canvas => {
   const {context, width, height} = prepare(canvas, 200);
   const top = faultSpace, bottom = height - 22, plotWidth = Math.max(width - chartLeft, 1);
-  const coarse = usesHistogram(), unit = coarse ? run.histogram.width : 1;
+  // Answers are counted every 20 ms, so a shorter step would show only that rhythm.
+  const answers = 'answers' in canvas.dataset, coarse = !answers && usesHistogram();
+  const unit = answers ? 2e8 : coarse ? run.histogram.width : 1;
   const step = Math.ceil(tickStep(view.to - view.from, plotWidth / 6) / unit) * unit;
   const start = Math.floor(view.from / step) * step, bins = Math.ceil((view.to - start) / step) + 1;
-  const counts = countCompletions(coarse, start, step, bins);
+  const counts = countCompletions(coarse, answers, start, step, bins);
   let most = 0;
   for (const bin of counts)
     for (const count of bin) most = Math.max(most, count);
@@ -184,7 +191,7 @@ const drawThroughput = canvas => {
   context.rect(chartLeft, 0, plotWidth, height);
   context.clip();
   context.lineWidth = 1.6;
-  for (const outcome of [0, 1, 2]) {
+  for (const outcome of answers ? [0] : [0, 1, 2]) {
     context.strokeStyle = outcomeColour(outcome);
     context.setLineDash(dashes[outcome]);
     context.beginPath();

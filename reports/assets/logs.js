@@ -96,9 +96,13 @@ const rowElement = place => {
   if (traceback.length > 0) {
     row.lastChild.appendChild(document.createElement('samp')).textContent = '\n' + traceback.join('\n');
   }
-  if (file) row.title = `nodes/${node}/${file}`;
-  const tags = [file && logs.severalFiles && file.slice(0, -4), file && kind !== 'info' && !text.toLowerCase().includes(kind) && kind,
-                traceback.length > 0 && `\u25B8 ${traceback.length + 1} lines`, logs.fresh.has(line) && 'new'];
+  const ofCommand = node.startsWith('--');
+  if (file) row.title = ofCommand ? file : `nodes/${node}/${file}`;
+  const tags = [
+    file && !ofCommand && logs.severalFiles && file.slice(0, -4),
+    file && kind !== 'info' && !text.toLowerCase().includes(kind) && kind,
+    traceback.length > 0 && `\u25B8 ${traceback.length + 1} lines`, logs.fresh.has(line) && 'new'
+  ];
   for (const tag of tags.filter(word => word).reverse()) {
     const label = document.createElement('i');
     label.textContent = tag;
@@ -172,7 +176,9 @@ const startLogs = () => {
   if (!panel || logs.count === 0) return;
   panel.hidden = false;
   logs.list = document.getElementById('log-lines');
-  logs.severalFiles = new Set(page.sources.map(({file}) => file).filter(file => file)).size > 1;
+  logs.severalFiles = new Set(page.sources.filter(({node, file}) => file && !node.startsWith('--'))
+                                  .map(({file}) => file))
+                          .size > 1;
   const refresh = () => { filterLogs(); listAroundCursor(); };
   for (const node of [...[...logs.ofNode.keys()].sort((a, b) => a.localeCompare(b, 'en', {numeric: true})), '']) {
     const label = document.createElement('label'), box = document.createElement('input');

@@ -331,6 +331,7 @@ const start = async () => {
     await loadColumns();
     startTimeline();
     startCharts();
+    startCommands();
     showAll();
     timeline.anomaly = page.first?.anomaly ?? -1;
     if (page.first && logs.count > 0) showFirstViolation();

@@ -1,5 +1,6 @@
 // The frames of the charts. assets/charts.js draws them from the columns at the end of the page,
 // for the same time range as the timeline.
+#include "harness/record/recorded_command.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -28,6 +29,12 @@ std::string RenderCharts(const ReportInput& input) {
   constexpr size_t kFewestOperations = 50;  // The timeline shows fewer ones better.
   if (input.history.operations().size() < kFewestOperations) return "";
   if (!Clock(input.history).has_times()) return "";
+  if (HasExchanges(input.history)) {
+    return "<p class=\"legend\">" +
+           Span("quiet", "Shaded areas are faults. An error is an answer too.") + "</p>" +
+           ChartFrame("throughput", "Answers of the store per second, approximately",
+                      " data-answers");
+  }
   const std::string latency = CountMismatches(input.history) == 0
                                   ? "Latency"
                                   : "Latency; a cas that met another value counts as ok";

@@ -189,6 +189,11 @@ bool CitesHints(const std::string& checker) {
 std::string ProofOf(const Anomaly& anomaly) {
   const std::string why = WhyItIsWrong(anomaly.explanation);
   const std::string& name = anomaly.name;
+  // A program's own words keep their columns and their backticks.
+  const bool of_program =
+      anomaly.detail.contains("command") || anomaly.detail.contains("assertion");
+  if (of_program && !why.empty())
+    return "<pre class=\"said\" tabindex=\"0\">" + Escape(why) + "</pre>";
   const bool quotes_log = IsCrash(name) || IsStandstill(name);
   const std::string words = quotes_log ? WhatHappened(why) : why;
   if (why.empty()) return "";

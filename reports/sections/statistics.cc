@@ -1,6 +1,7 @@
 // The section "Statistics": operations and latencies by function, errors, and the figures of the
 // other checkers.
 #include "harness/base/percentile.h"
+#include "harness/record/recorded_command.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -45,6 +46,22 @@ std::string FunctionTable(const History& history) {
                                    : "Operations by function, with the latencies of ok operations");
 }
 
+std::string CommandTable(const History& history) {
+  std::map<std::pair<std::string, std::string>, std::pair<uint64_t, uint64_t>> counts;
+  for (const MarkedCommand& one : CommandsOf(history)) {
+    auto& [starts, answers] = counts[{one.Subject(), one.Ending()}];
+    ++starts;
+    answers += one.answers;
+  }
+  std::vector<Row> rows;
+  rows.reserve(counts.size());
+  for (const auto& [what, count] : counts) {
+    rows.push_back(
+        {WithCode(what.first), Escape(what.second), Grouped(count.first), Grouped(count.second)});
+  }
+  return Table({"Command", "Ending", "Starts", "Answers of the store"}, rows, "Your commands");
+}
+
 std::string SymbolText(const History& history, ValueId symbol) {
   const bool text = history.values().kind(symbol) == ValueKind::kString;
   return text ? std::string(history.values().AsText(symbol)) : history.values().ToText(symbol);
@@ -77,7 +94,9 @@ std::string ErrorTable(const History& history) {
 }  // namespace
 
 std::string RenderStatistics(const ReportInput& input) {
-  std::string html = FunctionTable(input.history) + ErrorTable(input.history);
+  const History& history = input.history;
+  std::string html =
+      HasExchanges(history) ? CommandTable(history) : FunctionTable(history) + ErrorTable(history);
   for (const CheckResult& check : input.results.results) {
     if (!check.data.empty()) html += FoldedJson("Figures of " + Escape(check.checker), check.data);
   }

@@ -3,6 +3,7 @@
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
+#include "reports/timeline/command_lines.h"
 
 namespace cleave {
 namespace {
@@ -52,7 +53,8 @@ std::string RenderTimeline(const ReportInput& input) {
          "aria-label=\"Find an operation by event number, process or key\" "
          "placeholder=\"event 120, process 3, key x\"><button class=\"button\">Find</button></form>"
          "<button type=\"button\" class=\"button\" id=\"key-filter\" hidden></button></div>"
-         "<p id=\"search-result\" class=\"quiet\" role=\"status\"></p>"
+         "<p id=\"search-result\" class=\"quiet\" role=\"status\"></p>" +
+         StripOfCommands(input.history) +
          "<canvas id=\"timeline-canvas\" class=\"chart\" tabindex=\"0\" role=\"application\" "
          "aria-roledescription=\"timeline\" aria-describedby=\"timeline-help\" "
          "aria-label=\"Operations by node over time\"></canvas>"

@@ -12,6 +12,7 @@
 #include "harness/record/older_runs.h"
 #include "reports/facts.h"
 #include "reports/html.h"
+#include "reports/timeline/command_lines.h"
 #include "reports/timeline/events.h"
 #include "reports/timeline/stalled_lines.h"
 #include "reports/timeline/violation.h"
@@ -210,6 +211,7 @@ TimedLines ReadTimedLines(const ReportInput& input, uint64_t bytes) {
   if (!input.test || !clock.has_times()) return {};
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   TimedLines timed{EventsOfRun(input, first), first ? first->focus : clock.end()};
+  std::ranges::move(LinesOfCommands(input), std::back_inserter(timed.lines));
   if (!input.run_directory.empty()) {
     std::vector<FaultSpan> skews = input.history.course().faults;
     std::erase_if(skews, [](const FaultSpan& f) {
@@ -260,7 +262,8 @@ std::string TimelineText(const TimedLines& timed) {
       "# the run began. Injected clock skew is taken out.\n";
   if (timed.cut) text += "# The logs are long, so lines far from the first anomaly are left out.\n";
   for (const TimedLine& line : timed.lines) {
-    const std::string source = line.file.empty() ? line.node : line.node + "/" + line.file;
+    const bool plain = line.file.empty() || line.node.starts_with("--");
+    const std::string source = plain ? line.node : line.node + "/" + line.file;
     char head[128];
     std::snprintf(head, sizeof head, "%10.4f %-7s %-14.80s ", static_cast<double>(line.time) / 1e9,
                   kKinds[static_cast<size_t>(line.kind)], source.c_str());

@@ -33,12 +33,13 @@ std::string WhatIsLeft(const ProgressState& state) {
 
 std::string FormatProgress(const ProgressState& state, size_t width) {
   const std::string left = WhatIsLeft(state);
-  char numbers[200];
-  std::snprintf(numbers, sizeof numbers, " %.1fs%s  %.0f op/s  ok %lld fail %lld info %lld",
-                static_cast<double>(state.elapsed) / kSecond, left.c_str(), state.rate,
+  char time[100], numbers[200];
+  std::snprintf(time, sizeof time, " %.1fs%s", static_cast<double>(state.elapsed) / kSecond,
+                left.c_str());
+  std::snprintf(numbers, sizeof numbers, "  %.0f op/s  ok %lld fail %lld info %lld", state.rate,
                 static_cast<long long>(state.counts.ok), static_cast<long long>(state.counts.fail),
                 static_cast<long long>(state.counts.info));
-  std::string line = state.phase + numbers;
+  std::string line = state.phase + time + (state.has_counts ? numbers : "");
   line += state.faults.empty() ? "  no faults" : "";
   for (const std::string& fault : state.faults) line += "  " + fault;
   line += "  " + state.verdict;

@@ -18,6 +18,7 @@ struct ProgressState {
   std::string verdict = "no verdict yet";
   /// A run with --failovers ends long before its time limit, so these take the place of `left`.
   int failovers = 0, leaders = 0;  // asked for, and seen so far
+  bool has_counts = true;          // The operations of a user's commands are no requests.
 };
 
 /// "main 12.3s  1034 op/s  ok 12034 fail 12 info 3  partition n1|n2 n3  no verdict yet", cut to

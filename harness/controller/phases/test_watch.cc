@@ -169,6 +169,7 @@ void RunningTest::Draw() {
     state.left = limit_at_ - state.elapsed;
     state.failovers = setup_.options.failovers;
   }
+  state.has_counts = setup_.options.run.empty();
   if (setup_.online.words) state.verdict = setup_.online.words();
   const bool starts = Phase() == kSetup || Phase() == kRecovery;
   if (starts && !start_notice_.InBrief().empty()) state.verdict = start_notice_.InBrief();

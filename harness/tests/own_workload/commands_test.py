@@ -146,6 +146,30 @@ class Verdicts(Case):
         self.assertRegex(said, "exited with 3 (during|after) the answer-lost")
 
 
+class Reports(Case):
+    def test_the_timeline_has_the_starts_the_output_and_the_endings(self):
+        self.raft(1, "--run", f"{PUT}; echo '<b>'`echo gone`; exit 5", *CALM)
+        self.assertRegex(self.file("timeline.txt"), r"--run +\$ .*kv.py(?s:.*)--run +<b>gone\n"
+                                                    r"(?s:.*)warning --run += exited with 5")
+        page = self.file("report.html")
+        self.assertRegex(page, '<pre class="said"[^>]*>&lt;b&gt;gone</pre>')
+        self.assertRegex(page, 'id="commands-canvas"[^>]*exited with 5')
+
+    def test_no_figure_takes_the_looks_at_the_traffic_for_requests(self):
+        self.raft(0, *CHECK_ONE, "--run", f"{LOAD} & {LOAD} & {LOAD}", *CALM)
+        self.assertNotRegex(self.file("results.json"), "latency-ms|write-gap-ms")
+        page = self.file("report.html")
+        self.assertNotIn('id="latency-canvas"', page)
+        self.assertNotIn("with the latencies", page)
+        events = map(json.loads, self.file("history.jsonl").splitlines())
+        looks = [event for event in events if event["f"] == "exchange"]
+        figures = next(check["data"] for check in json.loads(self.file("results.json"))["checkers"]
+                       if check["checker"] == "availability")
+        end = looks[0]["time"] + (figures["asked-ms"] + 0.01) * 1e6
+        self.assertEqual(figures["answers"], sum(look["value"] for look in looks
+                                                 if look["type"] == "ok" and look["time"] < end))
+
+
 class Mistakes(Case):
     def test_a_command_that_cannot_work_ends_the_run_with_its_words(self):
         for words, expected in [

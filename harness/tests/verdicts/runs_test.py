@@ -123,6 +123,11 @@ def only_requests():
     return run.end([]).file("workload.json", {"version": 1, "file": "api.py", "check": "requests"})
 
 
+def asserts(news, **more):
+    run = sound().mark("assertion", kind="Reachable", news="declared", id="far", node="n1")
+    return run.mark("assertion", kind="Always", news=news, id="rule", node="n2", **more).end()
+
+
 def cut_final():
     run = sound().end().record(recovery={"waited": 0, "keys": 2, "keys_read": 1})
     return run.file("workload.json", {"version": 1, "file": "own.py", "check": "linearizable"})
@@ -192,6 +197,9 @@ def small_runs():
         "revived-cas": given_up("cas", [1, 2], 2),
         "exit-by-design": sound().crash("n2", "design").works().end(),
         "crash": sound().crash("n2").end(),
+        "assertion-held": asserts("held"),
+        "assertion-failed": asserts("failed"),
+        "assertion-excused": asserts("failed", excuse="damage"),
         "killed-from-outside": sound().crash("n2", "outside").end(),
         "unclean-stop": sound().end().mark("unclean-stop", {"limit-ms": 2000}, node="n1"),
         "slow-join": sound().mark("action", {"timed-out": True}, step="join", members=NODES).end(),

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "checkers/run/run_checkers.h"
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -16,32 +17,16 @@
 namespace cleave {
 namespace {
 
-struct MarkedEnd : RecordedCommand {
-  FaultMoment at;
-};
-using MarkedEnds = std::vector<MarkedEnd>;
+using MarkedEnds = std::vector<MarkedCommand>;
 
 MarkedEnds EndsOfRole(const History& history, RecordedCommand::Role role) {
-  MarkedEnds ends;
-  for (const RunMark& mark : history.course().Marks({kCommandMark})) {
-    RecordedCommand end = RecordedCommand::FromJson(mark.value);
-    if (end.role == role) ends.push_back({std::move(end), mark});
-  }
+  MarkedEnds ends = CommandsOf(history);
+  std::erase_if(ends, [role](const MarkedCommand& end) { return end.role != role; });
   return ends;
 }
 
-uint64_t AnswersInHistory(const History& history) {
-  uint64_t answers = 0;
-  for (const Operation& op : history.operations()) {
-    if (op.outcome != Outcome::kOk || op.output == kNoValue) continue;
-    const Json count = history.values().ToJson(op.output);
-    if (count.is_number_integer()) answers += count.get<uint64_t>();
-  }
-  return answers;
-}
-
 /// The last fault that was asked for before the command ended; nullptr if there is none.
-const FaultSpan* LastFaultBefore(const History& history, const MarkedEnd& end) {
+const FaultSpan* LastFaultBefore(const History& history, const MarkedCommand& end) {
   const FaultSpan* last = nullptr;
   for (const FaultSpan& fault : history.course().faults) {
     if (fault.asked.position < end.at.position) last = &fault;
@@ -49,14 +34,16 @@ const FaultSpan* LastFaultBefore(const History& history, const MarkedEnd& end) {
   return last;
 }
 
-Anomaly AnomalyOfEnd(const char* name, const MarkedEnd& end, const std::string& what) {
+Anomaly AnomalyOfEnd(const char* name, const MarkedCommand& end, const std::string& what) {
   return {.name = name,
           .explanation = what + (end.said.empty() ? "" : "\n" + end.said),
           .operations = {},
-          .detail = {{"command", end.line}}};
+          .detail = {{"command", end.line},
+                     {"time", end.at.time},
+                     {"moment", end.Subject() + " " + end.Ending()}}};
 }
 
-Anomaly FailureOfRun(const MarkedEnd& end, const FaultSpan* fault) {
+Anomaly FailureOfRun(const MarkedCommand& end, const FaultSpan* fault) {
   std::string when = " before any fault";
   if (fault != nullptr) {
     when = (fault->last() > end.at.position ? " during the " : " after the ") + fault->fault +
@@ -64,8 +51,8 @@ Anomaly FailureOfRun(const MarkedEnd& end, const FaultSpan* fault) {
   }
   Anomaly anomaly =
       AnomalyOfEnd(kCommandFailed, end, end.Subject() + " " + end.Ending() + when + ".");
+  // The event of a failed check says nothing of when its cause came.
   anomaly.detail["event"] = end.at.position;
-  anomaly.detail["time"] = end.at.time;
   return anomaly;
 }
 
@@ -110,7 +97,7 @@ class CommandsJudge {
   void JudgeRuns() {
     bool reached = false;
     size_t explained = 0;
-    for (const MarkedEnd& end : runs_) {
+    for (const MarkedCommand& end : runs_) {
       reached = reached || end.answers > 0;
       if (!end.Failed() || !reached) continue;
       const FaultSpan* const fault = LastFaultBefore(history_, end);
@@ -128,7 +115,7 @@ class CommandsJudge {
       doubts_.emplace_back("--run has not worked with the store");
       return;
     }
-    const MarkedEnd& last = runs_.back();
+    const MarkedCommand& last = runs_.back();
     if (last.Failed()) {
       doubts_.push_back(last.Subject() +
                         " did not succeed again within --recovery-time after the " +
@@ -144,22 +131,22 @@ class CommandsJudge {
                            : ", and faults explain its " + CountOf(explained, "failure")));
   }
 
-  const MarkedEnd* LastCheckAt(RecordedCommand::Moment moment) const {
+  const MarkedCommand* LastCheckAt(RecordedCommand::Moment moment) const {
     const auto last =
-        std::ranges::find(checks_.rbegin(), checks_.rend(), moment, &MarkedEnd::moment);
+        std::ranges::find(checks_.rbegin(), checks_.rend(), moment, &MarkedCommand::moment);
     return last == checks_.rend() ? nullptr : &*last;
   }
 
   void JudgeChecks() {
-    const MarkedEnd* const healed = LastCheckAt(RecordedCommand::kAfterFaults);
-    const MarkedEnd* const restarted = LastCheckAt(RecordedCommand::kAfterRestart);
+    const MarkedCommand* const healed = LastCheckAt(RecordedCommand::kAfterFaults);
+    const MarkedCommand* const restarted = LastCheckAt(RecordedCommand::kAfterRestart);
     if (healed == nullptr) {
       if (doubts_.empty()) doubts_.emplace_back("the run ended before --check could judge it");
       return;
     }
     const bool faults = !history_.course().faults.empty();
     const std::string middle = faults ? "the faults" : "--run";
-    const MarkedEnd& last = restarted != nullptr ? *restarted : *healed;
+    const MarkedCommand& last = restarted != nullptr ? *restarted : *healed;
     const std::string cause = restarted != nullptr ? "the audit's restart" : middle;
     if (last.Refutes(checks_.front().answers > 0)) {
       result_.anomalies.insert(
@@ -222,6 +209,24 @@ std::vector<std::string> WhatExchangesLack(const History& history) {
 }  // namespace
 
 CheckResult JudgeCommands(const History& history) { return CommandsJudge(history).Judge(); }
+
+void FitFiguresToExchanges(const History& history, CheckResult* result) {
+  Json& data = result->data;
+  if (!data.contains("answers")) return;
+  data.erase("latency-ms");
+  data.erase("by-node");
+  // Nobody knows which exchanges were writes.
+  data.erase("write-gap-ms");
+  for (Json& fault : data["faults"]) fault.erase("write-gap-ms");
+  // It has counted the operations that ended before the clients stopped.
+  std::vector<int64_t> ends;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    if (history.operations()[i].outcome == Outcome::kOk) ends.push_back(history.times()[i].ret);
+  }
+  std::ranges::sort(ends);
+  const size_t counted = std::min<size_t>(CountAt(data, "answers"), ends.size());
+  data["answers"] = counted == 0 ? 0 : AnswersInHistory(history, ends[counted - 1]);
+}
 
 CheckResult JudgeVacuousCommands(const History& history, const CheckOptions& options) {
   const uint64_t answers = AnswersInHistory(history);

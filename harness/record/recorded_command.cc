@@ -1,5 +1,5 @@
-// See command_record.h.
-#include "workloads/own/commands/command_record.h"
+// See recorded_command.h.
+#include "harness/record/recorded_command.h"
 
 #include <algorithm>
 #include <array>
@@ -7,6 +7,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
+#include "harness/history/run_course.h"
 
 namespace cleave {
 namespace {
@@ -74,6 +75,31 @@ const std::string& LineOf(RecordedCommand::Role role, const TestOptions& options
   return role == RecordedCommand::kSetup ? options.setup
          : role == RecordedCommand::kRun ? options.run
                                          : options.check;
+}
+
+std::vector<MarkedCommand> CommandsOf(const History& history) {
+  std::vector<MarkedCommand> commands;
+  for (const RunMark& mark : history.course().Marks({kCommandMark}))
+    commands.push_back({RecordedCommand::FromJson(mark.value), mark});
+  return commands;
+}
+
+bool HasExchanges(const History& history) {
+  return std::ranges::any_of(history.course().marks, [](const RunMark& mark) {
+    return mark.name == kCommandMark && mark.value.contains("answers");
+  });
+}
+
+uint64_t AnswersInHistory(const History& history, int64_t until) {
+  uint64_t answers = 0;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome != Outcome::kOk || op.output == kNoValue || history.times()[i].ret > until)
+      continue;
+    const Json count = history.values().ToJson(op.output);
+    if (count.is_number_integer()) answers += count.get<uint64_t>();
+  }
+  return answers;
 }
 
 }  // namespace cleave

@@ -1,0 +1,89 @@
+// See command_lines.h. harness/controller/driver/command_output.h has the format of the log.
+#include "reports/timeline/command_lines.h"
+
+#include <cmath>
+#include <fstream>
+#include <sstream>
+
+#include "harness/record/recorded_assertion.h"
+#include "harness/record/recorded_command.h"
+#include "reports/facts.h"
+#include "reports/html.h"
+
+namespace cleave {
+namespace {
+
+/// The starts and endings come from the marks, because a full log lacks them.
+void AddOutputOfCommands(const std::filesystem::path& file, std::vector<TimedLine>* lines) {
+  constexpr double kLatestSecond = 1e9;
+  std::ifstream log(file);
+  for (std::string line; std::getline(log, line);) {
+    std::istringstream in(line);
+    double seconds = 0;
+    std::string option, text;
+    if (!(in >> seconds >> option) || !option.ends_with(':')) continue;
+    if (!std::getline(in.ignore(), text) || seconds < 0 || seconds > kLatestSecond) continue;
+    option.pop_back();
+    lines->push_back({std::llround(seconds * 1e9),
+                      ParseLogLine(text).level.value_or(LineKind::kInfo), "--" + option, text,
+                      kCommandsLog});
+  }
+}
+
+}  // namespace
+
+std::vector<TimedLine> LinesOfCommands(const ReportInput& input) {
+  const Clock clock(input.history);
+  std::vector<TimedLine> lines;
+  for (const MarkedCommand& one : CommandsOf(input.history)) {
+    // A short test starts hundreds of times, so the page may fold those that went well.
+    lines.push_back({one.began, LineKind::kInfo, one.Option(), "$ " + one.line, kCommandsLog});
+    lines.push_back({clock.At(one.at), one.Failed() ? LineKind::kWarning : LineKind::kInfo,
+                     one.Option(), "= " + one.Ending(), kCommandsLog});
+  }
+  if (!lines.empty() && !input.run_directory.empty())
+    AddOutputOfCommands(input.run_directory / kCommandsLog, &lines);
+  for (const RecordedAssertion& one : AssertionsOf(input.history)) {
+    if (one.news != RecordedAssertion::kFailed) continue;
+    std::string text = one.Failure();
+    if (!one.file.empty()) text += ", at " + one.Place();
+    if (!one.excuse.empty()) text += ", which the fault " + one.excuse + " excuses";
+    if (!one.details.empty()) text += ": " + one.details;
+    lines.push_back({clock.At(one.at), one.excuse.empty() ? LineKind::kError : LineKind::kWarning,
+                     one.node + one.command, text});
+  }
+  return lines;
+}
+
+std::string StripOfCommands(const History& history) {
+  constexpr size_t kMostBars = 5000;
+  const std::vector<MarkedCommand> commands = CommandsOf(history);
+  if (commands.empty()) return "";
+  const Clock clock(history);
+  Json bars = Json::array(), failures = Json::array();
+  for (const MarkedCommand& one : commands) {
+    const std::string look = one.Succeeded() ? "ok" : one.stopped ? "quiet" : "warn";
+    Json bar = {{"start", one.began},
+                {"end", clock.At(one.at)},
+                {"look", look},
+                {"option", one.Option()},
+                {"ending", one.Ending()}};
+    // In a long run, one bar stands for the starts in a row that have ended alike.
+    if (commands.size() > kMostBars && !bars.empty() && bars.back()["option"] == bar["option"] &&
+        bars.back()["ending"] == bar["ending"]) {
+      bars.back()["end"] = bar["end"];
+    } else {
+      bars.push_back(std::move(bar));
+    }
+  }
+  for (const RecordedAssertion& one : AssertionsOf(history)) {
+    if (one.news != RecordedAssertion::kFailed || !one.excuse.empty()) continue;
+    failures.push_back({{"time", clock.At(one.at)}, {"text", Shorten(one.Name(), 80)}});
+  }
+  return "<canvas id=\"commands-canvas\" class=\"chart\" role=\"img\" aria-label=\"The starts of "
+         "your commands, which the logs below list too\" data-bars=\"" +
+         Escape(DumpJson(bars)) + "\" data-failures=\"" + Escape(DumpJson(failures)) +
+         "\"></canvas>";
+}
+
+}  // namespace cleave
