@@ -79,6 +79,12 @@ class Commands(AssertionCase):
         self.assertIn("had not ended when the run did", said)
         self.assertIn("they have declared no catalog", self.gaps().values())
 
+    def test_a_load_that_a_violation_has_stopped_needs_no_more_time(self):
+        app = self.writer('line("Unreachable", "here", False)')
+        said = self.raft(1, "--run", f"{PUT}; {app}; {LOAD}", "--time-limit", "1h")
+        self.assertIn("was stopped after a violation", said)
+        self.assertNotIn("give it more", said)
+
     def test_assertions_excuse_no_exit_code(self):
         app = self.writer('line("Always", "held")')
         self.raft(1, "--run", f"{app}; {LOAD}", "--nemesis", "kill", "--time-limit", "20s")

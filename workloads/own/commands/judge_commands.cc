@@ -12,6 +12,7 @@
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/recorded_assertion.h"
+#include "harness/run/run_part.h"
 #include "workloads/own/commands/command_record.h"
 
 namespace cleave {
@@ -121,6 +122,10 @@ class CommandsJudge {
                         " did not succeed again within --recovery-time after the " +
                         "faults, and " + last.Ending() + LastWords(last));
     } else if (last.stopped && checks_.empty() && !asserts_) {
+      if (!history_.course().Marks({kViolationMark}).empty()) {
+        doubts_.push_back(last.Subject() + " was stopped after a violation");
+        return;
+      }
       doubts_.push_back(last.Subject() + " had not ended when the run did, so its result is not " +
                         "known: give it more --time-limit or --recovery-time, or judge a load " +
                         "that never ends with --check or with assertions");
