@@ -6,6 +6,7 @@ import commands_test
 from commands_test import CALM, LOAD, PUT, Case
 from scripted_test import run_and_report
 
+TO_THE_END = [*CALM, "--keep-going"]  # Otherwise the first failure would stop the writer.
 SDK = """
 import json, os
 KINDS = {"Always": ("always", True), "Sometimes": ("sometimes", True),
@@ -96,12 +97,13 @@ class Commands(AssertionCase):
                            "for n, write in enumerate([start(True) for _ in range(50)]):\n"
                            "    write(line('Always', f'{n:02}', False))\n"
                            "start(True)")
-        self.raft(1, "--run", f"{PUT}; {app}", *CALM)
+        self.raft(1, "--run", f"{PUT}; {app}", *TO_THE_END)
         self.assertEqual(self.failed(), [f"{n:02}" for n in range(50)])
 
     def test_processes_append_at_once(self):
         app = self.program("app.py", "import sys\nstart()(line('Always', sys.argv[1], False))")
-        self.raft(1, "--run", f"{PUT}; for n in 1 2 3 4 5 6; do {app} $n & done; wait", *CALM)
+        self.raft(1, "--run", f"{PUT}; for n in 1 2 3 4 5 6; do {app} $n & done; wait",
+                  *TO_THE_END)
         self.assertEqual(self.failed(), list("123456"))
 
     def test_broken_lines_and_floods_hide_no_failure(self):
@@ -114,7 +116,7 @@ for _ in range(40):
 write("".join(line("Sometimes", str(n)) for n in range(21000)))
 write(line("Always", "without its newline", False)[:-1])
 """)
-        self.raft(1, "--run", f"{PUT}; {app}", *CALM)
+        self.raft(1, "--run", f"{PUT}; {app}", *TO_THE_END)
         self.assertEqual(self.failed(), ["behind it", "not a number", "without its newline"])
         self.assertEqual([gap["cause"] for gap in self.result()["unchecked"]
                           if gap["subject"] == "some assertions"],
