@@ -69,6 +69,16 @@ def latency(program: Path) -> None:
     photograph("store/latest/report.html", "latency.png", 935, "charts")
 
 
+def own_test(program: Path) -> None:
+    """The first run of docs/your-own-test.md."""
+    page = (HERE.parent / "your-own-test.md").read_text()
+    Path("payments.sh").write_text(page.split("$ cat payments.sh\n")[1].split("$ cleave")[0])
+    cleave(program, page.split("$ cleave install postgres\n$ cleave ")[1].split("#")[0])
+    report = Path("store/latest/report.html")
+    report.write_text(report.read_text().replace(f"{Path.cwd()}/", ""))
+    photograph(str(report), "own-test.png", 760)
+
+
 def migration(program: Path) -> None:
     cleave(program, "test mariadb-dump --set replicate_from=after-dump")
     photograph("store/latest/report.html", "migration.png", 865, "migration")
@@ -157,7 +167,8 @@ def partitions(program: Path) -> None:
 
 PICTURES: dict[str, Callable[[Path], None]] = {
     "report": report, "cycle": cycle, "latency": latency, "migration": migration,
-    "nights": nights, "storm": storm, "search": search, "partitions": partitions}
+    "nights": nights, "storm": storm, "search": search, "partitions": partitions,
+    "own-test": own_test}
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or not PICTURES.keys() >= set(sys.argv[2:]):
