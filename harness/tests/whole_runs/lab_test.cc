@@ -50,7 +50,8 @@ INSTANTIATE_TEST_SUITE_P(
                     "Hosts.test_abandoned", "Hosts.test_guide", "Containers.test_faults",
                     "Containers.test_restart", "Containers.test_abandoned", "Containers.test_unit",
                     "Containers.test_guide", "HostsWithStrangers.test_urls",
-                    "ContainersWithData.test_compose", "ContainersWithData.test_logout"),
+                    "ContainersWithData.test_compose", "ContainersWithData.test_logout",
+                    "Hosts.test_own_commands"),
     LabTestName);
 INSTANTIATE_TEST_SUITE_P(NightlyDocker, LabEndToEnd,
                          testing::Values("Compose.test_guide", "Compose.test_paths",

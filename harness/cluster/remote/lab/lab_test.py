@@ -239,6 +239,19 @@ class Hosts(Lab):
                         + [(name, {"nodes": ["n1"]}) for name in processes])
         self.assertIn("etcd", Path("store/latest/nodes/n1/store.log").read_text())
 
+    def test_own_commands(self):
+        """Their store runs already, or Cleave starts it."""
+        for name, line in [("put", "etcdctl --command-timeout 1s put key value"),
+                           ("kept", '[ "$(etcdctl get key --print-value-only)" != wrong ]'),
+                           ("spoil", "etcdctl put key wrong")]:
+            Path(name).write_text(f"#!/bin/sh\n{line}\n")
+            Path(name).chmod(0o755)
+        test = "test etcd --check ./kept --time-limit 15s --nemesis partition:one --run "
+        self.cleave(test + "./put", says="Your check passed")
+        self.start_etcd()
+        self.cleave(test + "./put", says="CANNOT limit their load or what they write")
+        self.cleave(test + "./spoil", 1, "check-failed")
+
     def test_verdicts(self):
         for target in ["raft", "etcd", "example-store --set quorum=2 --set sync=yes"]:
             self.cleave(f"test {target} --nemesis all --time-limit 120s --rate 50")
