@@ -207,7 +207,12 @@ std::vector<std::string> WhatExchangesLack(const History& history) {
       course.faults.back().asked.position < *first_answer) {
     lacks.push_back(command + " got its first answer only after the faults");
   }
-  if (*last_call < healed) lacks.push_back(command + " got no answer after the last fault" + last);
+  // A failed assertion of a command ends the run at once.
+  const bool refuted = std::ranges::any_of(AssertionsOf(history), [](const RecordedAssertion& one) {
+    return one.news == RecordedAssertion::kFailed && !one.command.empty();
+  });
+  if (*last_call < healed && !refuted)
+    lacks.push_back(command + " got no answer after the last fault" + last);
   return lacks;
 }
 
