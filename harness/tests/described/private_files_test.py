@@ -14,7 +14,7 @@ import unittest
 
 from described_test import CALM, CLEAVE, HERE, Case, example
 
-from scripted_test import run_and_report
+from scripted_test import data_of, run_and_report
 
 URL = "http://{ip}:{port}/{key}"
 FEW = [*CALM, "--ops", "40", "--rate", "0"]
@@ -183,7 +183,7 @@ class Edits(Project):
         while '"ok","f":"write"' not in history.read_text() and process.poll() is None:
             time.sleep(0.02)
         (self.folder / name).write_text("def half(")
-        with (history.parent / "nodes/n1/server.log").open("a") as log:
+        with (data_of(history.parent) / "nodes/n1/server.log").open("a") as log:
             log.write("edited\n")
         said = process.communicate(timeout=240)[0]
         self.assertEqual(process.returncode, code, said)
