@@ -46,7 +46,8 @@ class Requests(HttpCase):
         adds = [event for event in self.events() if event["f"] == "add"]
         self.assertNotIn("fail", {event["type"] for event in adds})
         errors = json.dumps([event["error"] for event in adds if event["type"] == "info"])
-        for error in "connection-closed", "timeout", "status-307", "nonsense":
+        # An answer that is only late still counts, so no timeout need be left.
+        for error in "connection-closed", "status-307", "nonsense":
             self.assertIn(error, errors)
 
     def test_an_answer_that_is_wrongly_called_definite_shows(self):
