@@ -25,8 +25,10 @@ Enum EnumOfMark(const auto& names, const std::string& name) {
 
 }  // namespace
 
+int RecordedCommand::Signal() const { return signal != 0 ? signal : code - kCodeOfSignal; }
+
 bool RecordedCommand::Refutes(bool asks_store) const {
-  const int by = signal != 0 ? signal : code - kCodeOfSignal;
+  const int by = Signal();
   const bool crashed = by == SIGSEGV || by == SIGBUS || by == SIGABRT || by == SIGILL;
   return !stopped && (code == 1 || crashed) && (answers > 0 || !asks_store);
 }

@@ -1,6 +1,7 @@
 // What a run records of a user's commands: see docs/reference/own-commands.md.
 #pragma once
 
+#include <csignal>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,10 @@ struct RecordedCommand {
   bool Failed() const { return !stopped && code != 0; }
   /// By the codes of the shell.
   bool IsMissing() const { return !stopped && (code == 126 || code == 127); }
+  /// The signal that ended it, also if a shell reports that as a code; otherwise 0 or less.
+  int Signal() const;
+  /// No fault explains that. An abort is different, because some programs end so on any error.
+  bool HadMemoryError() const { return !stopped && Signal() == SIGSEGV; }
   /// Whether a check has said no. Most programs also exit with 1 if they cannot connect, so one
   /// that usually `asks_store` must have had an answer.
   bool Refutes(bool asks_store) const;

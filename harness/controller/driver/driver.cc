@@ -22,6 +22,8 @@ constexpr std::chrono::milliseconds kAfterFailedCommand{200};
 constexpr int kStartsWithoutStore = 3;
 /// For how long a load goes on at the end, when it has shown that the store answers again.
 constexpr int64_t kLastLoad = 2 * kSecond;
+/// A command that ends so soon after a healing may have met its error only then.
+constexpr int64_t kErrorsOfFault = kSecond;
 
 std::vector<std::string> NamesOfServingNodes(const TestSetup& setup) {
   std::vector<std::string> names;
@@ -33,6 +35,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
  public:
   explicit Driver(const LiveRun& run)
       : setup_(run.setup),
+        nemesis_(run.nemesis),
         limit_(setup_.options.recovery_time > 0 ? setup_.options.recovery_time
                                                 : TestOptions().recovery_time),
         traffic_(run.nemesis.context().clients),
@@ -50,6 +53,12 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
 
   void TakeMark(const Event& event) override {
     if (!std::exchange(has_time_, true)) starter_.SetTime(event.time);
+  }
+
+  void Take(const Event& event, RunPhase) override {
+    if (event.process != kNemesis) return;
+    const bool calm = event.type != EventType::kInvoke && nemesis_.HealOps().empty();
+    calm_from_ = calm ? event.time + kErrorsOfFault : INT64_MAX;
   }
 
   asio::awaitable<void> BeforeClients() override {
@@ -165,7 +174,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
     const int64_t waited = std::min(age, starter_.Now() - *recovered_at_);
     if (waited > limit_ || violated_ || !HasReachedStore()) return true;
     return (has_check() || assertions_.JudgesRun()) && HasReachedStoreAgain() &&
-           waited > kLastLoad && age > kLastLoad + (2 * longest_success_);
+           waited > kLastLoad && age > kLastLoad + (2 * longest_start_);
   }
 
   asio::awaitable<void> RunAgainAndAgain() {
@@ -175,11 +184,13 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
       RecordedCommand end = co_await starter_.Run(
           RecordedCommand::kRun,
           after_faults ? RecordedCommand::kAfterFaults : RecordedCommand::kDuringFaults, enough);
-      if (end.Succeeded())
-        longest_success_ = std::max(longest_success_, starter_.Now() - end.began);
+      // A start that a fault has cut short does not show how long the command takes.
+      const bool whole = end.Succeeded() || (end.Failed() && starter_.Now() > calm_from_);
+      if (whole) longest_start_ = std::max(longest_start_, starter_.Now() - end.began);
       if (end.IsMissing() && !FirstFault::HasBegun()) Require(end, "");
       if (starter_.closed() || (!HasReachedStore() && starts == kStartsWithoutStore)) co_return;
-      if (end.Failed() && HasReachedStore() && (!has_check() || !FirstFault::HasBegun())) {
+      const bool excused = has_check() && FirstFault::HasBegun() && !end.HadMemoryError();
+      if (end.Failed() && HasReachedStore() && !excused) {
         Violate(kCommandFailed, end);
         if (violated_) co_return;
       }
@@ -195,13 +206,15 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
   }
 
   TestSetup& setup_;
+  const Nemesis& nemesis_;
   const int64_t limit_;  // nanoseconds for --setup, for --check, and for the end of --run
   StoreTraffic traffic_;
   Exchanges exchanges_;
   AssertionWatch& assertions_;
   CommandStarter starter_;
   uint64_t answers_before_run_ = 0, answers_at_recovery_ = 0;
-  int64_t longest_success_ = 0;
+  int64_t longest_start_ = 0;
+  int64_t calm_from_ = 0;  // when the last fault's errors were over; INT64_MAX during a fault
   std::optional<int64_t> recovered_at_;
   bool has_time_ = false, healed_ = false, over_ = false, violated_ = false;
   bool check_asks_store_ = false, check_passed_ = false;

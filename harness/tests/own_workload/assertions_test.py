@@ -86,6 +86,17 @@ class Commands(AssertionCase):
         self.assertIn("was stopped after a violation", said)
         self.assertNotIn("give it more", said)
 
+    def test_a_driver_that_reaches_no_assertion_is_vacuous(self):
+        app = self.writer('line("Always", "idle", False, hit=False)',
+                          'line("Sometimes", "rare", False)')
+        said = self.raft(2, "--run", f"{app}; {PUT}", *CALM)
+        self.assertRegex(said, "^VACUOUS(?s:.*)none of its assertions has held")
+
+    def test_an_assertion_comes_before_the_exit_code_that_follows_it(self):
+        app = self.writer('line("Always", "fresh", False)')
+        said = self.raft(1, "--run", f"{PUT}; {app}; exit 1", *CALM)
+        self.assertEqual(self.anomalies(), ["assertion-failed"], said)
+
     def test_assertions_excuse_no_exit_code(self):
         app = self.writer('line("Always", "held")')
         self.raft(1, "--run", f"{app}; {LOAD}", "--nemesis", "kill", "--time-limit", "20s")

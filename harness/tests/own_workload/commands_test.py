@@ -125,6 +125,30 @@ class Verdicts(Case):
         said = self.raft(2, *CHECK_ONE, "--run", spoilt, *self.KILLS, "--recovery-time", "5s")
         self.assertIn("did not succeed again", said)
 
+    def paused(self, code, *words):
+        steps = [{"after": {"ok": 1}, "f": "start-pause", "value": {"nodes": ["n1"]}},
+                 {"after": {"ms": 300}, "f": "stop-pause"}]
+        (self.folder / "pause.json").write_text(json.dumps({"faults": steps}))
+        return self.raft(code, *words, "--schedule", "pause.json")
+
+    def test_a_long_test_that_always_fails_is_not_stopped_and_excused(self):
+        failing = f"timeout 6 {LOAD}; exit 1"
+        said = self.paused(2, *CHECK_ONE, "--run", failing, "--time-limit", "8s",
+                           "--recovery-time", "12s")
+        self.assertIn("did not succeed again", said)
+
+    def test_a_check_excuses_a_late_failure_aloud_but_no_segmentation_fault(self):
+        for code, failure, words in [(0, "exit 1", "the cause of 1 late failure"),
+                                     (1, "kill -SEGV $$", "had a memory error")]:
+            (self.folder / "starts").unlink(missing_ok=True)
+            line = (f"{PUT}; sleep 0.2; if grep -q stop-pause store/*/latest/history.jsonl; then "
+                    f"echo >> starts; test $(wc -l < starts) != 4 || {failure}; fi")
+            said = self.paused(code, *CHECK_ONE, "--run", line, "--time-limit", "10s")
+            self.assertIn(words, said + self.file("results.json"))
+
+    def test_a_check_that_never_asks_the_store_has_not_checked_its_data(self):
+        self.assertIn("never asked the store", self.raft(0, "--run", PUT, "--check", "true", *CALM))
+
     def test_a_command_that_never_reaches_the_store_is_vacuous_at_once(self):
         for line in ("echo hello", "echo hello; exit 1"):
             with self.subTest(line):

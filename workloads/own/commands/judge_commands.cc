@@ -48,13 +48,25 @@ Anomaly FailureOfRun(const MarkedCommand& end, const FaultSpan* fault) {
   std::string when = " before any fault";
   if (fault != nullptr) {
     when = (fault->last() > end.at.position ? " during the " : " after the ") + fault->fault +
-           " at " + Duration(fault->asked.time);
+           " that began at " + Duration(fault->asked.time);
   }
   Anomaly anomaly =
       AnomalyOfEnd(kCommandFailed, end, end.Subject() + " " + end.Ending() + when + ".");
   // The event of a failed check says nothing of when its cause came.
   anomaly.detail["event"] = end.at.position;
   return anomaly;
+}
+
+/// Where the first assertion of a command failed; kNever if none did. That ends the run.
+Position FirstFailedAssertion(const History& history) {
+  for (const RecordedAssertion& one : AssertionsOf(history)) {
+    if (one.news == RecordedAssertion::kFailed && !one.command.empty()) return one.at.position;
+  }
+  return kNever;
+}
+
+std::string LastWords(const RecordedCommand& end) {
+  return end.said.empty() ? "" : ": " + end.said.substr(end.said.rfind('\n') + 1);
 }
 
 class CommandsJudge {
@@ -91,26 +103,60 @@ class CommandsJudge {
   }
 
  private:
-  static std::string LastWords(const RecordedCommand& end) {
-    return end.said.empty() ? "" : ": " + end.said.substr(end.said.rfind('\n') + 1);
+  std::string ConsequenceOf(const MarkedCommand& end, const FaultSpan* fault) const {
+    if (fault == nullptr) return "Your command fails on a healthy store.";
+    if (end.HadMemoryError()) return "Your command had a memory error, which no fault explains.";
+    if (std::ranges::none_of(runs_, &RecordedCommand::Succeeded)) {
+      return "No start of your command has passed, so also try it with --nemesis none. A store may "
+             "answer with errors during a fault, so this alone shows no bug of the store.";
+    }
+    return "Your command did not withstand the faults. A store may answer with errors then, so "
+           "this alone shows no bug of the store.";
+  }
+
+  /// Whether the command had worked again after the fault, before this start.
+  bool FailsLate(const MarkedCommand& end, const FaultSpan& fault) const {
+    return fault.last() < end.at.position && std::ranges::any_of(
+                                                 runs_,
+                                                 [&](const auto& other) {
+                                                   return other.Succeeded() &&
+                                                          other.began > fault.healed.time &&
+                                                          other.at.position < end.at.position;
+                                                 });
   }
 
   void JudgeRuns() {
     bool reached = false;
     size_t explained = 0;
+    std::vector<const MarkedCommand*> late;
+    // The assertion says more than the exit codes that follow it.
+    const Position refuted = FirstFailedAssertion(history_);
     for (const MarkedCommand& end : runs_) {
       reached = reached || end.answers > 0;
       if (!end.Failed() || !reached) continue;
+      if (end.at.position > refuted) {
+        doubts_.push_back(end.Subject() + " " + end.Ending() + " after an assertion had failed");
+        return;
+      }
       const FaultSpan* const fault = LastFaultBefore(history_, end);
-      if (fault != nullptr && !checks_.empty()) {
+      if (fault != nullptr && !checks_.empty() && !end.HadMemoryError()) {
         ++explained;
+        if (FailsLate(end, *fault)) late.push_back(&end);
       } else if (result_.anomalies.empty()) {
         result_.anomalies.push_back(FailureOfRun(end, fault));
-        result_.data["consequence"] =
-            fault == nullptr ? "Your command fails on a healthy store."
-                             : "Your command did not withstand the faults. A store may answer with "
-                               "errors then, so this alone shows no bug of the store.";
+        result_.data["consequence"] = ConsequenceOf(end, fault);
       }
+    }
+    // A store may still end connections then, as when an old leader steps down.
+    if (!late.empty()) {
+      result_.unchecked.push_back(
+          {CheckEnding::kDoesNotApply, "the cause of " + CountOf(late.size(), "late failure"),
+           "--run had worked again after the last fault, but at " + Duration(late[0]->at.time) +
+               " it " + late[0]->Ending() + LastWords(*late[0])});
+    }
+    if (explained > 0 && std::ranges::none_of(runs_, &RecordedCommand::Succeeded)) {
+      result_.unchecked.push_back({CheckEnding::kDoesNotApply, "the result of --run",
+                                   "each start failed or was stopped, so only --check has judged"});
     }
     if (!reached) {
       doubts_.emplace_back("--run has not worked with the store");
@@ -131,9 +177,9 @@ class CommandsJudge {
                         "that never ends with --check or with assertions");
     }
     passed_.push_back("--run was started " + CountOf(runs_.size(), "time") +
-                      (explained == 0
-                           ? " and never failed"
-                           : ", and faults explain its " + CountOf(explained, "failure")));
+                      (explained == 0 ? " and never failed"
+                                      : ", and its " + CountOf(explained, "failure") +
+                                            " came after faults, so only the check counts"));
   }
 
   const MarkedCommand* LastCheckAt(RecordedCommand::Moment moment) const {
@@ -170,6 +216,10 @@ class CommandsJudge {
     }
     passed_.insert(passed_.begin(), "--check passed before and after " + middle +
                                         (restarted != nullptr ? ", and after a restart" : ""));
+    if (std::ranges::all_of(checks_, [](const MarkedCommand& end) { return end.answers == 0; })) {
+      result_.unchecked.push_back(
+          {CheckEnding::kDoesNotApply, "the store's data", "--check never asked the store"});
+    }
     if (restarted != nullptr) return;
     result_.unchecked.push_back(
         {CheckEnding::kDoesNotApply, "--check after a restart", "the audit made none"});
@@ -182,11 +232,24 @@ class CommandsJudge {
   CheckResult result_;
 };
 
+/// Such a driver has usually caught an error at each step, so its exit code says nothing.
+bool OnlyDeclaresAssertions(const History& history) {
+  bool declares = false;
+  for (const RecordedAssertion& one : AssertionsOf(history)) {
+    if (one.command.empty()) continue;
+    if (one.news == RecordedAssertion::kHeld || one.news == RecordedAssertion::kFailed)
+      return false;
+    if (one.news == RecordedAssertion::kDeclared && one.kind == RecordedAssertion::kAlways)
+      declares = true;
+  }
+  return declares;
+}
+
 std::vector<std::string> WhatExchangesLack(const History& history) {
   const MarkedEnds runs = EndsOfRole(history, RecordedCommand::kRun);
   const std::string command = runs.empty() ? "--run" : runs.back().Subject();
   std::string last;
-  if (!runs.empty()) last = "; the last start " + runs.back().Ending() + runs.back().Quote();
+  if (!runs.empty()) last = "; the last start " + runs.back().Ending() + LastWords(runs.back());
   std::optional<Position> first_answer, last_call;
   for (const Operation& op : history.operations()) {
     if (op.outcome != Outcome::kOk) continue;
@@ -207,12 +270,10 @@ std::vector<std::string> WhatExchangesLack(const History& history) {
       course.faults.back().asked.position < *first_answer) {
     lacks.push_back(command + " got its first answer only after the faults");
   }
-  // A failed assertion of a command ends the run at once.
-  const bool refuted = std::ranges::any_of(AssertionsOf(history), [](const RecordedAssertion& one) {
-    return one.news == RecordedAssertion::kFailed && !one.command.empty();
-  });
-  if (*last_call < healed && !refuted)
+  if (*last_call < healed && FirstFailedAssertion(history) == kNever)
     lacks.push_back(command + " got no answer after the last fault" + last);
+  if (EndsOfRole(history, RecordedCommand::kCheck).empty() && OnlyDeclaresAssertions(history))
+    lacks.push_back(command + " has an Always, but none of its assertions has held or failed");
   return lacks;
 }
 
