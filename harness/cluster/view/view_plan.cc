@@ -252,8 +252,12 @@ class ViewPlanner {
   }
 
   void Rebuild(const fs::path& folder) {
-    std::vector<fs::path> folders;
-    for (const fs::path& path : EntriesOfFolder(folder)) {
+    // Other programs' files in /tmp must not use up the room before the user's own folders.
+    const PathSet all = EntriesOfFolder(folder);
+    std::vector<fs::path> entries(all.begin(), all.end()), folders;
+    const auto is_needed = [this](const fs::path& path) { return LeadsToAny(path, plan_.needed); };
+    std::ranges::stable_partition(entries, is_needed);
+    for (const fs::path& path : entries) {
       std::error_code none;
       const fs::file_status status = symlink_status(path, none);
       if (hidden_.contains(path) || shared_.contains(path)) continue;
@@ -261,6 +265,8 @@ class ViewPlanner {
         plan_.ways[path] = ViewPlan::kRunLink;
       } else if (kSystemFolders.contains(path)) {
         plan_.ways[path] = ViewPlan::kReadOnly;
+      } else if (is_directory(status) && is_needed(path)) {
+        RebuildBelow(folder, path);
       } else if (is_directory(status)) {
         folders.push_back(path);
       } else if (is_symlink(status)) {
@@ -269,18 +275,20 @@ class ViewPlanner {
         plan_.ways[path] = TakesRoom(path) ? ViewPlan::kCopied : ViewPlan::kReadOnly;
       }
     }
-    for (const fs::path& path : folders) {
-      // Earlier runs have copies of their own, and a repository's history would use up the room.
-      const bool beside_run = folder == plan_.run.parent_path() && !LeadsToAny(path, plan_.needed);
-      if (!overlays_ && (beside_run || path.filename() == ".git")) {
-        plan_.ways[path] = ViewPlan::kSealed;
-      } else if (CopiesTemporary(path) && IsSmallFolder(path)) {
-        plan_.ways[path] = ViewPlan::kCopied;
-        room_ -= kRoomOfEntry;
-        Rebuild(path);
-      } else {
-        Decide(path, true);
-      }
+    for (const fs::path& path : folders) RebuildBelow(folder, path);
+  }
+
+  void RebuildBelow(const fs::path& folder, const fs::path& path) {
+    // Earlier runs have copies of their own, and a repository's history would use up the room.
+    const bool beside_run = folder == plan_.run.parent_path() && !LeadsToAny(path, plan_.needed);
+    if (!overlays_ && (beside_run || path.filename() == ".git")) {
+      plan_.ways[path] = ViewPlan::kSealed;
+    } else if (CopiesTemporary(path) && IsSmallFolder(path)) {
+      plan_.ways[path] = ViewPlan::kCopied;
+      room_ -= kRoomOfEntry;
+      Rebuild(path);
+    } else {
+      Decide(path, true);
     }
   }
 

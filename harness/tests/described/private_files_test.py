@@ -372,6 +372,7 @@ class Machines(Project):
             (self.folder / name).mkdir()
         self.inside("mount -t tmpfs none layers; mkdir layers/l layers/u layers/w; mount -t overlay"
                     " -o userxattr,lowerdir=layers/l,upperdir=layers/u,workdir=layers/w none store")
+        self.variables["XDG_STATE_HOME"] = str(self.folder / "store/state")
         self.assertIn("each node has a copy of your folder", self.works())
         if HAS_FUSE:
             self.strike(0, store(), LOSS)
