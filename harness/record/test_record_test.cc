@@ -68,6 +68,10 @@ TestRecord Unusual() {
   o.connect = "http://a:2379";
   o.running = true;
   o.scope = "cleave_1";
+  o.run = "./load";
+  o.setup = "./tables";
+  o.check = "./sums";
+  o.folder = "/project";
   record.machines = {{"n1", {{"cores", 4}}}};
   record.target = "mine";
   record.target_version = "3.4";
