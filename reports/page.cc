@@ -110,11 +110,14 @@ void AddSections(const std::vector<std::string>& contents, Frame* frame) {
 
 std::string RenderPage(const ReportInput& input, const ReportLimits& limits, TimedLines lines) {
   constexpr size_t kBannerAndHeadings = 10'000;
+  Frame with_script;
+  with_script.data = " ";
   std::vector<std::string> contents = SectionContents(input, limits.bytes / 2);
   Json data = PageData(input, limits.faults);
   const std::string logs = TimelineColumns(input, std::move(lines), limits.bytes / 4, &data);
   const std::string page_data = EscapeJson(data);
-  size_t used = RenderFrame({}).size() + kBannerAndHeadings + page_data.size() + logs.size();
+  size_t used =
+      RenderFrame(with_script).size() + kBannerAndHeadings + page_data.size() + logs.size();
   for (const std::string& content : contents) used += content.size();
   const OperationData operations =
       FitOperations(input, limits.operations, limits.bytes - std::min(used, limits.bytes));
