@@ -107,6 +107,8 @@ def shortened(command):
     if not command.startswith("cleave test ") or "--time-limit" not in command:
         return command
     command = re.sub(r" --(time-limit|nemesis|nemesis-interval|rate) \S+", "", command)
+    if " --run " in command:  # Cleave cannot count the operations of a user's command.
+        return command + " --nemesis none --time-limit 3s --op-timeout 30s"
     return command + " --nemesis none --ops 200 --rate 200 --op-timeout 30s"
 
 
