@@ -27,9 +27,13 @@ Enum EnumOfMark(const auto& names, const std::string& name) {
 
 int RecordedCommand::Signal() const { return signal != 0 ? signal : code - kCodeOfSignal; }
 
-bool RecordedCommand::Refutes(bool asks_store) const {
+bool RecordedCommand::HadMemoryError() const {
   const int by = Signal();
-  const bool crashed = by == SIGSEGV || by == SIGBUS || by == SIGABRT || by == SIGILL;
+  return !stopped && (by == SIGSEGV || by == SIGBUS || by == SIGILL);
+}
+
+bool RecordedCommand::Refutes(bool asks_store) const {
+  const bool crashed = HadMemoryError() || Signal() == SIGABRT;
   return !stopped && (code == 1 || crashed) && (answers > 0 || !asks_store);
 }
 

@@ -1,7 +1,6 @@
 // What a run records of a user's commands: see docs/reference/own-commands.md.
 #pragma once
 
-#include <csignal>
 #include <string>
 #include <vector>
 
@@ -40,7 +39,7 @@ struct RecordedCommand {
   /// The signal that ended it, also if a shell reports that as a code; otherwise 0 or less.
   int Signal() const;
   /// No fault explains that. An abort is different, because some programs end so on any error.
-  bool HadMemoryError() const { return !stopped && Signal() == SIGSEGV; }
+  bool HadMemoryError() const;
   /// Whether a check has said no. Most programs also exit with 1 if they cannot connect, so one
   /// that usually `asks_store` must have had an answer.
   bool Refutes(bool asks_store) const;

@@ -137,11 +137,14 @@ class Verdicts(Case):
                            "--recovery-time", "12s")
         self.assertIn("did not succeed again", said)
 
-    def test_a_check_excuses_a_late_failure_aloud_but_no_segmentation_fault(self):
+    def test_a_check_excuses_a_late_failure_aloud_but_no_memory_error(self):
         for code, failure, words in [(0, "exit 1", "the cause of 1 late failure"),
-                                     (1, "kill -SEGV $$", "had a memory error")]:
+                                     (1, "kill -SEGV $$", "had a memory error"),
+                                     (1, "kill -BUS $$", "had a memory error")]:
             (self.folder / "starts").unlink(missing_ok=True)
-            line = (f"{PUT}; sleep 0.2; if grep -q stop-pause store/*/latest/history.jsonl; then "
+            # The history also has this line itself, so a bare word would match at once.
+            healed = """grep -q '"f":"stop-pause"' store/*/latest/history.jsonl"""
+            line = (f"{PUT}; sleep 0.2; if {healed}; then "
                     f"echo >> starts; test $(wc -l < starts) != 4 || {failure}; fi")
             said = self.paused(code, *CHECK_ONE, "--run", line, "--time-limit", "10s")
             self.assertIn(words, said + self.file("results.json"))

@@ -1,6 +1,6 @@
 // Judges a run of a user's commands by how they ended, and by their exchanges with the store.
 //
-// With --check, a fault explains any failure of --run, but the command must work again at the end.
+// With --check, a fault excuses all but a memory error of --run, which must work again at the end.
 // Without it, each failure of --run is an anomaly. Neither says whether the store is to blame.
 // Assertions do not change that, because a test may also fail in its own way.
 #include <algorithm>
