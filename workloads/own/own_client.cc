@@ -195,18 +195,18 @@ std::map<std::string, std::string> FlagsWithDefaults(const TargetInfo& target,
 void AddStoreVariables(const Target& target, const Cluster& cluster, const Node& node,
                        const std::map<std::string, std::string>& flags,
                        std::map<std::string, std::string>* variables) {
-    std::map<std::string, std::string> values = target.Access(node);
-    values.insert(flags.begin(), flags.end());
-    std::vector<std::string> hosts;
-    for (const auto& other : cluster.nodes()) hosts.push_back(target.Access(*other).at("HOST"));
-    values.insert({{"PREFIX", ""}, {"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
-    for (const auto& [name, value] : values) {
-      // Drivers of PostgreSQL read these themselves, and must not follow the caller's.
-      const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
-      const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
-      (*variables)[variable] = value;
-      if (name.starts_with("PG") && value.empty()) variables->erase(variable);
-    }
+  std::map<std::string, std::string> values = target.Access(node);
+  values.insert(flags.begin(), flags.end());
+  std::vector<std::string> hosts;
+  for (const auto& other : cluster.nodes()) hosts.push_back(target.Access(*other).at("HOST"));
+  values.insert({{"PREFIX", ""}, {"NODE", node.name()}, {"HOSTS", Join(hosts, ",")}});
+  for (const auto& [name, value] : values) {
+    // Drivers of PostgreSQL read these themselves, and must not follow the caller's.
+    const std::string prefix = name.starts_with("PG") ? "" : "STORE_";
+    const std::string variable = prefix + WithReplaced(Uppercase(name), '-', '_');
+    (*variables)[variable] = value;
+    if (name.starts_with("PG") && value.empty()) variables->erase(variable);
+  }
 }
 
 void SetUpOwnClients(std::shared_ptr<const WorkloadFile> file,
