@@ -25,6 +25,10 @@ struct CheckOptions {
   std::string initial = "null";
   /// How many processes may hold a semaphore at once.
   uint32_t permits = 1;
+  /// lock: the nanoseconds after which a holder loses its lock; 0: never.
+  int64_t lease = 0;
+  /// lock: the field of a value that names the owner. Without it, the process is the owner.
+  std::string owner_field = "owner";
   /// How many anomalies are explained; all further ones are only counted.
   size_t max_anomalies = 16;
   /// If set, the checker appends an order for each object that is linearizable, as a proof. If a

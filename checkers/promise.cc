@@ -69,6 +69,7 @@ std::map<std::string, PromiseRow> PromiseRows() {
       {"eventual-counter", {of_sets, 0, "final reads lie within the sums of the adds", "counter"}},
       {"queue", {of_queues, 0, "no element comes out twice or from nowhere"}},
       {"total-queue", {of_queues, 0, "each element comes out once, in any order"}},
+      {"jobs", {WithLevels(strongest, {kAtLeastOnce, kExactlyOnce})}},
       {"log",
        {WithLevels(of_queues, {kExactlyOnce}), 0,
         "polls agree with the sends and with each other"}},

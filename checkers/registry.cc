@@ -11,6 +11,7 @@
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/object/object.h"
 #include "checkers/predicates/predicates.h"
+#include "checkers/queue/jobs.h"
 #include "checkers/queue/queue.h"
 #include "checkers/register/after_write.h"
 #include "checkers/register/eventual_register.h"
@@ -57,6 +58,8 @@ const CheckerInfo kCheckers[] = {
      CheckQueue},
     {"total-queue", "a queue in any order: every enqueued element comes out exactly once",
      CheckTotalQueue},
+    {"jobs", "workers: each accepted job runs as often as promised, and no two hold one lock",
+     CheckJobs},
     {"unique-ids", "generated identifiers: none is handed out twice", CheckUniqueIds},
     {"bank", "transfers between accounts: the balances keep their sum, and none is below zero",
      CheckBank},

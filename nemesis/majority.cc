@@ -7,8 +7,8 @@
 
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/run/nodes/first_nodes.h"
 #include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/part_of_cluster.h"
 #include "nemesis/choice.h"
 #include "nemesis/schedules/named_nodes.h"
 
@@ -56,7 +56,7 @@ asio::awaitable<void> RequireMajorityLeft(FaultContext& context, Json parameters
   const auto struck = parameters.at("nodes").get<std::set<std::string>>();
   const int most = LargestMinority(context.StoreNodes());
   const StoreShape shape = ShapeOfStore(context);
-  FirstNodes store(context.cluster, context.StoreNodes());
+  PartOfCluster store(context.cluster, 0, context.StoreNodes());
   const bool one_round = true;
   for (;;) {
     const std::vector<Node*> down =

@@ -18,6 +18,7 @@
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/rehearsal.h"
+#include "nemesis/role_selectors.h"
 #include "nemesis/schedules/start_time.h"
 
 namespace cleave {
@@ -212,22 +213,6 @@ std::optional<std::string> WhyNoShape(const FaultInfo& fault, int nodes) {
   return first;
 }
 
-bool IsRole(const std::string& shape, const std::vector<NodeRole>& roles) {
-  return std::any_of(roles.begin(), roles.end(),
-                     [&](const NodeRole& role) { return role.name == shape; });
-}
-
-/// The parameters of a fault that strikes all nodes with the role.
-Json OnRole(const FaultInfo& fault, const std::string& name, const std::vector<NodeRole>& roles) {
-  Json with = Json::array(), others = Json::array();
-  for (size_t i = 0; i < roles.size(); ++i) {
-    (roles[i].name == name ? with : others).push_back("n" + std::to_string(i + 1));
-  }
-  const bool nodes = fault.strikes == Strikes::kNodes || fault.strikes == Strikes::kClocks;
-  if (nodes || StrikesClients(fault) || IsAction(fault)) return {{"nodes", with}};
-  return {{"groups", {with, others}}};
-}
-
 Stream& StreamOf(const std::string& word, uint64_t seed, std::vector<Stream>* streams) {
   const std::string fault = RequestedFault(word).fault;
   const FaultInfo* row = ResolveFault(word);
@@ -282,10 +267,11 @@ std::vector<Stream> MakeStreams(const std::vector<std::string>& faults, int node
     Stream& stream = StreamOf(word, seed, &streams);
     stream.action = FindAction(actions, requested.fault);
     const auto add = [&](const std::string& shape) {
-      const Json parameters = IsRole(shape, roles) ? OnRole(info, shape, roles)
-                              : shape.empty()      ? Json()
-                                                   : Json{{"shape", shape}};
-      stream.shapes.push_back({parameters, Weight(info, shape, nodes, overlap, stream.action)});
+      std::vector<Json> choices = {shape.empty() ? Json() : Json{{"shape", shape}}};
+      if (SelectsRole(shape, roles)) choices = ParametersOnRole(info, shape, roles);
+      for (const Json& parameters : choices) {
+        stream.shapes.push_back({parameters, Weight(info, shape, nodes, overlap, stream.action)});
+      }
     };
     if (requested.shape || IsAction(info)) {
       add(requested.shape.value_or(""));
@@ -357,10 +343,13 @@ std::optional<std::string> ValidateNemesis(const std::vector<std::string>& fault
       }
       return UnknownWord("fault", requested.fault, names);
     }
-    if (requested.shape && IsRole(*requested.shape, roles)) {
-      const auto problem =
-          Rehearse(*info, OnRole(*info, *requested.shape, roles), static_cast<int>(roles.size()));
-      if (problem) return problem;
+    if (requested.shape && SelectsRole(*requested.shape, roles)) {
+      try {
+        const Json first = ParametersOnRole(*info, *requested.shape, roles).front();
+        if (auto problem = Rehearse(*info, first, static_cast<int>(roles.size()))) return problem;
+      } catch (const UsageError& error) {
+        return error.what();
+      }
       continue;
     }
     std::vector<std::string> shapes = info->shapes;

@@ -32,8 +32,7 @@ std::vector<std::string> ExpandPackages(
 /// Checks faults such as "partition", "kill:leader" or "partition:halves-one-way". Returns why one
 /// of them is unknown (with the nearest known word) or impossible with this number of nodes, or
 /// nothing if all are possible. For a fault without a shape, one possible shape is enough. `roles`
-/// has the role of each node. A role is a shape, too: "kill:monitor" strikes its nodes, and
-/// "partition:monitor" cuts them off from the others.
+/// has the role of each node. A role is a shape, too: see role_selectors.h.
 std::optional<std::string> ValidateNemesis(const std::vector<std::string>& faults, int nodes,
                                            const std::vector<NodeRole>& roles = {});
 

@@ -12,6 +12,8 @@
 #include "targets/migration/description.h"
 #include "targets/migration/migration_target.h"
 #include "targets/registry.h"
+#include "targets/stack/stack_file.h"
+#include "targets/stack/stack_target.h"
 
 namespace cleave {
 
@@ -21,13 +23,49 @@ bool IsTargetFile(std::string_view target) {
 }
 
 TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores) {
-  const bool migration = IsMigration(ReadDescriptionFile(file));
-  return migration ? MigrationTarget(file, stores) : UserTarget(file);
+  const Json json = ReadDescriptionFile(file);
+  if (IsMigration(json)) return MigrationTarget(file, stores);
+  return IsStack(json) ? StackTarget(file) : UserTarget(file);
 }
 
 TargetInfo DescribedTarget(const std::filesystem::path& file) {
-  const bool migration = IsMigration(ReadDescriptionFile(file));
-  return migration ? MigrationTarget(file, Targets()) : UserTarget(file);
+  return IsMigration(ReadDescriptionFile(file)) ? DescribedTarget(file, Targets())
+                                                : DescribedTarget(file, {});
+}
+
+TargetInfo StoreNamed(const std::string& name, const std::filesystem::path& folder,
+                      const JsonReader& in) {
+  const auto starts = [](const TargetInfo& store) {
+    return store.steps.empty() && store.workload != "rows" && !store.connect.only;
+  };
+  if (IsTargetFile(name)) {
+    const Json json = ReadDescriptionFile(folder / name);
+    if (IsMigration(json) || IsStack(json)) in.Fail(name + " must describe a single store");
+    // Both change how all nodes of a run see the machine's files.
+    for (const char* key : {"script", "private_files"}) {
+      if (json.contains(key) && json[key] != false)
+        in.Fail(name + " has \"" + key + R"(", which no role can have: give the role a "start")");
+    }
+    TargetInfo store = UserTarget(folder / name);
+    if (store.connect.only) in.Fail(name + R"( has no "start")");
+    return store;
+  }
+  const TargetInfo* const store = FindTarget(name);
+  if (store != nullptr && !store->problem.empty()) in.Fail(store->problem);
+  if (store != nullptr && starts(*store)) return *store;
+  std::vector<std::string> names;
+  for (const TargetInfo& other : Targets()) {
+    if (starts(other)) names.push_back(other.name);
+  }
+  in.Fail(UnknownWord("store that Cleave starts", name, names) + ", or a file that describes one");
+}
+
+void AddInstallation(const TargetInfo& part, TargetInfo* whole) {
+  for (const std::string& package : part.packages) {
+    if (std::ranges::count(whole->packages, package) == 0) whole->packages.push_back(package);
+  }
+  whole->install.insert(whole->install.end(), part.install.begin(), part.install.end());
+  whole->conda.insert(whole->conda.end(), part.conda.begin(), part.conda.end());
 }
 
 std::optional<TargetInfo> DescribedTargetIn(const std::filesystem::path& folder,

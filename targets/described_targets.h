@@ -1,4 +1,5 @@
-// Targets that JSON files describe: stores (described/) and migrations (migration/).
+// Targets that JSON files describe: stores (described/), migrations (migration/) and applications
+// with their stores (stack/).
 #pragma once
 
 #include <filesystem>
@@ -8,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/base/json_reader.h"
 #include "harness/run/target.h"
 
 namespace cleave {
@@ -21,6 +23,13 @@ bool IsTargetFile(std::string_view target);
 TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores);
 /// The same with the shipped stores, which are read only for a migration.
 TargetInfo DescribedTarget(const std::filesystem::path& file);
+
+/// For a target that joins others: the shipped store with this name, or that of a file in `folder`.
+/// Its mistakes are those of `in`.
+TargetInfo StoreNamed(const std::string& name, const std::filesystem::path& folder,
+                      const JsonReader& in);
+/// Lets `cleave install` of the `whole` install the `part` too.
+void AddInstallation(const TargetInfo& part, TargetInfo* whole);
 
 /// The one of DescribedTargets that has this name, without reading the others.
 std::optional<TargetInfo> DescribedTargetIn(const std::filesystem::path& folder,

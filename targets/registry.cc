@@ -97,6 +97,14 @@ int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>
   return target.nodes;
 }
 
+std::vector<std::string> StoresOfStack(const TargetInfo& target) {
+  std::vector<std::string> stores;
+  for (const StackRole& role : target.stack) {
+    if (role.store) stores.push_back(role.words);
+  }
+  return stores;
+}
+
 bool IsSetting(const TargetInfo& target, const std::string& flag) {
   const auto found = std::ranges::find(target.flags, flag, &TargetFlag::name);
   if (found == target.flags.end()) return !target.file.empty();

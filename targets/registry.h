@@ -26,6 +26,9 @@ const TargetInfo* FindTarget(std::string_view name);
 /// allowed. A flag that is absent or "" has its default value.
 int OnlyNodes(const TargetInfo& target, const std::map<std::string, std::string>& flags);
 
+/// StackRole::words of each store in the target's stack.
+std::vector<std::string> StoresOfStack(const TargetInfo& target);
+
 /// Whether the flag is given as --set NAME=VALUE, and not as --NAME.
 bool IsSetting(const TargetInfo& target, const std::string& flag);
 

@@ -26,6 +26,13 @@ Workload MakeG2(const WorkloadOptions& options);
 Workload MakeReadOnlyAnomaly(const WorkloadOptions& options);
 Workload MakeCounter(const WorkloadOptions& options);
 Workload MakeQueue(const WorkloadOptions& options);
+/// It is also the name of its checker.
+inline constexpr char kJobsWorkload[] = "jobs";
+/// The effect by which a worker has run a job.
+inline constexpr char kRunOfJob[] = "dequeue";
+inline constexpr int64_t kKeysOfJobs = 3;
+Workload MakeJobs(const WorkloadOptions& options);
+Op JobNumbered(int64_t number, int64_t keys = kKeysOfJobs);
 Workload MakeLog(const WorkloadOptions& options);
 Workload MakeLogTransactions(const WorkloadOptions& options);
 Workload MakeLogGroup(const WorkloadOptions& options);

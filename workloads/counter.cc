@@ -15,8 +15,9 @@ Workload MakeCounter(const WorkloadOptions& options) {
   Workload workload;
   workload.interface = "counter";
   workload.functions = {"add", "read"};
-  workload.generator = gen::Fn(seed, [](int64_t, Random& random) {
-    return random.Chance(0.5) ? MakeOp("read") : MakeOp("add", random.Between(1, kMostAdded));
+  const int64_t most = options.adds_one ? 1 : kMostAdded;
+  workload.generator = gen::Fn(seed, [most](int64_t, Random& random) {
+    return random.Chance(0.5) ? MakeOp("read") : MakeOp("add", random.Between(1, most));
   });
   workload.final_generator =
       OnFewThreadsOfEachNode(options, FinalReadOfNode(options, MakeOp("read")));

@@ -31,6 +31,8 @@ std::span<const WorkloadInfo> Workloads() {
        WorkloadTraits{.weight = kBroad, .needs_no_faults = true}},
       {"counter", "adds to a counter and reads of it", MakeCounter},
       {"queue", "enqueues and dequeues of unique elements, a final drain", MakeQueue},
+      {kJobsWorkload, "clients submit jobs, and the workers' logs show their runs and locks",
+       MakeJobs},
       {"log", "sends to append-only logs, polls from offsets, final polls of every node", MakeLog},
       {"log-txn", "like log, but transactions send, and some of them abort", MakeLogTransactions},
       {"log-group", "like log-txn, but they also consume, in a group whose members come and go",

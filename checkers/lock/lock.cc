@@ -10,28 +10,39 @@
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
 #include "harness/history/numbers/decimal.h"
+#include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
 
 struct Holding {
   uint32_t acquire;
-  ValueId token;         // kNoValue: none
-  uint32_t end = kNone;  // the release or commit
+  ValueId token;             // kNoValue: none
+  uint32_t end = kNone;      // the release or commit, or the acquire that renews it
+  ValueId owner = kNoValue;  // if the history names one
 };
 
 struct LockFigures {
-  uint64_t acquired = 0, held = 0, refused = 0, expired = 0, tokens = 0;
+  uint64_t acquired = 0, held = 0, refused = 0, expired = 0, tokens = 0, outlived = 0;
 };
 
 class LockSweep {
  public:
-  LockSweep(Findings* findings, FunctionId commit, LockFigures* figures)
+  LockSweep(Findings* findings, FunctionId commit, LockFigures* figures, bool only_finished = false)
       : findings_(*findings),
         commit_(commit),
+        only_finished_(only_finished),
+        lease_(only_finished ? 0 : findings->options().lease),
         figures_(*figures),
         expired_(findings->values().FindString("expired")) {}
 
+  void AllKeys() {
+    const ByKey keys(findings_.history());
+    for (size_t i = 0; i < keys.size(); ++i) Key(keys.Operations(i));
+    ReportTwoHolders();
+  }
+
+ private:
   void Key(std::span<const uint32_t> operations) {
     holdings_.clear();
     PairEnds(operations);
@@ -41,8 +52,13 @@ class LockSweep {
     const Holding* largest_over = nullptr;
     std::vector<const Holding*> held;
     for (const Holding& holding : holdings_) {
+      // The answer may have come so late that the lock was already another's again.
+      if (LeaseEnded(holding, holding)) {
+        ++figures_.outlived;
+        continue;
+      }
       std::erase_if(held, [&](const Holding* h) {
-        const bool over = End(*h) < Begin(holding);
+        const bool over = End(*h) < Begin(holding) || LeaseEnded(*h, holding);
         if (over && Larger(h, largest_over)) largest_over = h;
         return over;
       });
@@ -69,13 +85,20 @@ class LockSweep {
     for (const auto& [first, second] : pairs_) TwoHolders(first, second);
   }
 
- private:
   const Operation& op(uint32_t i) const { return findings_.op(i); }
   Position Begin(const Holding& h) const { return op(h.acquire).ret; }
   Position End(const Holding& h) const { return h.end == kNone ? kNever : op(h.end).call; }
   bool Counts(const Holding& h) const {
-    if (h.end == kNone) return commit_ == kNoFunction;
+    if (h.end == kNone) return commit_ == kNoFunction && !only_finished_;
     return op(h.end).function != commit_ || op(h.end).outcome == Outcome::kOk;
+  }
+  /// Whether the lease may have been over when the `next` holding began.
+  bool LeaseEnded(const Holding& h, const Holding& next) const {
+    if (lease_ == 0) return false;
+    const auto times = findings_.history().times();
+    if (times[h.acquire].call == kNoTime)
+      throw std::invalid_argument("a lease needs the times of the events");
+    return times[next.acquire].ret - times[h.acquire].call >= lease_;
   }
   static bool HasToken(const Holding& h) { return h.token != kNoValue; }
   bool Larger(const Holding* a, const Holding* b) const {
@@ -83,33 +106,63 @@ class LockSweep {
            (b == nullptr || CompareNumbers(findings_.values(), a->token, b->token) > 0);
   }
 
-  /// Pairs each release or commit with the latest open acquisition of its process.
+  ValueId NamedOwner(uint32_t i) const {
+    const std::string& field = findings_.options().owner_field;
+    const ValueId asked = FieldOf(findings_.values(), op(i).input, field);
+    return asked != kNoValue ? asked : FieldOf(findings_.values(), op(i).output, field);
+  }
+
+  struct Owner {
+    std::vector<uint32_t> open;  // places in holdings_
+    bool unsure = false;         // its last release has an unknown outcome
+  };
+
+  /// Pairs each release or commit with the latest open acquisition of its owner. An operation that
+  /// names none has the last one that its process has named.
   void PairEnds(std::span<const uint32_t> operations) {
-    std::unordered_map<int32_t, std::vector<uint32_t>> open;  // by process: places in holdings_
+    std::unordered_map<int32_t, Owner> processes;
+    std::unordered_map<ValueId, Owner> owners;
+    std::unordered_map<int32_t, ValueId> last_named;
     for (const uint32_t i : operations) {
+      const ValueId named = NamedOwner(i);
+      if (named != kNoValue) last_named[op(i).process] = named;
+      const auto known = last_named.find(op(i).process);
+      const ValueId name = known == last_named.end() ? kNoValue : known->second;
+      Owner& owner = name == kNoValue ? processes[op(i).process] : owners[name];
       if (op(i).function == kAcquire) {
-        if (op(i).outcome != Outcome::kOk) continue;
-        ++figures_.acquired;
-        open[op(i).process].push_back(static_cast<uint32_t>(holdings_.size()));
-        holdings_.push_back({i, FencingToken(findings_.values(), op(i).output)});
-        continue;
-      }
-      const bool commits = op(i).function == commit_;
-      if (!commits && op(i).function != kRelease) {
+        if (op(i).outcome == Outcome::kOk) TakeAcquire(i, name, &owner);
+      } else if (op(i).function == commit_ || op(i).function == kRelease) {
+        TakeEnd(i, name, &owner);
+      } else if (!only_finished_) {
         UnknownFunction(findings_.history(), i, "acquire, release and commit");
       }
-      // A failed release did not happen. A failed commit ends the holding all the same.
-      if (!commits && op(i).outcome == Outcome::kFail) continue;
-      std::vector<uint32_t>& mine = open[op(i).process];
-      if (mine.empty()) {
-        if (op(i).outcome == Outcome::kOk) NotHeld(i);
-        continue;
-      }
-      figures_.refused += op(i).outcome == Outcome::kFail;
-      figures_.expired += Expired(i);
-      holdings_[mine.back()].end = i;
-      mine.pop_back();
     }
+  }
+
+  void TakeAcquire(uint32_t i, ValueId name, Owner* owner) {
+    ++figures_.acquired;
+    if (name != kNoValue && !owner->open.empty()) {
+      holdings_[owner->open.back()].end = i;
+      owner->open.pop_back();
+    }
+    owner->open.push_back(static_cast<uint32_t>(holdings_.size()));
+    holdings_.push_back({i, FencingToken(findings_.values(), op(i).output), kNone, name});
+  }
+
+  void TakeEnd(uint32_t i, ValueId name, Owner* owner) {
+    const Outcome outcome = op(i).outcome;
+    // A failed release did not happen. A failed commit ends the holding all the same.
+    if (op(i).function != commit_ && outcome == Outcome::kFail) return;
+    const bool repeated =
+        std::exchange(owner->unsure, name != kNoValue && outcome == Outcome::kInfo);
+    if (owner->open.empty()) {
+      if (outcome == Outcome::kOk && !repeated) NotHeld(i);
+      return;
+    }
+    figures_.refused += outcome == Outcome::kFail;
+    figures_.expired += Expired(i);
+    holdings_[owner->open.back()].end = i;
+    owner->open.pop_back();
   }
 
   /// Must be called in the order in which the acquisitions returned.
@@ -123,7 +176,9 @@ class LockSweep {
     if (before == nullptr || (largest_over != nullptr && Larger(largest_over, before))) {
       before = largest_over;
     }
-    if (before != nullptr && !Larger(&holding, before)) OldToken(*before, holding);
+    const bool renews = before != nullptr && holding.owner != kNoValue &&
+                        before->owner == holding.owner && before->token == holding.token;
+    if (before != nullptr && !renews && !Larger(&holding, before)) OldToken(*before, holding);
     if (largest_.empty() || Larger(&holding, largest_.back().second)) {
       largest_.emplace_back(Begin(holding), &holding);
     }
@@ -183,14 +238,17 @@ class LockSweep {
   std::string Acquired(const Holding& h) const {
     const History& history = findings_.history();
     const std::string& node = history.node_names()[history.nodes()[h.acquire]];
-    return findings_.Who(h.acquire) + " acquired it" + (node.empty() ? "" : " on " + node) +
+    const std::string place = node.empty() ? "" : " on " + node;
+    const bool by_node = only_finished_ && !node.empty();  // A worker's process means nothing.
+    return (by_node ? node + " acquired it" : findings_.Who(h.acquire) + " acquired it" + place) +
            " (event " + std::to_string(Begin(h)) +
            (HasToken(h) ? ", token " + findings_.Text(h.token) : "") + ")";
   }
 
   std::string Ended(const Holding& h) const {
     if (h.end == kNone) return "had not given it back at the end";
-    const std::string word = op(h.end).function == commit_ ? "commit" : "release";
+    if (only_finished_) return "released it at event " + std::to_string(End(h));
+    const std::string word(findings_.history().FunctionName(op(h.end).function));
     const std::string called = "called " + word + " at event " + std::to_string(End(h));
     if (op(h.end).outcome == Outcome::kInfo) return called + ", whose outcome is unknown";
     return Expired(h.end) ? called + ", which found that its lease had expired" : called;
@@ -210,6 +268,8 @@ class LockSweep {
 
   Findings& findings_;
   const FunctionId commit_;  // kNoFunction: none in this history
+  const bool only_finished_;
+  const int64_t lease_;
   LockFigures& figures_;
   const ValueId expired_;
   std::vector<Holding> holdings_;
@@ -220,13 +280,16 @@ class LockSweep {
 
 }  // namespace
 
+uint64_t JudgeFinishedHoldings(Findings* findings) {
+  LockFigures figures;
+  LockSweep(findings, kNoFunction, &figures, true).AllKeys();
+  return figures.held;
+}
+
 CheckResult CheckLock(const History& history, const CheckOptions& options) {
   LockFigures figures;
   CheckResult result = Judged("lock", history, options, [&](Findings* findings) {
-    LockSweep sweep(findings, FunctionNamed(history, "commit"), &figures);
-    const ByKey keys(history);
-    for (size_t i = 0; i < keys.size(); ++i) sweep.Key(keys.Operations(i));
-    sweep.ReportTwoHolders();
+    LockSweep(findings, FunctionNamed(history, "commit"), &figures).AllKeys();
     Shown shown;
     shown.data = {{"acquired", figures.acquired},
                   {"held", figures.held},
@@ -234,6 +297,7 @@ CheckResult CheckLock(const History& history, const CheckOptions& options) {
                   {"expired", figures.expired}};
     if (figures.held == 0) shown.unknown = "nobody held a lock, so there was no holder to judge";
     shown.valid = std::to_string(figures.held) + " times a lock was held, never by two at once";
+    if (options.lease > 0) shown.valid += " within a lease of " + Duration(options.lease);
     if (figures.tokens > 0) shown.valid += ", and no token was older than one before";
     if (figures.refused > 0) {
       shown.valid += "; " + std::to_string(figures.refused) +
@@ -241,6 +305,11 @@ CheckResult CheckLock(const History& history, const CheckOptions& options) {
     }
     return shown;
   });
+  if (figures.outlived > 0) {
+    result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                NumberOf("acquisition", figures.outlived),
+                                "the answer took longer than the lease"});
+  }
   if (result.verdict == Verdict::kValid && figures.tokens == 0) {
     result.unchecked.push_back(
         {CheckEnding::kDoesNotApply, "fencing tokens", "no acquire returned one"});

@@ -1,7 +1,7 @@
 // Checks locks with fencing tokens: no two processes may hold a lock at once, and tokens must grow.
 #pragma once
 
-#include "checkers/checker.h"
+#include "checkers/findings.h"
 
 namespace cleave {
 
@@ -15,6 +15,11 @@ namespace cleave {
 /// has harmed nobody. A holding that nothing ends lasts to the end of the history; if the history
 /// has commits, it does not count.
 ///
+/// With options.lease, a holding also ends that long after the call of its acquire, which is the
+/// earliest time at which the lease can end. If a value has the field options.owner_field, it names
+/// the holder in place of the process. Such an owner may acquire again, which renews its holding,
+/// and may repeat a release of unknown outcome.
+///
 /// Anomalies, among the holdings that count:
 ///
 ///   two-holders  two processes hold a lock at once
@@ -22,8 +27,12 @@ namespace cleave {
 ///                or than one whose holding was over before it returned
 ///   not-held     a process gives back a lock that it does not hold
 ///
-/// This is exactly what linearizability of the model `fenced-mutex` asks. Unknown if nobody held a
-/// lock. O(n log n), plus the number of holders at each acquisition.
+/// Without leases and owners, this is exactly what linearizability of the model `fenced-mutex`
+/// asks. Unknown if nobody held a lock. O(n log n), plus the number of holders at each acquisition.
 CheckResult CheckLock(const History& history, const CheckOptions& options);
+
+/// The same for a history that has other functions too. Only a holding with a release counts, and
+/// no lease ends it. Returns the number of such holdings.
+uint64_t JudgeFinishedHoldings(Findings* findings);
 
 }  // namespace cleave

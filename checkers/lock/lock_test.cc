@@ -39,6 +39,27 @@ TEST(Lock, AHoldingEndsWhenItsReleaseIsCalledWhateverTheOutcome) {
             "valid");
 }
 
+TEST(Lock, ANamedOwnerOutlivesItsProcessAndMayRenewItsLock) {
+  const std::string red = R"(p0: acquire()={"owner":"red","token":1} | )";
+  const std::string again = R"(p2: release()={"owner":"red"})";
+  EXPECT_EQ(VerdictOf("lock", red + "p0: release() info | " + again), "valid");
+  EXPECT_EQ(ResultOf("lock", red + "p0: release() ok | " + again).anomalies.at(0).name, "not-held");
+  EXPECT_EQ(VerdictOf("lock", red + R"(p2: acquire()={"owner":"red","token":1})"), "valid");
+  EXPECT_EQ(
+      ResultOf("lock", red + R"(p2: acquire()={"owner":"blue","token":2})").anomalies.at(0).name,
+      "two-holders");
+}
+
+TEST(Lock, AHolderCountsUntilItsLeaseCanHaveEndedAndNoLonger) {
+  CheckOptions options;
+  options.lease = 100'000'000;
+  const std::string first = "p0: acquire() | +40ms | p0: ok | ", second = " | p1: acquire() ok";
+  EXPECT_EQ(VerdictOf("lock", first + "+50ms" + second, options), "two-holders");
+  EXPECT_EQ(VerdictOf("lock", first + "+60ms" + second, options), "valid");
+  // The late answer may be about a lease that had ended before the other one began.
+  EXPECT_EQ(VerdictOf("lock", "p0: acquire() | +150ms" + second + " | p0: ok", options), "valid");
+}
+
 TEST(Lock, AnAcquisitionOfUnknownOutcomeHoldsNothing) {
   EXPECT_EQ(VerdictOf("lock", "p0: acquire() info | p1: acquire()=5"), "valid");
 }

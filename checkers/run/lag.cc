@@ -69,7 +69,8 @@ std::string LagWords(const LagBounds& lag, int64_t least = 0) {
 
 }  // namespace
 
-CheckResult MeasureLag(const History& history, std::string_view type, int64_t limit) {
+CheckResult MeasureLag(const History& history, std::string_view type, int64_t limit,
+                       bool during_faults) {
   std::vector<LagLook> looks = FindLagLooks(history, type);
   std::vector<LagOfFault> faults = {{"", INT64_MIN, 0, 0}};  // The first stands for none.
   for (const FaultSpan& span : history.course().faults) {
@@ -87,6 +88,10 @@ CheckResult MeasureLag(const History& history, std::string_view type, int64_t li
     const auto [call, ret] = history.times()[look.read];
     const int64_t written = history.times()[look.write].ret, when = look.missed ? call : ret;
     LagOfFault& fault = *std::prev(std::ranges::upper_bound(faults, ret, {}, &LagOfFault::begin));
+    if (during_faults && look.missed && call - written > worst.age) {
+      worst = look;
+      worst.age = call - written;
+    }
     if (call < fault.healed) continue;
     look.age = when - std::max(written, fault.healed);
     if (written < fault.caught_up) {
@@ -134,10 +139,14 @@ CheckResult MeasureLag(const History& history, std::string_view type, int64_t li
     const bool deletes = history.operations()[worst.write].function == kDelete;
     const std::string words = "A read" + OnNode(history, worst.read) + " still missed a " +
                               (deletes ? "delete" : "write") + " after " + Duration(worst.age) +
-                              " without a fault, and --max-lag allows " + Duration(limit) + ".";
+                              (during_faults ? "" : " without a fault") +
+                              ", and --max-lag allows " + Duration(limit) + ".";
     result.verdict = Verdict::kInvalid;
     result.anomalies = {{"max-lag", words, {worst.write, worst.read}, kNoKey, Json::object()}};
     result.anomaly_count = 1;
+  } else if (limit > 0 && during_faults) {
+    result.reason = "no read missed a write that was older than " + Duration(limit) +
+                    ", also during faults; the oldest was " + Duration(worst.age);
   } else if (limit > 0 && longest.second > limit) {
     result.verdict = Verdict::kUnknown;
     result.reason += "; the reads do not tell whether that is within --max-lag";

@@ -56,11 +56,12 @@ CheckResult JudgeFaultsAlone(const History& history, const CheckOptions& options
 
 /// Each read that misses or finds an acknowledged write bounds the lag of its node. If a fault came
 /// between, the lag counts from the fault's end. `type` is "register", "set" or "counter". `limit`
-/// is in nanoseconds; 0: there is none.
+/// is in nanoseconds; 0: there is none. With `during_faults`, no fault excuses an older miss.
 ///
 /// In the data, "calm" and "faults" have times as [low, high] in milliseconds, with null for no
 /// bound. "series" has [when, age of the write, missed] for a chart.
-CheckResult MeasureLag(const History& history, std::string_view type, int64_t limit);
+CheckResult MeasureLag(const History& history, std::string_view type, int64_t limit,
+                       bool during_faults = false);
 
 /// Nothing if no value is torn. No consistency level allows one.
 std::optional<CheckResult> FindTornValues(const History& history);

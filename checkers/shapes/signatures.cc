@@ -348,6 +348,9 @@ Table MakeTable() {
 
   add({"queue", "total-queue"},
       {{{"enqueue"}, kAny, kTaken}, {{"dequeue"}, kAny, kAny}, {{"drain"}, kAny, kList}});
+  add({"jobs"}, {{{"enqueue"}, kAny, kTaken},
+                 {{"dequeue", "acquire", "release"}, kAny, kAny},
+                 {{"drain"}, kAny, kList}});
   add({"fifo-queue", "unordered-queue"}, {{{"enqueue"}, kAny, kTaken}, {{"dequeue"}, kAny, kAny}});
   add({"priority-queue"},
       {{{"enqueue", "insert"}, kWhole, kTaken}, {{"dequeue", "delete-min"}, kAny, kAny}});

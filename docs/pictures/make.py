@@ -69,6 +69,17 @@ def latency(program: Path) -> None:
     photograph("store/latest/report.html", "latency.png", 935, "charts")
 
 
+def application(program: Path) -> None:
+    """The first run of docs/applications.md."""
+    page = (HERE.parent / "applications.md").read_text()
+    for name in ("worker.py", "mail.json"):
+        Path(name).write_text(page.split(f"$ cat {name}\n")[1].split("\n$ ")[0])
+    cleave(program, page.split("$ cleave install mail.json\n$ cleave ")[1].split("#")[0])
+    report = Path("store/latest/report.html")
+    report.write_text(report.read_text().replace(f"{Path.cwd()}/", ""))
+    photograph(str(report), "application.png", 1100, "first|timeline")
+
+
 def own_test(program: Path) -> None:
     """The first run of docs/your-own-test.md."""
     page = (HERE.parent / "your-own-test.md").read_text()
@@ -168,7 +179,7 @@ def partitions(program: Path) -> None:
 PICTURES: dict[str, Callable[[Path], None]] = {
     "report": report, "cycle": cycle, "latency": latency, "migration": migration,
     "nights": nights, "storm": storm, "search": search, "partitions": partitions,
-    "own-test": own_test}
+    "own-test": own_test, "application": application}
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or not PICTURES.keys() >= set(sys.argv[2:]):

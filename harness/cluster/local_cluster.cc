@@ -12,6 +12,7 @@
 #include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/cluster/local_node.h"
+#include "harness/cluster/network/hosts_file.h"
 #include "harness/cluster/network/local_network.h"
 #include "harness/cluster/network/packet_capture.h"
 #include "harness/cluster/processes/private_namespaces.h"
@@ -25,42 +26,20 @@ constexpr int kMostNodes = 200;
 
 std::string NodeName(int node) { return "n" + std::to_string(node + 1); }
 
-/// Mounts a file with the names of all nodes over /etc/hosts, in the controller's mount namespace.
-/// Every node gets a copy of that namespace.
-class Hosts {
- public:
-  Hosts(const fs::path& path, int nodes) {
-    std::istringstream of_machine(ContentOfFile("/etc/hosts"));
-    std::set<std::string> taken = {"localhost", "controller"};
-    std::ofstream file(path);
-    file << "127.0.0.1 localhost\n" << LocalNetwork::ControllerAddress() << " controller\n";
-    for (int node = 0; node < nodes; ++node) {
-      file << LocalNetwork::Address(node) << ' ' << NodeName(node) << '\n';
-      taken.insert(NodeName(node));
-    }
-    // A start command may name loopback as the user does, for example by `$(hostname)`.
-    for (std::string line; std::getline(of_machine, line);) {
-      std::istringstream words(line.substr(0, line.find('#')));
-      std::string address;
-      words >> address;
-      for (std::string name; address.starts_with("127.") && words >> name;) {
-        if (taken.insert(name).second) file << address << ' ' << name << '\n';
-      }
-    }
-    file.close();
-    if (!file) ThrowErrno("writing " + path.string());
-    Checked(mount(path.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr), "mounting /etc/hosts");
+std::vector<HostsFile::Host> HostsOfCluster(int nodes) {
+  std::vector<HostsFile::Host> hosts = {{"localhost", {"127.0.0.1"}},
+                                        {"controller", {LocalNetwork::ControllerAddress()}}};
+  for (int node = 0; node < nodes; ++node) {
+    hosts.push_back({NodeName(node), {LocalNetwork::Address(node)}});
   }
-  ~Hosts() { umount2("/etc/hosts", MNT_DETACH); }
-  Hosts(const Hosts&) = delete;
-  Hosts& operator=(const Hosts&) = delete;
-};
+  return hosts;
+}
 
 class LocalCluster : public Cluster {
  public:
   LocalCluster(asio::io_context& io, const LocalClusterOptions& options,
                const fs::path& nodes_directory)
-      : network_(options.nodes), hosts_(nodes_directory / "hosts", options.nodes) {
+      : network_(options.nodes), hosts_(nodes_directory / "hosts", HostsOfCluster(options.nodes)) {
     for (int node = 0; node < options.nodes; ++node) {
       nodes_.push_back(std::make_unique<LocalNode>(io, NodeName(node), LocalNetwork::Address(node),
                                                    nodes_directory, network_.net_namespace(node),
@@ -75,6 +54,9 @@ class LocalCluster : public Cluster {
 
   std::span<const std::unique_ptr<Node>> nodes() const override { return nodes_; }
   Network& network() override { return network_; }
+  void GiveName(const std::string& name, const std::vector<std::string>& addresses) override {
+    hosts_.Set(name, addresses);
+  }
 
  private:
   void Capture(const fs::path& nodes_directory) {
@@ -87,7 +69,7 @@ class LocalCluster : public Cluster {
   }
 
   LocalNetwork network_;
-  Hosts hosts_;
+  HostsFile hosts_;
   std::optional<PacketCapture> capture_;
   std::optional<FileView> clients_;
   std::vector<std::unique_ptr<Node>> nodes_;  // last, so that their processes end first

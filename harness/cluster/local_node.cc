@@ -17,6 +17,7 @@
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/processes/node_init.h"
 #include "harness/cluster/processes/node_run.h"
+#include "harness/cluster/processes/output_terminal.h"
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/server_tree.h"
 #include "harness/run/nodes/assertion_file.h"
@@ -36,6 +37,11 @@ std::vector<std::string> Environment(const Program& program, const std::filesyst
   std::map<std::string, std::string> variables = MinimalEnvironment(home);
   if (exists(logs / kAssertionFile)) variables[kAssertionVariable] = logs / kAssertionFile;
   for (const auto& [name, value] : program.environment) variables[name] = value;
+  if (program.terminal) {
+    variables.insert({{"TERM", "dumb"}, {"NO_COLOR", "1"}});
+    // Python would write a line and its end apart, and another thread could come between them.
+    variables.erase("PYTHONUNBUFFERED");
+  }
   std::vector<std::string> lines;
   for (const auto& [name, value] : variables) lines.push_back(name + "=" + value);
   return lines;
@@ -106,6 +112,11 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
   const std::filesystem::path log_path = log_directory_ / program.log;
   const ScopedFd log(
       Checked(open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644), log_path));
+  if (program.terminal && !terminal_) {
+    terminal_ =
+        OutputTerminal::Open(io_, ScopedFd(Checked(fcntl(log.get(), F_DUPFD_CLOEXEC, 0), "dup")));
+  }
+  const int output = program.terminal ? terminal_->output() : log.get();
   int report[2];
   Checked(pipe2(report, O_CLOEXEC), "pipe");
   ScopedFd report_read(report[0]);
@@ -146,7 +157,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
 
   const std::string executable = "/proc/self/fd/" + std::to_string(LauncherDescriptor());
   NodeRun::Process launcher(asio::any_io_executor(io_.get_executor()), executable, arguments,
-                            process::process_stdio{nullptr, log.get(), log.get()}, setup);
+                            process::process_stdio{nullptr, output, output}, setup);
   auto run = std::make_shared<NodeRun>(io_, std::move(launcher), std::move(report_read));
   run->Watch();
   return run;
@@ -249,6 +260,10 @@ std::string LocalNode::ExitDescription() const { return run_ ? run_->ExitDescrip
 
 ServerExit LocalNode::Exit() const { return run_ ? run_->Exit() : ServerExit{}; }
 
+void LocalNode::FlushOutput() {
+  if (terminal_) terminal_->Flush();
+}
+
 void LocalNode::SetWatcher(NodeWatcher* watcher) {
   ReportEnd();
   watcher_ = watcher;
@@ -258,6 +273,7 @@ void LocalNode::ReportEnd() {
   if (!run_ || reported_ || Running()) return;
   reported_ = true;
   run_->OnEnd(nullptr);
+  FlushOutput();
   const ServerExit exit = Exit();
   // A program that ended in another way was faster than the kill.
   const bool asked = stopped_ || (killed_ && exit.signal == SIGKILL);

@@ -21,6 +21,7 @@ namespace cleave {
 
 class NodeRun;  // one life of a node's program
 class NodeTraps;
+class OutputTerminal;
 
 class LocalNode : public Node {
  public:
@@ -46,6 +47,7 @@ class LocalNode : public Node {
   std::string ExitDescription() const override;
   ServerExit Exit() const override;
   void ExpectExit() override;
+  void FlushOutput() override;
   void SetWatcher(NodeWatcher* watcher) override;
   std::vector<ProcessState> Processes() const override;
   void KillProcess(int pid) override;
@@ -90,6 +92,7 @@ class LocalNode : public Node {
   std::shared_ptr<NodeTraps> traps_;  // nullptr: nobody watches the calls of its servers
   std::unique_ptr<FileView> view_;
   bool starts_in_data_ = false;
+  std::shared_ptr<OutputTerminal> terminal_;  // once a program has asked for one
   std::shared_ptr<NodeRun> run_;
   int starts_ = 0;
   bool paused_ = false;                    // the program that runs now

@@ -43,7 +43,7 @@
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/asio.h"
-#include "harness/run/nodes/first_nodes.h"
+#include "harness/run/nodes/part_of_cluster.h"
 #include "harness/run/nodes/published_logs.h"
 #include "harness/run/workload_error.h"
 #include "harness/verdict/judge_run.h"
@@ -130,7 +130,7 @@ TestOutcome Execute(asio::io_context& io, const Plan& plan, const CallerSide& ca
   nemesis.context().actions = &actions;
   nemesis.context().commands = caller.guard.get();
   nemesis.SetMembers(plan.options.nodes, RolesOfRun(*plan.target, plan.options));
-  FirstNodes store(*cluster, plan.options.nodes);
+  PartOfCluster store(*cluster, 0, plan.options.nodes);
   nemesis.KeepMajority(plan.way_back.guarded);
   Cues cues(io.get_executor(), plan.schedule, *cluster, *target, nemesis.names());
   cues.Watch(&actions);

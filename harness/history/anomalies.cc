@@ -131,6 +131,8 @@ constexpr AnomalyInfo kRows[] = {
     {"still-listed", kStale | kByStaleRead | kByLostWrite, kWrong},
     {"endless-listing"},
     {"duplicated", 0, 0, kWrongData, "duplicate"},
+    {"never-ran", kByLostWrite | kProvenLate, 0, kLostData, "job that never ran"},
+    {"ran-twice", kByLostWrite, 0, kWrongData, "job that ran twice"},
     {"duplicates", kByLostWrite, kWrong},
     {"unexpected", 0, kWrong},
     {"incomparable-reads", kByStaleRead, kWrong},

@@ -45,6 +45,7 @@ struct CheckInfo {
     kBalances = 1ULL << 32,  // --bank-total and --negative-balances
     kGroupSize = 1ULL << 33,
     kElleOptions = 1ULL << 34,  // those for transactions, such as --anomalies
+    kLeases = 1ULL << 35,       // --lease and --owner-field
     // How it is shown.
     kLeads = 1 << 9,          // it explains the results of the checkers, so it stands before them
     kAlwaysShown = 1 << 10,   // a screen has its reason, also if it has passed
@@ -99,7 +100,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"owner-mutex", CheckInfo::kLocks | CheckInfo::kMutex},
     {"reentrant-mutex", CheckInfo::kLocks | CheckInfo::kMutex},
     {"fenced-mutex", CheckInfo::kLocks | CheckInfo::kTokens},
-    {"lock", CheckInfo::kLocks},
+    {"lock", CheckInfo::kLocks | CheckInfo::kLeases},
     {"migration", CheckInfo::kComparesRows},
     {"stats", CheckInfo::kCountsOnly | CheckInfo::kFigures},
     {"availability", CheckInfo::kCountsOnly | CheckInfo::kFigures | CheckInfo::kMeasures},

@@ -16,6 +16,7 @@
 #include "harness/plan/plan_failovers.h"
 #include "harness/plan/plan_points.h"
 #include "harness/plan/plan_scene.h"
+#include "harness/plan/plan_stack.h"
 #include "harness/plan/plan_storm.h"
 #include "harness/plan/play_sequences.h"
 #include "harness/plan/repeat_command.h"
@@ -316,6 +317,13 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireFlags(*plan.target, options.upgrade_flags);
   RequireRelease(*plan.target, options.target_flags, options);
   RequireRelease(*plan.target, options.upgrade_flags, options);
+  for (const StackRole& role : plan.target->stack) {
+    if (!role.store) continue;
+    RequireBug(*role.store, role.bug);
+    RequireFlags(*role.store, role.flags);
+    RequireRelease(*role.store, role.flags, options);
+  }
+  PlanStack(&plan);
   RequireStep(*plan.target, options.during);
   PlanRunningStore(&plan);
   RequireSceneOptions(plan.options);

@@ -76,11 +76,26 @@ void CastNodes(const Plan& plan, const NodeSet& leaders, FailoverStage* stage) {
   }
 }
 
+/// The replicas are those of the leading store. No cut separates it from the other roles.
+void CastRoles(const std::vector<StackRole>& roles, FailoverStage* stage) {
+  for (const StackRole& role : roles) {
+    const std::vector<std::string> nodes = role.NodeNames();
+    const auto inner =
+        RolesOfNodes(role.store ? role.store->roles : std::vector<NodeRole>(), role.nodes);
+    for (size_t i = 0; i < nodes.size(); ++i) {
+      auto& of_store = inner.empty() || inner[i].clients ? stage->replicas : stage->coordinators;
+      (role.leads ? of_store : stage->services).push_back(nodes[i]);
+    }
+    if (!role.leads) stage->bystanders.push_back(nodes.front());
+  }
+}
+
 FailoverStage StageOfPlan(const Plan& plan, const NodeSet& leaders = {}) {
   const TestOptions& options = plan.options;
   FailoverStage stage = {options.failovers, options.failover_timeout, options.seed,
                          options.nemesis};
-  CastNodes(plan, leaders, &stage);
+  plan.target->stack.empty() ? CastNodes(plan, leaders, &stage)
+                             : CastRoles(plan.target->stack, &stage);
   // Clients that wait for the old leader give up first, unless --op-timeout makes them patient.
   stage.overlap = std::min(options.op_timeout, 4 * kSecond) + kSecond / 2;
   // An engine starts a container that it has killed only when it is told to.
@@ -122,6 +137,12 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
   if (options->nodes < 2) {
     throw UsageError(
         "--failovers needs two nodes or more; behind a load balancer, name them with --cluster");
+  }
+  const auto has_replicas = [](const StackRole& role) { return role.leads && role.nodes > 1; };
+  if (!target.stack.empty() && std::ranges::none_of(target.stack, has_replicas)) {
+    throw UsageError(
+        "--failovers needs a role with a leader and two nodes or more, such as "
+        R"({"target": "postgres --topology standby"})");
   }
   const std::vector<std::string> possible = FaultsOfFailovers(target, *options);
   if (possible.empty()) {

@@ -36,6 +36,11 @@ bool IsOffered(const TargetInfo& target, const std::string& interface, const std
   });
 }
 
+bool LacksEffects(const TargetInfo& target, const Workload& workload) {
+  const bool of_jobs = !workload.checkers.empty() && workload.checkers.front() == kJobsWorkload;
+  return of_jobs && target.traits.effects.empty();
+}
+
 /// Throws UsageError with both lists: what the workload needs, and what the target offers.
 void RequireOffer(const TargetInfo& target, const std::string& workload_name,
                   const Workload& workload) {
@@ -45,6 +50,8 @@ void RequireOffer(const TargetInfo& target, const std::string& workload_name,
   }
   if (Offers(target, workload)) return;
   const std::string refused = "target " + target.name + " cannot run workload " + workload_name;
+  if (LacksEffects(target, workload))
+    throw UsageError(refused + R"(: it needs a target file with "effects")");
   for (const Offer& offer : target.offers) {
     if (offer.interface != workload.interface) continue;
     throw UsageError(refused + ": it needs " + workload.interface + " functions " +
@@ -148,8 +155,12 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     made.only_leader_serves =
         target->traits.leader.serves_alone == true && options.recovery_time > 0;
     made.writes_replace = target->traits.writes_replace;
+    made.adds_one = target->traits.adds_one;
     made.flags = FlagsOfWorkload(*target, options);
     Workload workload = make(made);
+    // No consistency model says more about locks than that two never hold one.
+    if (workload.checkers.front() == kJobsWorkload && !target->traits.effects.contains(kRunOfJob))
+      workload.follows_promise = false;
     if (options.max_lag > 0 && !CanConverge(workload)) {
       throw UsageError("--max-lag needs the workload register, register-delete, set or counter");
     }
@@ -240,6 +251,7 @@ Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, Worklo
 }
 
 bool Offers(const TargetInfo& target, const Workload& workload) {
+  if (LacksEffects(target, workload)) return false;
   return std::all_of(workload.functions.begin(), workload.functions.end(),
                      [&](const auto& f) { return IsOffered(target, workload.interface, f); });
 }

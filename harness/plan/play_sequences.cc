@@ -41,7 +41,8 @@ bool IsLeaderless(const TargetInfo& target, const TestOptions& options) {
 }
 
 bool HasSequences(const TargetInfo& target, const TestOptions& options) {
-  return !ChooseSequences(options.sequences, {options.nodes, options.nemesis, target.avoid})
+  return !ChooseSequences(options.sequences,
+                          {options.nodes, options.nemesis, target.avoid, target.stack})
               .empty();
 }
 
@@ -61,7 +62,8 @@ void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
 }
 
 std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestOptions& options) {
-  SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid};
+  SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid,
+                        target.stack};
   for (const FaultSequence& sequence : FaultSequences()) {
     if (std::ranges::count(options.sequences, sequence.name) == 0) continue;
     for (const Json& step : sequence.steps) {
@@ -113,7 +115,7 @@ void PlanSequences(const TargetInfo& target, TestOptions* options) {
     throw UsageError(
         "--calm, --during and --nemesis-overlap are for random faults, not for --sequences");
   }
-  const SequenceLimits limits = {options->nodes, options->nemesis, target.avoid};
+  const SequenceLimits limits = {options->nodes, options->nemesis, target.avoid, target.stack};
   std::vector<std::string> backgrounds = options->nemesis;
   for (const FaultSequence* sequence : ChooseSequences(options->sequences, limits)) {
     for (const auto& choice : FaultsFor(*sequence, limits)) std::erase(backgrounds, choice.first);

@@ -45,6 +45,9 @@ struct Program {
   /// It gets an empty /tmp of its own. The node's folders, argv[0] and `visible` stay in sight.
   bool private_tmp = false;
   std::vector<std::string> visible = {};
+  /// Its output goes through a terminal. Most languages then write each line at once, and a kill
+  /// loses none. Only a local node does that.
+  bool terminal = false;
 };
 
 /// One process as /proc shows it.
@@ -154,6 +157,8 @@ class Node {
   virtual ServerExit Exit() const { return {}; }
   /// Says that the program is being asked to end in another way than by Stop.
   virtual void ExpectExit() {}
+  /// Afterwards the log has all that a program with Program::terminal has written so far.
+  virtual void FlushOutput() {}
   /// Replaces the watcher, which may be nullptr.
   virtual void SetWatcher(NodeWatcher*) {}
   virtual std::vector<ProcessState> Processes() const = 0;
@@ -249,6 +254,10 @@ class Cluster {
   virtual ~Cluster() = default;
   virtual std::span<const std::unique_ptr<Node>> nodes() const = 0;
   virtual Network& network() = 0;
+  /// From now on, this host name has these addresses, on the nodes and on the controller.
+  virtual void GiveName(const std::string& name, const std::vector<std::string>& /*addresses*/) {
+    throw std::logic_error("this cluster cannot name a host " + name);
+  }
 };
 
 }  // namespace cleave

@@ -14,6 +14,7 @@ class ForwardingTarget : public Target {
   Json Description() const override { return inner_->Description(); }
   std::vector<std::string> Warnings() const override { return inner_->Warnings(); }
   asio::awaitable<void> Prepare(Cluster& cluster) override { return inner_->Prepare(cluster); }
+  asio::awaitable<void> BeforeFirstStart() override { return inner_->BeforeFirstStart(); }
   asio::awaitable<void> Start(Node& node) override { return inner_->Start(node); }
   asio::awaitable<void> Replace(Node& node) override { return inner_->Replace(node); }
   void SetUpgraded(const Node& node, bool upgraded) override {
@@ -65,6 +66,7 @@ class ForwardingTarget : public Target {
   const FactTeller* fact_teller() const override { return inner_->fact_teller(); }
   const ResponseKeeper* response_keeper() const override { return inner_->response_keeper(); }
   const DescribedStore* described_store() const override { return inner_->described_store(); }
+  std::vector<const TargetPart*> parts() const override { return inner_->parts(); }
 
  protected:
   Target& inner() const { return *inner_; }

@@ -125,7 +125,7 @@ void Runner::Retire(int32_t thread, int32_t process) {
 
 ProcessClient Runner::GiveUpClient(const std::string& node) {
   for (const auto& worker : workers_) {
-    if (running_ || worker->node != node || !worker->session) continue;
+    if (running_ || node.empty() || worker->node != node || !worker->session) continue;
     const int32_t process = processes_[worker->thread];
     Retire(worker->thread, process);
     return {process, std::move(std::exchange(worker->session, nullptr)->owned)};

@@ -25,6 +25,7 @@ class GroupTeller;
 class MembershipRules;
 class ReplicaProbe;
 class ResponseKeeper;
+class TargetPart;
 class TermRecorder;
 struct TestOptions;
 
@@ -135,6 +136,8 @@ class Target {
   /// Called before the first start: checks the installation and writes configuration. If something
   /// is missing, throws with a message that says what, and how to install it.
   virtual asio::awaitable<void> Prepare(Cluster& cluster) = 0;
+  /// Called for each of `parts`, once those before it are ready.
+  virtual asio::awaitable<void> BeforeFirstStart() { co_return; }
   /// Starts the server on a node: the first time, and again after a kill.
   virtual asio::awaitable<void> Start(Node& node) = 0;
   /// Starts the server of a node whose disk is new and empty, and makes the node a member of the
@@ -223,6 +226,8 @@ class Target {
   virtual const FactTeller* fact_teller() const { return nullptr; }
   virtual const ResponseKeeper* response_keeper() const { return nullptr; }
   virtual const DescribedStore* described_store() const { return nullptr; }
+  /// The target of each role in TargetInfo::stack. They start in this order.
+  virtual std::vector<const TargetPart*> parts() const { return {}; }
 };
 
 /// A data type that a target's clients speak, with its functions: {"register", {"read", "write",
@@ -360,6 +365,8 @@ struct TargetInfo {
   int default_nodes = 0;
   /// Makes this row for other values of the flags. Empty if no flag changes it.
   std::function<TargetInfo(const std::map<std::string, std::string>& flags)> with_flags = {};
+  /// Empty unless the target joins an application and its stores. `roles` has the same nodes.
+  std::vector<StackRole> stack = {};
 };
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -48,6 +49,14 @@ struct TargetTraits {
   std::set<std::string> types_for_bursts = {};
   /// The data types whose consistency model the user has named.
   std::set<std::string> promised_types = {};
+
+  bool adds_one = false;  // its request for a counter's add has no number
+
+  /// For each function, the pattern of the lines by which a node's log shows it.
+  std::map<std::string, std::string> effects = {};
+  /// Nanoseconds, or 0: how long a lock or a job stays with a silent owner, and how stale a read
+  /// may be.
+  int64_t lease = 0, max_lag = 0;
 
   /// These are known once a node is ready: the functions that the server refuses, and the model of
   /// the isolation level that it gives instead of the requested one.

@@ -54,6 +54,10 @@ struct TestSetup {
   FailureScene* scene = nullptr;  // one of `parts`; nullptr: the test never holds
   /// RunTest sets this. It records an event in the history that is no operation and no fault.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
+  /// RunTest sets these two, for operations that no client has made. The first gives a process that
+  /// nobody else uses. The second records an event now, and gives it to the parts.
+  std::function<int32_t()> new_process = nullptr;
+  std::function<void(Event event)> record = nullptr;
   RunParts parts = {};
   /// Set in a run of a search. The main phase ends at this time at the latest, and a run that has
   /// failed waits only briefly for the store.

@@ -44,6 +44,7 @@ struct WorkloadOptions {
   bool only_leader_serves = false;
   bool writes_replace = true;  // false: the store refuses a second write of a register
   int64_t recovery_time = 0;   // nanoseconds for which reads may lag, if they may
+  bool adds_one = false;       // see TargetTraits
   bool Misses(std::string_view function) const {
     return std::find(missing.begin(), missing.end(), function) != missing.end();
   }

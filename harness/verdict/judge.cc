@@ -10,6 +10,7 @@
 #include "checkers/nothing_checked.h"
 #include "checkers/promise.h"
 #include "checkers/run/run_checkers.h"
+#include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/history/checks.h"
@@ -306,6 +307,8 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
     options.requested_faults =
         FaultsToProve(FaultsByName(run.test->options), run.test->options.nemesis.size());
     options.package_faults = ExpandPackages(run.test->options.packages, run.test->options.nodes);
+    const std::string lease = TextAt(run.test->target_description, "lease");
+    if (options.lease == 0 && !lease.empty()) options.lease = ParseDuration(lease);
     const std::string& promised = run.test->options.consistency;
     if (levels.empty() && !promised.empty()) levels = {promised};
     // A violation of the promise says nothing about another question.

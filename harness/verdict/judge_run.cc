@@ -16,6 +16,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/record/replica_marks.h"
 #include "targets/described/borrowed/borrowed_clients.h"
+#include "targets/stack/stack_file.h"
 #include "workloads/agreement.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/own/workload_file.h"
@@ -193,7 +194,8 @@ std::optional<CheckResult> JudgeLag(const RunFacts& facts) {
   const bool lags = options.nodes > 1 && !facts.judges.promise.empty() &&
                     !ForbidsStaleReads(facts.judges.options.consistency_models);
   if (!CanConverge(workload) || (!lags && options.max_lag == 0)) return {};
-  return MeasureLag(facts.run.history, workload.interface, options.max_lag);
+  return MeasureLag(facts.run.history, workload.interface, options.max_lag,
+                    IsStack(facts.test.target_description));
 }
 
 std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {

@@ -9,6 +9,7 @@
 #include "harness/history/run_course.h"
 #include "harness/history/service.h"
 #include "harness/verdict/run_checks.h"
+#include "targets/stack/stack_file.h"
 
 namespace cleave {
 
@@ -17,6 +18,7 @@ std::optional<CheckResult> ListUnreadNodes(const RunFacts& facts) {
   const std::vector<CheckResult>& earlier = facts.earlier.results;
   const bool dumped = At(facts.test.audit, "judged_data") == true;
   if (dumped || WorstOf(earlier) != Verdict::kValid) return std::nullopt;
+  if (IsStack(facts.test.target_description)) return std::nullopt;  // Clients read no replica.
   // A migration compares its stores by itself.
   if (!earlier.empty() && CheckNamed(earlier[0].checker).Has(CheckInfo::kComparesRows))
     return std::nullopt;

@@ -106,6 +106,15 @@ Schedule FailoverSchedule(const FailoverStage& stage) {
   Schedule schedule;
   schedule.names["old"] = "leader";
   schedule.failovers = stage.failovers;
+  for (const std::string& node : stage.bystanders) {
+    if (std::ranges::count(stage.faults, "kill") == 0) break;
+    schedule.faults.push_back({0,
+                               "start-kill",
+                               {{"nodes", Json::array({node})}},
+                               CueOfFailover(Cue::kSteady, stage.limit, 0)});
+    schedule.faults.push_back(
+        {0, "stop-kill", nullptr, CueOfFailover(Cue::kAnyLeader, 0, kSecond)});
+  }
   for (size_t round = 0; round < RoundsOf(stage, ways); ++round) {
     const size_t place = round % ways.size(), pass = round / ways.size();
     AddFailover(stage, ways[place], ways[place].may_lag && (place + pass) % 2 == 0, &schedule);

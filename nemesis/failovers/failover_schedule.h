@@ -26,6 +26,7 @@ struct FailoverStage {
   bool restarts_itself = false;  // a killed server may be back before its lease has ended
   int64_t lag = 0;               // for so long the replicas get nothing before some faults
   bool may_diverge = true;       // the old leader may take writes that reach no replica
+  std::vector<std::string> bystanders = {};  // one node of each other role; each is killed once
 };
 
 bool HasWayToFailOver(const FailoverStage& stage);

@@ -22,8 +22,9 @@ struct Cue {
   /// The waits of sequences, which go at the pace of the store.
   enum Paced : uint8_t {
     kUnpaced,
-    // These three become a `delay`.
+    // These four become a `delay`.
     kBeats,
+    kLease,   // until the others have had time to take over what a silent node holds
     kActing,  // a random part of the time that the last action took
     kMoving,  // ShareBeforeStrike of the time that the last successful move took
     // These get a `limit`, because a store may be right not to react.
@@ -31,6 +32,7 @@ struct Cue {
     kElection,    // the store names another leader; kFailover if it never names one
     kService,     // the clients of every running node get answers; of one, if only leaders serve
     kSnapshot,    // `needs_snapshot`; half of the limit if the store cannot tell
+    kAnswer,      // an operation succeeds on the node "old", or its log shows an effect
     kStruck,      // no fault waits for a point or strikes one
     kLastWrites,  // some keys have got their last write on the node "a": see last_writes.h
     // The step's own requests have ended: see SequenceStage::send.

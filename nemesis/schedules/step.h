@@ -11,7 +11,7 @@ namespace cleave {
 
 /// An operation of the nemesis, e.g. {1.25 s, "start-partition", {"shape": "halves", …}}.
 struct ScheduledFault {
-  enum Place : uint8_t { kNowhere, kNodes, kIsolate, kApart, kHub, kTo };  // see sequences.h
+  enum Place : uint8_t { kNowhere, kNodes, kIsolate, kApart, kHub, kTo, kCut };  // see sequences.h
   /// What the step does in the move of a shard: see move_strikes.h.
   struct AtMove {
     enum Role : uint8_t { kNone, kOnward, kStrike, kHold, kHoldAgain, kSequel };

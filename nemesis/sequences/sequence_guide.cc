@@ -30,7 +30,7 @@ class SequenceGuide : public StepGuide {
  public:
   SequenceGuide(const TestOptions& options, SequenceStage stage)
       : stage_(std::move(stage)),
-        order_(options, stage_.avoid, stage_.actions),
+        order_(options, stage_.avoid, stage_.actions, stage_.roles),
         pace_(options),
         op_timeout_(options.op_timeout),
         random_(Random::For(options.seed, "cast")),
@@ -39,7 +39,17 @@ class SequenceGuide : public StepGuide {
   FaultSteps NextRound(int64_t now) override {
     FaultSteps steps = order_.Next();
     pace_.BeginSequence(order_.round(), now);
-    if (!steps.empty() && stage_.next_turn) BeginTurn(stage_.next_turn(order_.name()));
+    role_ = steps.empty() ? RoleTurn() : order_.turn();
+    if (role_.other != nullptr && !stage_.talk(*role_.role, *role_.other)) {
+      steps = {WaitStep(Cue::kBeats, 0.1)};
+    } else if (role_.role != nullptr) {
+      BeginTurnOfRole();
+    } else if (!steps.empty() && !stage_.roles.empty()) {
+      cast_ = stage_.nodes;
+      turn_ = {};
+    } else if (!steps.empty() && stage_.next_turn) {
+      BeginTurn(stage_.next_turn(order_.name()));
+    }
     if (!disturbed_at_) disturbed_at_ = now;
     return steps;
   }
@@ -63,6 +73,8 @@ class SequenceGuide : public StepGuide {
     if (cue.paced == Cue::kBeats) {
       cue.delay = pace_.Hold(cue.beats, now);
       elected_ = false;
+    } else if (cue.paced == Cue::kLease) {
+      cue.delay = pace_.BeyondLease(stage_.lease, now);
     } else if (cue.paced == Cue::kActing) {
       cue.delay = pace_.Fit(random_.Between(0, action_time_), now);
     } else if (cue.paced == Cue::kMoving) {
@@ -83,6 +95,7 @@ class SequenceGuide : public StepGuide {
     if (cue.paced == Cue::kSnapshot) return false;  // The player sees that itself.
     if (cue.paced == Cue::kService)
       return stage_.leader_only ? LeaderServes(since) : Serves(true, since);
+    if (cue.paced == Cue::kAnswer) return HasAnswered(since, now);
     if (cue.paced == Cue::kStruck) return !stage_.hunting || !stage_.hunting();
     if (cue.paced == Cue::kLastWrites) {
       constexpr int kEnoughLastWrites = 6;
@@ -90,7 +103,7 @@ class SequenceGuide : public StepGuide {
       return last_writes_->RestingAfter(cast_[1]) >= kEnoughLastWrites;
     }
     if (cue.paced == Cue::kElection && NamesLeader()) {
-      const std::string leader = Ask(stage_.leader, pace_.Poll(), now).value_or("");
+      const std::string leader = Ask(LeaderQuestion(), pace_.Poll(), now).value_or("");
       elected_ = leader != leader_ && std::ranges::count(cast_, leader) > 0;
       if (elected_) leader_ = leader;
       return elected_;
@@ -111,12 +124,13 @@ class SequenceGuide : public StepGuide {
     if (!step.move.turn.empty()) return MakeOp(step.f, StrikeAtMove(step.move));
     if (StoreMustSettle(steps, now) || !Cast(step.names, now)) return {};
     Op op = MakeOp(step.f, ParametersOfStep(step, cast_, leader_));
-    AddOtherGroups(step, &op.value);
+    role_.role != nullptr ? AddOtherRoles(step, &op.value) : AddOtherGroups(step, &op.value);
     if (step.move.role == kOnward) MoveOnward(step.started(), &op.value);
     for (const std::string& node : stage_.coordinators) {
       if (step.place == kIsolate) op.value["groups"][1].push_back(node);
     }
-    if (std::exchange(just_asked_, false) && leads_) op.value[kLedBy] = leader_;
+    if (std::exchange(just_asked_, false) && leads_ && (!role_.role || role_.role->leads))
+      op.value[kLedBy] = leader_;
     return op;
   }
 
@@ -162,6 +176,33 @@ class SequenceGuide : public StepGuide {
     cast_ = std::ssize(turn_.members) >= std::max(2, needed) ? turn_.members : stage_.nodes;
     stand_ins_.clear();
     has_cast_ = elected_ = false;
+  }
+
+  void BeginTurnOfRole() {
+    turn_ = {role_.role->name, role_.role->NodeNames()};
+    cast_ = turn_.members;
+    stand_ins_.clear();
+    has_cast_ = elected_ = false;
+  }
+
+  void AddOtherRoles(const ScheduledFault& step, Json* parameters) const {
+    if (step.place != kCut) return;
+    Json& far = (*parameters)["groups"][1];
+    if (role_.other != nullptr) far = role_.other->NodeNames();
+    for (const std::string& node : stage_.nodes) {
+      if (role_.other == nullptr && std::ranges::count(cast_, node) == 0) far.push_back(node);
+    }
+  }
+
+  SequenceStage::Question LeaderQuestion() const {
+    return role_.role != nullptr ? stage_.leader_of(*role_.role) : stage_.leader;
+  }
+
+  /// Nobody waits for a node that has neither clients nor effects.
+  bool HasAnswered(int64_t since, int64_t now) {
+    if (!Cast("old", now)) return false;
+    const auto node = watch_.nodes().find(cast_[0]);
+    return node == watch_.nodes().end() || node->second.answered >= since;
   }
 
   /// Names the group of the step, and adds the nodes outside the cast where the turn wants them.
@@ -253,7 +294,7 @@ class SequenceGuide : public StepGuide {
   bool Cast(const std::string& names, int64_t now) {
     if (names.empty() || names == "all" || (has_cast_ && !names.ends_with("leader"))) return true;
     if (!std::exchange(elected_, false)) {
-      const std::optional<std::string> leader = Ask(stage_.leader, 0, now);
+      const std::optional<std::string> leader = Ask(LeaderQuestion(), 0, now);
       if (!leader) return false;
       leads_ = std::ranges::count(cast_, *leader) > 0;
       if (!leads_ && stand_ins_.empty()) {
@@ -281,7 +322,7 @@ class SequenceGuide : public StepGuide {
     if (!thorough || !NamesLeader() || !watch_.Away(leader_)) return wrote;
     // A write is not enough: the clients of other nodes may have found their way to the old leader.
     if (named_at_ < 0) {
-      const std::string leader = Ask(stage_.leader, kSecond / 5, now).value_or("");
+      const std::string leader = Ask(LeaderQuestion(), kSecond / 5, now).value_or("");
       if (leader.empty() || leader == leader_) return false;
       named_at_ = now;
     }
@@ -336,6 +377,7 @@ class SequenceGuide : public StepGuide {
   enum : uint8_t { kOpen, kSucceeded, kFailed } call_ = kFailed;  // of the move that is struck
   bool move_met_ = false;  // that call was open when the strike came
   SequenceStage::Turn turn_;
+  RoleTurn role_;
   std::vector<std::string> cast_;       // see ParametersOfStep
   std::vector<std::string> stand_ins_;  // take turns, so that an unknown leader is struck soon
   std::string leader_;

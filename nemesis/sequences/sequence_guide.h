@@ -44,6 +44,13 @@ struct SequenceStage {
   /// For the step {"send": "writes"}, which begins writes of new keys on a node, and {"send":
   /// "reads"}, which reads those keys there. The answer ends the step. May be empty.
   std::function<Question(bool writes, const std::string& node)> send = nullptr;
+
+  /// The rest is for a stack.
+  std::vector<StackRole> roles = {};
+  int64_t lease = 0;  // see TargetTraits
+  std::function<Question(const StackRole& role)> leader_of = nullptr;
+  /// Whether the two have exchanged any packet. Otherwise a cut between them would do nothing.
+  std::function<bool(const StackRole& role, const StackRole& other)> talk = nullptr;
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

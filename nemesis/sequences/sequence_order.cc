@@ -30,18 +30,22 @@ void ExpectNoFailover(FaultSteps* steps) {
 }  // namespace
 
 SequenceOrder::SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid,
-                             std::span<const StoreAction> actions)
-    : limits_{options.nodes, options.nemesis, avoid},
+                             std::span<const StoreAction> actions, std::vector<StackRole> roles)
+    : limits_{options.nodes, options.nemesis, avoid, std::move(roles)},
       rounds_(options.rounds),
       random_(Random::For(options.seed, "sequences")),
-      sequences_(ChooseSequences(options.sequences, limits_)),
       tour_(limits_),
       next_turn_(Random::For(options.seed, "moves").Below(MoveTour().Length())) {
+  const std::vector<const FaultSequence*> chosen = ChooseSequences(options.sequences, limits_);
+  for (const FaultSequence* sequence : chosen) {
+    for (RoleTurn& turn : TurnsOf(*sequence, limits_))
+      sequences_.push_back({sequence, std::move(turn)});
+  }
   CHECK(!sequences_.empty()) << "no sequence can be played";
   for (const std::string& word : options.sequences) {
     next_turn_ = FirstTurnIn(word).value_or(next_turn_);
   }
-  for (const FaultSequence* sequence : sequences_) {
+  for (const FaultSequence* sequence : chosen) {
     for (const auto& choice : FaultsFor(*sequence, limits_)) {
       unused_.insert(choice.second.begin(), choice.second.end());
     }
@@ -68,12 +72,13 @@ FaultSteps SequenceOrder::Next() {
   const bool all_struck = unused_.empty() && played_ / 2 >= backgrounds_.size();
   if (rounds_ > 0 && played_ >= rounds_ * sequences_.size() && all_struck) return {};
   if (played_ > 0 && played_ % sequences_.size() == 0) random_.Shuffle(sequences_);
-  const FaultSequence& sequence = *sequences_[played_ % sequences_.size()];
+  const Played& played = sequences_[played_ % sequences_.size()];
+  const FaultSequence& sequence = *played.sequence;
   FaultSteps steps = {WaitStep(Cue::kBeats, 0.7)};
   if (sequence.name == kComposedSequence) {
     AddComposed(&steps);
   } else {
-    for (int i = 0; i < sequence.times; ++i) AddOnce(sequence, &steps);
+    for (int i = 0; i < sequence.times; ++i) AddOnce(played, &steps);
   }
   if (!backgrounds_.empty() && played_ % 2 == 1) {
     const RequestedFault background(backgrounds_[played_ / 2 % backgrounds_.size()]);
@@ -117,11 +122,12 @@ void SequenceOrder::AddComposed(FaultSteps* steps) {
   if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
 }
 
-void SequenceOrder::AddOnce(const FaultSequence& sequence, FaultSteps* steps) {
+void SequenceOrder::AddOnce(const Played& played, FaultSteps* steps) {
+  const FaultSequence& sequence = *played.sequence;
   std::map<std::string, std::string> chosen;
   const bool of_moves = sequence.name == kMovesSequence;
   const MoveTurn turn = of_moves ? tour_.At(next_turn_++) : MoveTurn();
-  for (auto& [text, faults] : FaultsFor(sequence, limits_)) {
+  for (auto& [text, faults] : FaultsOfSteps(sequence, played.turn.limits)) {
     random_.Shuffle(faults);
     const auto unused = std::ranges::find_first_of(faults, unused_);
     chosen[text] = unused != faults.end() ? *unused : faults[0];

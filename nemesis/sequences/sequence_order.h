@@ -14,6 +14,7 @@
 #include "harness/run/target.h"
 #include "nemesis/schedules/step_guide.h"
 #include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/role_turns.h"
 #include "nemesis/sequences/sequences.h"
 
 namespace cleave {
@@ -22,17 +23,26 @@ class SequenceOrder {
  public:
   /// At least one of options.sequences must be playable.
   SequenceOrder(const TestOptions& options, const std::vector<std::string>& avoid,
-                std::span<const StoreAction> actions = {});
+                std::span<const StoreAction> actions = {}, std::vector<StackRole> roles = {});
+  SequenceOrder(const SequenceOrder&) = delete;  // Its turns point into it.
 
   /// The steps of the next sequence, without choices. They stop all that they start, and wait until
   /// the store serves. Empty after the last round.
   FaultSteps Next();
   /// The name of that sequence, and its round, from 1.
-  const std::string& name() const { return sequences_[(played_ - 1) % sequences_.size()]->name; }
+  const std::string& name() const { return Last().sequence->name; }
   size_t round() const { return (played_ + sequences_.size() - 1) / sequences_.size(); }
+  /// In a stack, the role that it is about.
+  const RoleTurn& turn() const { return Last().turn; }
 
  private:
-  void AddOnce(const FaultSequence& sequence, FaultSteps* steps);
+  struct Played {
+    const FaultSequence* sequence;
+    RoleTurn turn;
+  };
+
+  const Played& Last() const { return sequences_[(played_ - 1) % sequences_.size()]; }
+  void AddOnce(const Played& played, FaultSteps* steps);
   void AddComposed(FaultSteps* steps);
   /// Surrounds the steps with the action whose turn it is.
   void AddAction(FaultSteps* steps);
@@ -40,7 +50,7 @@ class SequenceOrder {
   SequenceLimits limits_;
   size_t rounds_;
   Random random_;
-  std::vector<const FaultSequence*> sequences_;
+  std::vector<Played> sequences_;
   std::vector<std::string> backgrounds_;
   FaultSteps actions_;              // their starts, the next one first
   std::set<std::string> unused_;    // faults; a run without one of them would be vacuous

@@ -22,6 +22,7 @@ namespace cleave {
 namespace {
 
 constexpr char kSequencesText[] =
+#include "nemesis/sequences/role_turns.h"
 #include "sequences.inc"
     ;
 
@@ -35,6 +36,11 @@ std::vector<FaultSequence> ReadFaultSequences() {
     sequence.usual = json.value("usual", sequence.usual);
     sequence.leaderless = json.value("leaderless", sequence.leaderless);
     sequence.by_name = json.value("by_name", sequence.by_name);
+    static const std::map<std::string, FaultSequence::On> kOn = {
+        {"", FaultSequence::kAllNodes},         {"roles", FaultSequence::kRoles},
+        {"commands", FaultSequence::kCommands}, {"stores", FaultSequence::kStores},
+        {"replicas", FaultSequence::kReplicas}, {"links", FaultSequence::kLinks}};
+    sequence.on = kOn.at(json.value("on", ""));
     sequence.nodes = json.value("nodes", sequence.nodes);
     sequence.times = json.value("times", sequence.times);
     sequence.prefers = json.value("prefers", sequence.prefers);
@@ -81,6 +87,10 @@ NodeSet NodesCalled(const ScheduledFault& step, const std::vector<std::string>& 
 
 [[noreturn]] void RefuseSequence(const FaultSequence& sequence, const SequenceLimits& limits) {
   const std::string subject = "the sequence " + sequence.name;
+  const bool suits_a_role =
+      !TurnsOf(sequence, {1, ExpandPackages({"all"}, 3), {}, limits.roles}).empty();
+  if (sequence.on != FaultSequence::kAllNodes && !suits_a_role)
+    throw UsageError(subject + " " + sequence.summary + ", and the target has no such role");
   if (limits.nodes < sequence.nodes) {
     throw UsageError(subject + " needs --nodes " + std::to_string(sequence.nodes) + " or more");
   }
@@ -149,6 +159,20 @@ std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimi
 
 std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& sequence,
                                                           const SequenceLimits& limits) {
+  if (sequence.on == FaultSequence::kAllNodes) return FaultsOfSteps(sequence, limits);
+  std::map<std::string, std::vector<std::string>> choices;
+  for (const RoleTurn& turn : TurnsOf(sequence, limits)) {
+    for (const auto& [start, faults] : FaultsOfSteps(sequence, turn.limits)) {
+      for (const std::string& fault : faults) {
+        if (std::ranges::count(choices[start], fault) == 0) choices[start].push_back(fault);
+      }
+    }
+  }
+  return choices;
+}
+
+std::map<std::string, std::vector<std::string>> FaultsOfSteps(const FaultSequence& sequence,
+                                                              const SequenceLimits& limits) {
   std::map<std::string, std::vector<std::string>> choices;
   if (limits.nodes < sequence.nodes || IsAvoided(limits.avoid, sequence.name)) return {};
   if (sequence.name == kComposedSequence) {
@@ -191,7 +215,8 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
       const bool in_group = sequence.leaderless
                                 ? name == kLeaderlessSequences
                                 : name == "all" || (name == kUsualSequences && sequence.usual);
-      if (!named && (!in_group || sequence.by_name)) continue;
+      const bool suits = (sequence.on == FaultSequence::kAllNodes) == limits.roles.empty();
+      if (!named && (!in_group || !suits || sequence.by_name)) continue;
       if (!FaultsFor(sequence, limits).empty()) {
         chosen.push_back(&sequence);
       } else if (named) {
@@ -207,12 +232,13 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
 ScheduledFault ReadSequenceStep(Json written) {
   using enum ScheduledFault::Place;
   static const std::map<std::string, ScheduledFault::Place> kPlaces = {
-      {"nodes", kNodes}, {"isolate", kIsolate}, {"apart", kApart}, {"hub", kHub}, {"to", kTo}};
+      {"nodes", kNodes}, {"isolate", kIsolate}, {"apart", kApart},
+      {"hub", kHub},     {"to", kTo},           {"cut", kCut}};
   static const std::map<std::string, Cue::Paced> kWaits = {
-      {"acting", Cue::kActing},         {"moving", Cue::kMoving},   {"failover", Cue::kFailover},
-      {"leader", Cue::kElection},       {"service", Cue::kService}, {"snapshot", Cue::kSnapshot},
-      {"writes", Cue::kSentWrites},     {"reads", Cue::kSentReads}, {"struck", Cue::kStruck},
-      {"last-writes", Cue::kLastWrites}};
+      {"acting", Cue::kActing},          {"moving", Cue::kMoving},   {"failover", Cue::kFailover},
+      {"leader", Cue::kElection},        {"service", Cue::kService}, {"snapshot", Cue::kSnapshot},
+      {"writes", Cue::kSentWrites},      {"reads", Cue::kSentReads}, {"struck", Cue::kStruck},
+      {"last-writes", Cue::kLastWrites}, {"lease", Cue::kLease},     {"answer", Cue::kAnswer}};
   if (written.contains("stop")) return StopStep(written.value("stop", ""));
   if (written.contains("beats")) return WaitStep(Cue::kBeats, written.value("beats", 0.0));
   const std::string event = written.value("wait", written.value("send", ""));
@@ -241,7 +267,7 @@ Json ParametersOfStep(const ScheduledFault& step, const std::vector<std::string>
   }
   if (step.place == kNodes) {
     value["nodes"] = named;
-  } else if (step.place == kIsolate) {
+  } else if (step.place == kIsolate || step.place == kCut) {
     value["groups"] = Json::array({named, rest});
   } else if (step.place == kTo) {
     value["groups"] = Json::array({rest, named});

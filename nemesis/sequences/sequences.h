@@ -10,6 +10,9 @@
 // PLACE is "nodes", or says which links are cut: those of the nodes ("isolate"), between them
 // ("apart"), to them ("to"), or all others ("hub").
 //
+// A sequence with "on" is for a stack, and plays within one role after the other: see role_turns.h.
+// Its PLACE "cut" cuts the nodes off from the other role of a link, or else from all other nodes.
+//
 // NAMES are words of node_words.h, with spaces between them. "leader" is the present leader. Three
 // names are chosen together at their first use: "old" is the leader, and "a" and "b" are two of its
 // "followers". Any node stands in for an unknown leader. In every text, "x|y" is a choice.
@@ -22,11 +25,16 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/nodes/roles.h"
 #include "nemesis/schedules/step.h"
 
 namespace cleave {
 
 struct FaultSequence {
+  /// All but the first are about a stack: each of its roles, those with their own commands, its
+  /// stores, the roles with a leader and followers, or the links between two roles.
+  enum On : uint8_t { kAllNodes, kRoles, kCommands, kStores, kReplicas, kLinks };
+
   std::string name, summary;
   bool usual = false;  // one of the default faults
   int nodes = 1;       // the fewest that it needs
@@ -35,6 +43,7 @@ struct FaultSequence {
   Json steps = {};                                  // as they are written, with their choices
   bool leaderless = false;  // for stores that promise eventual consistency, in place of the others
   bool by_name = false;     // no group of sequences has it, and a search gives it runs of its own
+  On on = kAllNodes;
 };
 
 /// Stands for all usual sequences in --sequences.
@@ -50,6 +59,7 @@ struct SequenceLimits {
   int nodes = 0;
   std::vector<std::string> faults;      // the words of --nemesis; those with a shape do not count
   std::vector<std::string> avoid = {};  // see TargetInfo
+  std::vector<StackRole> roles = {};    // TargetInfo::stack
 };
 
 /// The parts of "x|y", or of another list.
@@ -66,6 +76,9 @@ std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimi
 /// Empty if the sequence cannot be played.
 std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& sequence,
                                                           const SequenceLimits& limits);
+/// The same for one turn.
+std::map<std::string, std::vector<std::string>> FaultsOfSteps(const FaultSequence& sequence,
+                                                              const SequenceLimits& limits);
 
 /// The sequences with these names. "leaderless", and of the others "usual" and "all", stand for
 /// those that can be played. Throws UsageError for an unknown name, and for a named sequence that

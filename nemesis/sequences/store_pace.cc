@@ -51,6 +51,12 @@ int64_t StorePace::Hold(double beats, int64_t now) {
   return Fit(Beats(beats * (0.75 + random_.Unit() / 2)) + std::exchange(rest_, 0), now);
 }
 
+int64_t StorePace::BeyondLease(int64_t lease, int64_t now) const {
+  constexpr int64_t kUnknownLease = 3 * kSecond, kToNotice = 3 * kSecond / 2;
+  if (lease > 0) return lease + lease / 5 + kToNotice;
+  return Fit(stretch_ * kUnknownLease + kToNotice, now);
+}
+
 int64_t StorePace::Patience(Cue::Paced event, double within, bool down, int64_t since) const {
   if (within > 0) return Fit(Beats(within), since);
   if (down) return Fit(kLongestStep, since);

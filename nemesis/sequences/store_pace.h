@@ -21,6 +21,8 @@ class StorePace {
   /// About so many beats. After an outage it adds a third of its length, so that a store that
   /// starts slowly is not down for the whole run.
   int64_t Hold(double beats, int64_t now);
+  /// Long enough for others to notice that a lease has ended. `lease` is 0 if it is unknown.
+  int64_t BeyondLease(int64_t lease, int64_t now) const;
   /// How long to wait for an event from `since` on. `within` is in beats, or 0 if the event is
   /// expected. A store that is `down` gets more time for its first answer.
   int64_t Patience(Cue::Paced event, double within, bool down, int64_t since) const;

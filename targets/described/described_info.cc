@@ -1,6 +1,7 @@
 // Makes the row of the registry for a target file.
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "targets/common/programs.h"
 #include "targets/common/tuning/described_tuning.h"
@@ -40,8 +41,17 @@ TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescripti
 
 TargetInfo UserTarget(const std::filesystem::path& file,
                       const std::map<std::string, std::string>& settings) {
-  const auto description =
-      std::make_shared<const UserDescription>(ReadUserDescription(file, settings));
+  const UserDescription description = ReadUserDescription(file, settings);
+  TargetInfo info = TargetOfDescription(description);
+  if (!SettingsThatChooseKeys(DescriptionReader(file, description.json)).empty()) {
+    info.with_flags = [file](const auto& flags) { return UserTarget(file, flags); };
+  }
+  return info;
+}
+
+TargetInfo TargetOfDescription(const UserDescription& described) {
+  const auto description = std::make_shared<const UserDescription>(described);
+  const std::filesystem::path& file = description->file;
   TargetInfo info;
   info.name = description->name;
   info.summary = description->summary;
@@ -50,9 +60,6 @@ TargetInfo UserTarget(const std::filesystem::path& file,
   const DescriptionReader in(file, description->json);
   const std::set<std::string> choosing = SettingsThatChooseKeys(in);
   for (TargetFlag& setting : info.flags) setting.may_differ = !choosing.contains(setting.name);
-  if (!choosing.empty()) {
-    info.with_flags = [file](const auto& flags) { return UserTarget(file, flags); };
-  }
   ReadTuning(in, &info.flags);
   info.paths = ReadRarePaths(in);
   info.single_node = in.Flag("single_node");
@@ -70,6 +77,8 @@ TargetInfo UserTarget(const std::filesystem::path& file,
     const std::string& type = info.offers.front().interface;
     info.workload = type == "ids" ? "unique-ids" : type;  // The other types name their workloads.
   }
+  const auto has_queue = std::ranges::count(info.offers, "queue", &Offer::interface) > 0;
+  if (has_queue && !description->effects.empty()) info.workload = "jobs";
   info.survives = description->survives;
   info.avoid = description->avoid;
   info.variants = description->variants;
@@ -82,6 +91,11 @@ TargetInfo UserTarget(const std::filesystem::path& file,
   }
   info.replaces_nodes = !description->replace.empty();
   info.promises = description->promises;
+  // Few queues promise more, and Cleave's faults make them repeat jobs.
+  const Json& promised = At(description->json, "promises");
+  if (info.workload == "jobs" && !promised.is_string() && !promised.contains("queue")) {
+    std::ranges::find(info.offers, "queue", &Offer::interface)->promises = "at-least-once";
+  }
   info.roles = description->roles;
   info.start_timeout = description->start_timeout;
   info.nemesis_interval = description->nemesis_interval;

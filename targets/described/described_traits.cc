@@ -47,9 +47,16 @@ TargetTraits DescribedTraits(const UserDescription& file) {
         std::ranges::count(function.probe.requests(), Transport::kCommand, &RequestForm::transport);
     if (commands > 0) traits.process_per_operation = true;
     traits.writes_replace &= std::ranges::all_of(function.probe.requests(), &RequestForm::replaces);
+    const auto sends_value = [](const RequestForm& form) { return form.needed.contains("value"); };
+    if (function.type == "counter" && function.name == "add")
+      traits.adds_one = std::ranges::none_of(function.probe.requests(), sends_value);
     if (function.name == "write") traits.types_for_bursts.insert(function.type);
   }
   if (traits.process_per_operation) traits.types_for_bursts.clear();
+
+  traits.effects = file.effects;
+  traits.lease = file.lease;
+  traits.max_lag = file.max_lag;
 
   const Json& promises = At(file.json, "promises");
   for (const Offer& offer : file.offers) {

@@ -12,6 +12,7 @@
 #include "targets/described/audit/audit_file.h"
 #include "targets/described/chosen_keys.h"
 #include "targets/described/description_reader.h"
+#include "targets/described/log_fields.h"
 #include "targets/described/near_placeholders.h"
 #include "targets/described/node_starts.h"
 #include "targets/described/node_values.h"
@@ -181,15 +182,18 @@ void ReadProbeTimeout(const DescriptionReader& in, UserDescription* out) {
   out->probe_timeout = std::chrono::milliseconds(milliseconds);
 }
 
-void ReadNemesisInterval(const DescriptionReader& in, UserDescription* out) {
-  const Json* json = in.Find("nemesis_interval");
-  if (json == nullptr) return;
+/// Nanoseconds; 0 if the field is absent.
+int64_t ReadTimeField(const DescriptionReader& in, const std::string& field) {
+  const Json* json = in.Find(field);
+  if (json == nullptr) return 0;
+  int64_t time = 0;
   try {
-    out->nemesis_interval = ParseDuration(json->get<std::string>());
+    time = ParseDuration(json->get<std::string>());
   } catch (const std::exception&) {
-    out->nemesis_interval = 0;
+    time = 0;
   }
-  if (out->nemesis_interval <= 0) in.Expect("nemesis_interval", R"(a time, e.g. "30s")", *json);
+  if (time <= 0) in.Expect(field, R"(a time, e.g. "30s")", *json);
+  return time;
 }
 
 void ReadLeader(const DescriptionReader& in, UserDescription* out) {
@@ -245,46 +249,6 @@ void ReadConda(const DescriptionReader& in, UserDescription* out) {
   }
 }
 
-void ReadExits(const DescriptionReader& in, UserDescription* out) {
-  const std::string what = R"(a list of the exits that are by design, e.g. [{"code": 7}, )"
-                           R"({"signal": "SIGABRT", "log": "lost the lease"}, )"
-                           R"({"log": "removed", "member": false}])";
-  const Json* json = in.Find("exits");
-  if (json == nullptr) return;
-  if (!json->is_array()) in.Expect("exits", what, *json);
-  for (const Json& item : *json) {
-    const bool both = item.contains("code") && item.contains("signal");
-    const bool outside = item.contains("member");
-    const bool says_nothing = item.size() == (outside ? 1 : 0);
-    if (!item.is_object() || says_nothing || both) in.Expect("exits", what, item);
-    in.Part("exits", item).RequireKeys({"code", "signal", "log", "member"});
-    ExpectedExit& exit = (outside ? out->outsider_exits : out->exits).emplace_back();
-    for (const auto& [name, value] : item.items()) {
-      const std::string text = value.is_string() ? value.get<std::string>() : "";
-      if (name == "code" && WholeNumber(value) && value <= 255) {
-        exit.code = value.get<int>();
-      } else if (name == "signal" && SignalNamed(text) != 0) {
-        exit.signal = SignalNamed(text);
-      } else if (name == "log" && !text.empty()) {
-        exit.log = text;
-      } else if (name != "member" || value != false) {
-        in.Expect("exits", what, item);
-      }
-    }
-  }
-}
-
-void ReadFailures(const DescriptionReader& in, UserDescription* out) {
-  const std::string what =
-      R"(a list of texts that mark a failure in a line of a log, e.g. ["panic:"])";
-  const Json* json = in.Find("failures");
-  if (json == nullptr || *json == Json::array()) return;
-  out->failures = in.Words("failures", what, *json);
-  for (const std::string& text : out->failures) {
-    if (text.empty() || text.find('\n') != std::string::npos) in.Expect("failures", what, *json);
-  }
-}
-
 /// Checks that each placeholder is known in the field where it is used.
 void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out) {
   std::vector<std::string> all = UserPlaceholders(),
@@ -307,6 +271,7 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
     all.emplace_back(name);
   }
   for (const NodeRole& role : out.roles) add("roles", role.name);
+  for (const std::string& name : out.given) add("roles", name);
   for (const FileTemplate& file : out.files) add("files", file.placeholder);
   for (const auto& [name, secret] : out.from_setup) add("from_setup", name);
   for (const char* name : {kNodeCount, kMemberId, kNodeIndex}) {
@@ -354,6 +319,9 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   for (const auto& [name, text] : out.environment) {
     if (out.private_files) of_start.push_back(name);
   }
+  std::vector<std::string> of_url = all;
+  for (const auto& [name, text] : out.environment) of_url.push_back(name);
+  require("url", {out.url}, of_url);
   require("start", out.start, of_start);
   require("replace", out.replace, of_start);
   require("client", out.client, all);
@@ -400,7 +368,8 @@ const std::vector<std::string>& UserDescriptionFields() {
       "private_files", "data_paths", "shared_paths", "clients_see_node_files",
       "client_chooses_node", "as_user", "tunes_kernel", "env_file", "test_double_of", "script",
       "stop_before_leave", "http", "facts", "storm", "grpc", "lines", "commands", "groups",
-      "nemesis_interval", "when", "default_nodes", "repair", "connect", "speaks"};
+      "nemesis_interval", "when", "default_nodes", "repair", "connect", "speaks",
+      "url", "effects", "lease", "max_lag"};
   // clang-format on
   return kFields;
 }
@@ -413,8 +382,14 @@ const std::vector<std::string>& UserPlaceholders() {
 
 UserDescription ReadUserDescription(const std::filesystem::path& file,
                                     const std::map<std::string, std::string>& settings) {
+  return DescriptionOfJson(file, WithChosenKeys(file, ReadDescriptionFile(file), settings));
+}
+
+UserDescription DescriptionOfJson(const std::filesystem::path& file, const Json& content,
+                                  const std::vector<std::string>& given) {
   UserDescription out;
-  out.json = WithChosenKeys(file, ReadDescriptionFile(file), settings);
+  out.json = content;
+  out.given = given;
   out.file = DescriptionPath(file);
   out.script = ReadStartScript(DescriptionReader(file, out.json));
   const Json json = out.script ? WithLaunchers(*out.script, out.json) : out.json;
@@ -437,6 +412,8 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   // A store without any client is for the commands of --run.
   const bool needs_client = workloads.empty() && (in.Find("offers") || in.Find("client"));
   if (written && (needs_client || in.Find("offers"))) out.offers = ReadOffers(in);
+  // Workers may well find their work without any client.
+  if (out.offers.empty() && workloads.empty() && in.Find("effects")) out.offers = {{"queue", {}}};
   if (out.offers.empty()) out.offers = {{workloads.Usual(), {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadStartsAndPorts(in, kMostNodes, &out);
@@ -464,15 +441,14 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   if (out.borrowed && in.Find("ready") == nullptr && in.Find("serves") == nullptr) {
     const Json usual = {{"client", UsualProbeOf(*out.borrowed)}};
     out.ready = probes.Read(DescriptionReader(file, usual), "client", "ready");
-  } else if (!out.start.empty() || in.Find("ready")) {
+  } else if (At(json, "ready") != true && (!out.start.empty() || in.Find("ready"))) {
     out.ready = ReadProbe(in, "ready", out);
   }
   ReadSetup(in, &out);
   ReadStartFields(in, &out);
   ReadPrivateFields(in, &out);
   ReadProbeTimeout(in, &out);
-  ReadExits(in, &out);
-  ReadFailures(in, &out);
+  ReadLogFields(in, &out);
   ReadLeader(in, &out);
   if (needs_client) in.Require("client", kCommandExpected);
   if (written) out.client = in.CommandOf("client");
@@ -489,7 +465,10 @@ UserDescription ReadUserDescription(const std::filesystem::path& file,
   out.dump = ReadDumpRequest(in, probes);
   out.facts = ReadFactSources(in, probes);
   out.groups = ReadGroups(in, probes, out.nodes);
-  ReadNemesisInterval(in, &out);
+  out.nemesis_interval = ReadTimeField(in, "nemesis_interval");
+  out.lease = ReadTimeField(in, "lease");
+  out.max_lag = ReadTimeField(in, "max_lag");
+  out.url = in.Text("url");
   RequirePlaceholders(in, out);
   MarkMoves(&out);
   return out;

@@ -98,6 +98,11 @@ struct UserDescription {
   ConnectKey connect;
   bool leaderless = false;       // "leader" is false
   int64_t nemesis_interval = 0;  // see TargetInfo
+  std::string url;               // by which other programs reach a node
+  std::map<std::string, std::string> effects;  // see TargetTraits, also for the next two
+  int64_t lease = 0, max_lag = 0;
+  std::vector<std::string> given;   // placeholders whose values come by DescribedStore::Connect
+  bool setup_before_start = false;  // in Target::BeforeFirstStart
 
   bool HasUp() const { return !up.empty(); }
   bool HasLeader() const { return !leader.empty(); }
@@ -129,5 +134,8 @@ const std::vector<std::string>& UserPlaceholders();
 /// `settings` choose among the entries of "when".
 UserDescription ReadUserDescription(const std::filesystem::path& file,
                                     const std::map<std::string, std::string>& settings = {});
+/// The same for a content without "when", which stands for the file or for a part of it.
+UserDescription DescriptionOfJson(const std::filesystem::path& file, const Json& content,
+                                  const std::vector<std::string>& given = {});
 
 }  // namespace cleave

@@ -13,6 +13,7 @@ namespace cleave {
 bool DefinesPlaceholder(const UserDescription& description, const std::string& name) {
   return description.ports.contains(name) || description.from_setup.contains(name) ||
          std::ranges::count(description.settings, name, &TargetFlag::name) > 0 ||
+         std::ranges::count(description.given, name) > 0 ||
          std::ranges::count(description.roles, name, &NodeRole::name) > 0 ||
          std::ranges::count(description.files, name, &FileTemplate::placeholder) > 0;
 }
@@ -21,6 +22,7 @@ Placeholders CommonValues(const UserDescription& description, const TargetOption
   Placeholders common = {{"dir", description.file.parent_path()}, {"interface", options.interface}};
   if (description.private_files) common["home"] = description.private_files->home;
   for (const auto& [name, secret] : description.from_setup) common[name] = "";
+  for (const std::string& name : description.given) common[name] = "";
   for (const TargetFlag& setting : description.settings) {
     common[setting.name] = options.Flag(setting.name, setting.values.front());
   }

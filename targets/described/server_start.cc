@@ -205,6 +205,7 @@ Program ServerStart::ProgramOf(const Node& node, const char* field, const Comman
   program.exits = description_.exits;
   program.failures = description_.failures;
   if (At(description_.json, "logs_to_output") == true) program.environment[kLogsToOutput] = "1";
+  program.terminal = !description_.effects.empty();
   program.private_tmp = description_.private_tmp;
   if (!program.private_tmp) return program;
   program.visible = {all[self].at("dir")};

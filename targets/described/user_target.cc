@@ -17,6 +17,7 @@
 #include "targets/described/actions/described_actions.h"
 #include "targets/described/borrowed/borrowed_clients.h"
 #include "targets/described/client.h"
+#include "targets/described/deploy.h"
 #include "targets/described/described_commands.h"
 #include "targets/described/described_environment.h"
 #include "targets/described/described_traits.h"
@@ -25,7 +26,6 @@
 #include "targets/described/facts/fact_leaders.h"
 #include "targets/described/group_sources.h"
 #include "targets/described/leader_probe.h"
-#include "targets/described/node_files.h"
 #include "targets/described/node_values.h"
 #include "targets/described/placeholders.h"
 #include "targets/described/readiness.h"
@@ -127,8 +127,10 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     for (size_t i = 0; i < places.size(); ++i) values_[places[i].name] = ValuesOf(i);
     if (cluster_ != nullptr && TakesUploads(*cluster_->nodes()[0])) {
       const std::function<asio::awaitable<void>(Node&)> deploy = [this](Node& node) {
-        return Deploy(node);
+        return DeployDescribed(node, *description_, servers_.IndexOf(node), bin_, commands_,
+                               values_.at(node.name()));
       };
+      readiness_.RequirePorts();
       co_return co_await ForEachNode(*cluster_, deploy);
     }
     const Placeholders& any = values_.begin()->second;
@@ -136,6 +138,10 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     if (!description_->start.empty() || !connected_.empty()) readiness_.RequirePorts();
     if (description_->private_files && cluster_ == nullptr) co_return;  // "check" needs a view.
     co_await commands_.RequireCheck(description_->check, any);
+  }
+
+  asio::awaitable<void> BeforeFirstStart() override {
+    if (description_->setup_before_start) co_await readiness_.SetUpFirst(FirstWithClients());
   }
 
   asio::awaitable<void> Start(Node& node) override {
@@ -294,7 +300,14 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     if (borrowed_) return borrowed_->Open(values);
     if (const ClientTable& table = description_->table; !table.empty()) {
       tables_.try_emplace(type, description_->file.filename(), table, type, commands_.sender());
-      return tables_.at(type).Open(commands_.WithVariables(values));
+      std::vector<Placeholders> nodes = {commands_.WithVariables(values)};
+      const auto roles = RolesOfNodes(description_->roles, places_.size());
+      for (size_t i = 1; i < places_.size() && tables_.at(type).Retries(); ++i) {
+        const size_t next = (servers_.IndexOf(node) + i) % places_.size();
+        if (!roles.empty() && !roles[next].clients) continue;
+        nodes.push_back(commands_.WithVariables(values_.at(places_[next].name)));
+      }
+      return tables_.at(type).Open(std::move(nodes));
     }
     if (description_->client.empty()) {
       throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
@@ -328,7 +341,10 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     for (const auto& [name, port] : description_->ports) {
       access[Uppercase(name)] = std::to_string(description_->PortOf(name, servers_.IndexOf(node)));
     }
-    if (borrowed_) borrowed_->AddAccess(values_.at(node.name()), &access);
+    if (!description_->url.empty()) {
+      access["URL"] = Fill(description_->url, commands_.WithVariables(values_.at(node.name())));
+    }
+    if (borrowed_ && !values_.empty()) borrowed_->AddAccess(values_.at(node.name()), &access);
     return access;
   }
 
@@ -375,43 +391,6 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
       co_await pause.async_wait(asio::use_awaitable);
     }
     co_await node.Kill();
-  }
-
-  /// RequireInstallation for a node on another machine.
-  asio::awaitable<void> Deploy(Node& node) {
-    const UserDescription& file = *description_;
-    const Placeholders& values = values_.at(node.name());
-    if (!file.client.empty()) commands_.Argv("client", file.client, values);
-    readiness_.RequirePorts();
-    if (file.ports.empty() && !node.site().admitted.empty()) {
-      commands_.Fail(
-          "\"ports\" must name the ports of the server, such as {\"port\": 7000}, so that other "
-          "machines can close them to strangers");
-    }
-    // Only these ports are known to be free there. Another one may lead to the machine's own store.
-    const auto has_client = [&](const auto& port) {
-      return UsualProbeOf(*file.borrowed).ends_with(":{" + port.first + "}");
-    };
-    if (file.borrowed && node.site().remote && std::ranges::none_of(file.ports, has_client)) {
-      commands_.Fail("with --cluster, \"client\" must take its port from \"ports\", as in {port}");
-    }
-    Deployment what = {.store = file.name, .bin = bin_, .environment = file.environment};
-    if (const size_t index = servers_.IndexOf(node); !file.start.empty()) {
-      what.programs = {{"start", file.StartOf(index).first}, {"replace", file.ReplaceOf(index)}};
-    }
-    what.questions["check"] = file.check;
-    for (const NodeProbe* probe : file.Probes()) {
-      if (probe != &file.cleanup) what.questions[probe->field] = probe->command;
-    }
-    what.client = file.client;
-    AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
-    for (const FileTemplate& each : file.files) {
-      for (const std::string& line : each.lines) {
-        if (line.find("{dir}") != std::string::npos) what.uploads.insert(file.file.parent_path());
-      }
-    }
-    co_await commands_.Deploy(node, what, values);
-    co_await commands_.RequireCheckOn(node, file.check, values);
   }
 
   Placeholders ValuesOf(size_t node) const {

@@ -52,8 +52,8 @@ asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> 
 }
 
 MigrationCommands::MigrationCommands(std::shared_ptr<const MigrationDescription> description,
-                                     const TargetOptions& options, const StoreSide& source,
-                                     const StoreSide& destination)
+                                     const TargetOptions& options, const TargetPart& source,
+                                     const TargetPart& destination)
     : description_(std::move(description)),
       folder_(BinFolder(options, description_->settings)),
       commands_(description_->file, EnvironmentOfSteps(*description_, folder_), description_->hint),

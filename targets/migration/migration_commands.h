@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
+#include "harness/run/nodes/target_part.h"
 #include "targets/described/client.h"
 #include "targets/described/described_commands.h"
 #include "targets/migration/description.h"
-#include "targets/migration/store_side.h"
 
 namespace cleave {
 
@@ -22,8 +22,8 @@ asio::awaitable<void> CheckCommands(std::shared_ptr<const MigrationDescription> 
 class MigrationCommands {
  public:
   MigrationCommands(std::shared_ptr<const MigrationDescription> description,
-                    const TargetOptions& options, const StoreSide& source,
-                    const StoreSide& destination);
+                    const TargetOptions& options, const TargetPart& source,
+                    const TargetPart& destination);
 
   /// All commands share the data directory of `first`. The application has an address if the file
   /// has one.
@@ -51,7 +51,7 @@ class MigrationCommands {
   const std::string folder_;  // of --bin
   DescribedCommands commands_;
   const Node* first_ = nullptr;
-  const StoreSide &source_, &destination_;
+  const TargetPart &source_, &destination_;
   Placeholders values_;
   UserClients clients_;  // of the application
 };

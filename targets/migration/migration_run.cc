@@ -32,7 +32,7 @@ class MigrationRun : public Target {
   TargetTraits Traits() const override { return {.users_client = !description_->client.empty()}; }
   Json Description() const override {
     Json json = description_->json;
-    for (const StoreSide* side : {&source_, &destination_}) {
+    for (const TargetPart* side : {&source_, &destination_}) {
       const Json store = side->target().Description();
       if (store.contains("test_double_of")) json["test_double_of"] = store["test_double_of"];
     }
@@ -41,7 +41,7 @@ class MigrationRun : public Target {
 
   std::vector<std::string> Warnings() const override {
     std::vector<std::string> warnings = commands_.Warnings();
-    for (const StoreSide* side : {&source_, &destination_}) {
+    for (const TargetPart* side : {&source_, &destination_}) {
       for (std::string& warning : side->target().Warnings()) warnings.push_back(std::move(warning));
     }
     if (procedure_ && !procedure_->failure().empty()) warnings.push_back(procedure_->failure());
@@ -66,8 +66,10 @@ class MigrationRun : public Target {
     } else {
       co_await commands_.Check();
     }
-    co_await source_.Prepare(cluster, 0);
-    co_await destination_.Prepare(cluster, source_.nodes().size());
+    source_.Place(cluster, 0);
+    destination_.Place(cluster, source_.nodes().size());
+    co_await source_.Prepare();
+    co_await destination_.Prepare();
     if (description_->recovery) co_await RemoveOn(*destination_.nodes()[0], DataOf(destination_));
     CommandNode* const application = Find(kApplication);
     if (application == nullptr) co_return;
@@ -88,14 +90,14 @@ class MigrationRun : public Target {
   }
 
   asio::awaitable<void> Stop(Node& node, std::chrono::milliseconds grace) override {
-    const StoreSide* const side = SideWithServer(node);
+    const TargetPart* const side = SideWithServer(node);
     return side != nullptr ? side->target().Stop(node, grace) : node.Stop(grace);
   }
 
   /// The procedure's node is ready when its work is done, and the application's when it says so.
   /// The final reads wait for both.
   asio::awaitable<bool> Ready(Node& node) override {
-    if (const StoreSide* const side = SideWithServer(node)) {
+    if (const TargetPart* const side = SideWithServer(node)) {
       co_return co_await side->target().Ready(node);
     }
     if (!node.Running()) co_return false;
@@ -108,7 +110,7 @@ class MigrationRun : public Target {
   }
 
   std::string WhyNotReady(const Node& node) const override {
-    const StoreSide* const side = SideWithServer(node);
+    const TargetPart* const side = SideWithServer(node);
     return side != nullptr ? side->target().WhyNotReady(node) : "";
   }
 
@@ -132,7 +134,7 @@ class MigrationRun : public Target {
   }
 
   std::unique_ptr<Client> Open(Node& node, int32_t process) override {
-    Node& destination = destination_.NodeFor(source_.IndexOf(node));
+    Node& destination = *destination_.nodes()[source_.IndexOf(node) % destination_.nodes().size()];
     MovingClientOptions options;
     options.source = [this, &node, process] { return source_.target().Open(node, process); };
     options.destination = [this, &destination, process] {
@@ -186,13 +188,13 @@ class MigrationRun : public Target {
   }
 
   /// The side whose server runs on the node, or should run; nullptr if the node has no server now.
-  const StoreSide* SideWithServer(const Node& node) const {
+  const TargetPart* SideWithServer(const Node& node) const {
     if (source_.Has(node)) return traffic_->source_gone ? nullptr : &source_;
     if (!destination_.Has(node)) return nullptr;
     return description_->recovery && !restored_ ? nullptr : &destination_;
   }
 
-  static std::filesystem::path DataOf(const StoreSide& side) {
+  static std::filesystem::path DataOf(const TargetPart& side) {
     return side.target().Access(*side.nodes()[0]).at("DATA");
   }
 
@@ -213,7 +215,7 @@ class MigrationRun : public Target {
       };
     }
     context.stores_ready = [this]() -> asio::awaitable<void> {
-      for (const StoreSide* side : {&source_, &destination_}) {
+      for (const TargetPart* side : {&source_, &destination_}) {
         if (SideWithServer(*side->nodes()[0]) != nullptr) co_await Serving(*side);
       }
     };
@@ -240,7 +242,7 @@ class MigrationRun : public Target {
   }
 
   /// Waits until the store serves. Returns false if it does not in time.
-  static asio::awaitable<bool> Serving(const StoreSide& side) {
+  static asio::awaitable<bool> Serving(const TargetPart& side) {
     const bool never = false;
     const auto waiting =
         co_await WaitUntilReady(side.cluster(), side.target(), kServingTime, &never, true);
@@ -250,7 +252,7 @@ class MigrationRun : public Target {
   const std::shared_ptr<const Migration> migration_;
   const std::shared_ptr<const MigrationDescription> description_;
   const std::shared_ptr<Traffic> traffic_ = std::make_shared<Traffic>();
-  StoreSide source_, destination_;
+  TargetPart source_, destination_;
   MigrationCommands commands_;
   std::map<std::string, CommandNode, std::less<>> nodes_;  // by role
   std::shared_ptr<Procedure> procedure_;

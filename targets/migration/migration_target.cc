@@ -1,27 +1,15 @@
 // See migration_target.h.
 #include "targets/migration/migration_target.h"
 
-#include <algorithm>
-
 #include "harness/run/generator.h"
 #include "harness/run/run_until_done.h"
 #include "targets/common/programs.h"
+#include "targets/described_targets.h"
 #include "targets/migration/migration_commands.h"
 #include "targets/migration/migration_run.h"
 
 namespace cleave {
 namespace {
-
-std::vector<std::string> PackagesOf(const Migration& migration) {
-  std::vector<std::string> packages = migration.description.packages;
-  for (const TargetInfo* store : {&migration.source, &migration.destination}) {
-    for (const std::string& package : store->packages) {
-      if (std::find(packages.begin(), packages.end(), package) == packages.end())
-        packages.push_back(package);
-    }
-  }
-  return packages;
-}
 
 /// Checks on this machine what every run checks first. Starts no server.
 void RequireInstalled(const std::shared_ptr<const Migration>& migration) {
@@ -47,11 +35,9 @@ TargetInfo MigrationTarget(const std::filesystem::path& file, std::span<const Ta
   info.offers = {migration->Offers()};
   info.flags = description.settings;
   AddBinFlag(&info, false);
-  info.packages = PackagesOf(*migration);
-  for (const TargetInfo* store : {&migration->source, &migration->destination}) {
-    info.install.insert(info.install.end(), store->install.begin(), store->install.end());
-    info.conda.insert(info.conda.end(), store->conda.begin(), store->conda.end());
-  }
+  info.packages = description.packages;
+  AddInstallation(migration->source, &info);
+  AddInstallation(migration->destination, &info);
   info.roles = migration->Roles();
   info.nodes = FewestNodes(info.roles);
   info.promises = description.promises;

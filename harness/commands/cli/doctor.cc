@@ -34,10 +34,12 @@ int RehearseFile(const std::string& file, const TestRequest& options) {
   return OnRehearsalStage([&plan, has_fuse](const std::filesystem::path& folder) {
     // The survey comes first, because a server may write a file only if it is missing.
     std::optional<Rehearsal::Finding> stray;
-    if (!PrivateFilesOf(plan)) stray = FindStrayFiles(plan, folder / "survey");
+    const bool of_store = plan.target->stack.empty();
+    if (of_store && !PrivateFilesOf(plan)) stray = FindStrayFiles(plan, folder / "survey");
     Rehearsal rehearsal = Rehearse(plan, folder);
     if (stray) rehearsal.findings.push_back(*stray);
-    if (has_fuse && rehearsal.Fits()) RehearseDurability(plan, folder / "slow", &rehearsal);
+    if (of_store && has_fuse && rehearsal.Fits())
+      RehearseDurability(plan, folder / "slow", &rehearsal);
     std::cout << ScreenOf(rehearsal) << std::flush;
     return rehearsal.Fits() ? 0 : kEnvironment;
   });

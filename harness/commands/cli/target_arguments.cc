@@ -34,7 +34,9 @@ void AddTargetFlag(const std::string& target, const TargetFlag& flag,
 /// --bin FILE means its folder. A file that the target does not start would silently go untested.
 std::filesystem::path FolderOfServer(const std::filesystem::path& program,
                                      const std::string& target) {
-  const std::filesystem::path file = RequireTarget(target)->file, whole = absolute(program);
+  const std::shared_ptr<const TargetInfo> info = RequireTarget(target);
+  const std::filesystem::path file = info->stack.empty() ? info->file : "";
+  const std::filesystem::path whole = absolute(program);
   const std::string name = program.filename(), folder = whole.parent_path();
   std::optional<UserDescription> described;
   if (!file.empty()) {

@@ -12,6 +12,7 @@
 #include "harness/plan/plan.h"
 #include "harness/plan/plan_actions.h"
 #include "harness/plan/plan_failovers.h"
+#include "harness/plan/plan_stack.h"
 #include "harness/plan/play_sequences.h"
 #include "harness/plan/running/connect_plan.h"
 #include "harness/plan/running/remote_look.h"
@@ -90,7 +91,8 @@ void AddSequences(const TestRequest& request, const TargetInfo& target, TestOpti
   const bool rhythm = request.Has(&TestOptions::nemesis_interval) || options->calm > 0 ||
                       options->nemesis_overlap != TestOptions{}.nemesis_overlap ||
                       !options->during.empty();
-  const bool leaderless = options->nodes > 1 && IsLeaderless(target, *options);
+  const bool leaderless =
+      options->nodes > 1 && target.stack.empty() && IsLeaderless(target, *options);
   if (GivesList(request, &TestOptions::sequences)) {
     if (request.Text(&TestOptions::sequences) == "none") options->sequences.clear();
     if (!options->sequences.empty() && !named) {
@@ -148,6 +150,7 @@ TestOptions ToTestOptions(const TestRequest& typed) {
   }
   AddSequences(request, *target, &options);
   ChooseForFailovers(request, *target, &options);
+  ChooseForStack(request, *target, &options);
   if (!request.Has(&TestOptions::rate) && target->traits.process_per_operation) {
     constexpr double kRateOfCommands = 50;
     options.rate = kRateOfCommands;

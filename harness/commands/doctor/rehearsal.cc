@@ -27,33 +27,35 @@ namespace {
 int64_t SteadyNanoseconds() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
 /// Returns the time that it took. Throws with a node that is not ready by the file's limit.
-asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, int64_t began) {
+asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, Cluster& nodes,
+                                           int64_t began) {
   const int64_t own = stage.plan.target->start_timeout, limit = own > 0 ? own : 120 * kSecond;
   const bool never = false;
   StartNotice notice;
-  notice.Begin(stage.cluster, "start", began);
+  notice.Begin(nodes, "start", began);
   for (;;) {
-    const auto waiting =
-        co_await WaitUntilReady(stage.cluster, stage.store, kSecond, &never, false);
+    const auto waiting = co_await WaitUntilReady(nodes, *stage.whole, kSecond, &never, false);
     const int64_t now = SteadyNanoseconds();
     if (waiting.empty()) co_return Duration(now - began);
-    if (now - began > limit) throw std::runtime_error(DescribeNode(*waiting.front(), stage.store));
+    if (now - began > limit) throw std::runtime_error(DescribeNode(*waiting.front(), *stage.whole));
     notice.Waits(waiting);
     // `init` starts a store many times, and one that is merely slow would fill the screen.
     if (!notice.IsAlarming(now)) continue;
-    const std::string words = notice.Take(stage.store, now);
+    const std::string words = notice.Take(*stage.whole, now);
     if (!words.empty()) std::cerr << "cleave: " << words << "\n";
   }
 }
 
 asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
   const int64_t began = SteadyNanoseconds();
-  co_await stage.store.Prepare(stage.cluster);
-  const std::function<asio::awaitable<void>(Node&)> start = [&stage](Node& node) {
-    return stage.store.Start(node);
+  co_await stage.whole->Prepare(stage.cluster);
+  std::string took;
+  const std::function<asio::awaitable<void>(Cluster&)> await =
+      [&](Cluster& nodes) -> asio::awaitable<void> {
+    took = co_await AwaitAllNodes(stage, nodes, began);
   };
-  co_await ForEachNode(stage.cluster, start);
-  const std::string took = co_await AwaitAllNodes(stage, began);
+  const bool never = false;
+  co_await StartInOrder(stage.cluster, *stage.whole, await, &never);
   stage.result.started = true;
   stage.result.Add(Rehearsal::kFits, "start",
                    CountOf(stage.cluster.nodes().size(), "node") + " ready after " + took);
@@ -72,7 +74,7 @@ asio::awaitable<void> RestartInRehearsal(const RehearsedStore& stage, Node& node
                      node.name() + R"( had to be killed: see "stop" and "stop_timeout")");
   }
   co_await stage.store.Start(node);
-  const std::string took = co_await AwaitAllNodes(stage, began);
+  const std::string took = co_await AwaitAllNodes(stage, stage.cluster, began);
   stage.result.Add(Rehearsal::kFits, "restart", node.name() + " was ready again after " + took);
 }
 
@@ -184,7 +186,9 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
     result.Add(Rehearsal::kNote, "script", warning);
   const std::unique_ptr<Target> target = MakeTarget(plan);
   std::map<std::string, ServerLogs> logs;
-  RehearsedStore stage = {plan, *cluster, dynamic_cast<DescribedStore&>(*target), {}, result, logs};
+  RehearsedStore stage = {plan, *cluster, const_cast<DescribedStore&>(*target->described_store()),
+                          {},   result,   logs};
+  stage.whole = target.get();
   const auto roles = RolesOfNodes(plan.target->roles, cluster->nodes().size());
   for (size_t i = 0; i < cluster->nodes().size(); ++i) {
     Node& node = *cluster->nodes()[i];
@@ -197,6 +201,9 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                                                               {"probes", RehearseProbes},
                                                               {"facts", RehearseFacts},
                                                               {"restart", RehearseRestart}};
+  // The other steps are about the replicas of one store.
+  const bool stack = !plan.target->stack.empty();
+  if (stack) steps.resize(stage.store.file().json.contains("client") ? 2 : 1);
   if (instead) steps = {steps.front(), {"client", instead}};
   for (const auto& [subject, step] : steps) {
     try {
@@ -206,6 +213,7 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
     }
     if (!result.started) break;
   }
+  RunUntilDone(io, target->CleanUp());
   for (const auto& node : cluster->nodes()) RunUntilDone(io, node->Kill());
   if (options.at_end) options.at_end(stage);
 
@@ -213,7 +221,7 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
   if (files && !files->survey) NotePrivateFiles(*cluster, &result);
   if (!files && !result.started) result.Add(Rehearsal::kNote, "start", kStartsInData);
   if (!instead) NoteMisfits(&result);
-  result.more_keys = KeysThatCheckMore(stage);
+  if (!stack) result.more_keys = KeysThatCheckMore(stage);
   return result;
 }
 

@@ -21,6 +21,7 @@ struct RehearsedStore {
   std::map<std::string, ServerLogs>& logs;  // by node
   Clock::time_point began = Clock::now();
   mutable std::optional<Clock::duration> first_service = std::nullopt;  // after `began`
+  Target* whole = &store;  // In a stack, `store` has only the role with the clients.
 
   NodeClients ClientsFor(const std::string& type, std::chrono::nanoseconds timeout) const;
   /// Until when to wait for a leader. The first one may take the file's "start_timeout".

@@ -66,7 +66,9 @@ void SetUpLeaderWatch(const LiveRun& run) {
   run.nemesis.context().ask_for_leader = [watch = watch.get()] { return watch->Ask(); };
   setup->parts.push_back(ListeningPart(watch));
   if (failovers) setup->parts.push_back(PartOf({[setup] { return PaceClients(setup); }}));
-  if (failovers && !std::ranges::all_of(setup->roles, &NodeRole::clients))
+  const bool unaimed =
+      run.plan.target->stack.empty() && !std::ranges::all_of(setup->roles, &NodeRole::clients);
+  if (failovers && unaimed)
     setup->parts.push_back(PartOf({[&run] { return AimAtLeadingRole(&run); }}));
 }
 

@@ -46,9 +46,8 @@ void SetUpOnlineCheck(const LiveRun& run) {
   const Workload& workload = run.plan.workload;
   run.setup.fresh_reads = FindConsistencyModel(options.consistency) != nullptr &&
                           ForbidsStaleReads({options.consistency});
-  if (!options.online || !workload.usual_values) return;
-  const Judges judges =
-      workload.follows_promise ? JudgesOf(workload.checkers, {options.consistency}) : Judges{};
+  if (!options.online || !workload.usual_values || !workload.follows_promise) return;
+  const Judges judges = JudgesOf(workload.checkers, {options.consistency});
   const std::shared_ptr<OnlineChecker> checker =
       MakeOnlineChecker(judges.checkers.front(), judges.options);
   if (checker) run.setup.online = JudgeOnline(checker, options.value_size > 0);

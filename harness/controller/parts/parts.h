@@ -35,6 +35,7 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
+SetUpPart SetUpEffects, SetUpWorkers, SetUpRoleLinks;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -47,11 +48,12 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
     SetUpActions,     SetUpRelay,         SetUpAssertions,
     SetUpDriver,  // replaces the clients, and needs the relay and the assertions
-    SetUpLateAnswers, SetUpLastLook,      SetUpSnapshotWatch,
+    SetUpEffects,     SetUpWorkers,       SetUpRoleLinks,    SetUpLateAnswers,
+    SetUpLastLook,    SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch,  SetUpStorms,
-    SetUpResponses,   SetUpRepair,        SetUpClientClocks,  SetUpStandstillWatch,
+    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch, SetUpStorms,
+    SetUpResponses,   SetUpRepair,        SetUpClientClocks, SetUpStandstillWatch,
     SetUpTestFiles,   SetUpOwnSpeed,      SetUpSupervisor,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };

@@ -4,10 +4,12 @@
 #include "harness/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/live/store_view.h"
+#include "harness/run/nodes/target_part.h"
 #include "harness/run/spawn.h"
 #include "harness/run/target.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
+#include "nemesis/sequences/role_turns.h"
 #include "nemesis/sequences/sequence_guide.h"
 
 namespace cleave {
@@ -65,7 +67,54 @@ void LetSequencesSend(const LiveRun& run, SequenceStage* stage) {
   };
 }
 
+asio::awaitable<void> AskWhoLeadsRole(Target& role, NodeAnswer answer) {
+  std::string node;
+  try {
+    const std::optional<std::string> leader = co_await role.Leader();
+    node = leader.value_or("");
+  } catch (const std::exception&) {
+    node.clear();  // nobody answers
+  }
+  answer(node);
+}
+
+bool RolesTalk(Cluster& cluster, const StackRole& role, const StackRole& other) {
+  const auto has = [](const StackRole& one, int node) {
+    return node >= one.first && node < one.first + one.nodes;
+  };
+  return std::ranges::any_of(cluster.network().Traffic(), [&](const auto& link) {
+    return has(role, link.first.first) && has(other, link.first.second) && link.second.passed > 0;
+  });
+}
+
+void LetSequencesTakeRoles(const LiveRun& run, SequenceStage* stage) {
+  const std::vector<StackRole>& roles = run.plan.target->stack;
+  stage->roles = roles;
+  stage->lease = run.plan.target->traits.lease;
+  stage->talk = std::bind_front(RolesTalk, std::ref(run.setup.cluster));
+  stage->leader_of = [&run, &roles](const StackRole& role) -> SequenceStage::Question {
+    const auto place = std::ranges::find(roles, role.name, &StackRole::name) - roles.begin();
+    return [&run, &target = run.setup.target.parts()[place]->target()](NodeAnswer answer) {
+      Spawn(run.io.get_executor(), "a question to a store",
+            AskWhoLeadsRole(target, std::move(answer)));
+    };
+  };
+}
+
 }  // namespace
+
+void SetUpRoleLinks(const LiveRun& run) {
+  const auto note = [&run, noted = std::make_shared<bool>()]() -> asio::awaitable<void> {
+    Json value = {{"unused", Json::array()}};
+    for (const auto& [role, other] : LinksOfStack(run.plan.target->stack)) {
+      if (!RolesTalk(run.setup.cluster, *role, *other))
+        value["unused"].push_back(NameOfLink(*role, *other));
+    }
+    if (!std::exchange(*noted, true)) run.setup.mark(kLinksEvent, std::move(value));
+    co_return;
+  };
+  if (!run.plan.target->stack.empty()) run.setup.parts.push_back(PartOf({.after_faults = note}));
+}
 
 void SetUpSequences(const LiveRun& run) {
   const TargetInfo& info = *run.plan.target;
@@ -97,6 +146,7 @@ void SetUpSequences(const LiveRun& run) {
     asio::post(executor, [mark = setup->mark, value] { mark(kSequenceEvent, value); });
   };
   if (setup->workload.write_once) LetSequencesSend(run, &stage);
+  LetSequencesTakeRoles(run, &stage);
   stage.avoid = info.avoid;
   stage.coordinators = context.Coordinators();
   stage.leader_only = setup->target.Traits().leader.serves_alone == true;

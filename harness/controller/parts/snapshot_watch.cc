@@ -67,7 +67,8 @@ SnapshotSources SnapshotSourcesOf(const TargetInfo& target) {
 
 void SetUpSnapshotWatch(const LiveRun& run) {
   const TestOptions& options = run.plan.options;
-  const SequenceLimits limits = {options.nodes, options.nemesis, run.plan.target->avoid};
+  const SequenceLimits limits = {options.nodes, options.nemesis, run.plan.target->avoid,
+                                 run.plan.target->stack};
   std::set<std::string> names;
   for (const FaultSequence* sequence : ChooseSequences(options.sequences, limits)) {
     for (const Json& step : sequence->steps) {

@@ -74,6 +74,8 @@ RunningTest::RunningTest(TestSetup& setup, asio::any_io_executor executor)
 
 asio::awaitable<TestOutcome> RunningTest::Run() {
   setup_.mark = Notes().record;
+  setup_.new_process = [this] { return runner_.GiveUpClient("").process; };
+  setup_.record = std::bind_front(&RunningTest::RecordEffect, this);
   on_spawn_error = [weak = weak_from_this()](const std::string& text) {
     if (const auto self = weak.lock()) self->Warn(text);
   };
@@ -219,14 +221,16 @@ asio::awaitable<void> RunningTest::Body() {
   co_await setup_.target.Prepare(setup_.cluster);
   WriteTestJson();  // now the target knows its version
   if (outcome_.interrupted) co_return;
-  std::function<asio::awaitable<void>(Node&)> start = [this](Node& node) {
-    return setup_.target.Start(node);
-  };
   const int64_t begin = runner_.Now();
-  if (!setup_.options.running) co_await ForEachNode(setup_.cluster, start);
-  start_notice_.Begin(setup_.cluster, "start", begin);
-  co_await start_notice_.AwaitStart(setup_.cluster, setup_.target, setup_.setup_time,
-                                    &outcome_.interrupted);
+  const std::function<asio::awaitable<void>(Cluster&)> await = [this, begin](Cluster& nodes) {
+    start_notice_.Begin(nodes, "start", begin);
+    return start_notice_.AwaitStart(nodes, setup_.target, setup_.setup_time, &outcome_.interrupted);
+  };
+  if (setup_.options.running) {
+    co_await await(setup_.cluster);
+  } else {
+    co_await StartInOrder(setup_.cluster, setup_.target, await, &outcome_.interrupted);
+  }
   if (outcome_.interrupted) co_return;
   start_time_ = runner_.Now() - begin;
   for (const auto& node : setup_.cluster.nodes()) crashes_.Served(*node);

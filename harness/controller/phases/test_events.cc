@@ -75,6 +75,12 @@ void RunningTest::Publish(const Event& event) {
   StopFor(outcome_.early.name);
 }
 
+void RunningTest::RecordEffect(Event event) {
+  event.time = runner_.Now();
+  runner_.Append(&event);
+  for (const auto& part : parts_) part->Take(event, Phase());
+}
+
 void RunningTest::StopFor(const std::string& anomaly) {
   const bool wanted = std::ranges::count(setup_.ends_at, anomaly) > 0 && Phase() == kMain;
   hurry_ = hurry_ || wanted;  // Otherwise final reads go on: they show what became of everything.

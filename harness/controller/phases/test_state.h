@@ -32,6 +32,7 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   /// Takes the runner's events.
   void Observe(const Event& event);
   /// Gives any recorded event to the parts and the online check.
+  void RecordEffect(Event event);  // see TestSetup::record
   void Publish(const Event& event);
   /// Every violation comes here, whichever check has found it.
   void Violated(const std::string& what);

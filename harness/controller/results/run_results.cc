@@ -3,19 +3,16 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
-#include <set>
 
 #include "checkers/run/creates.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
+#include "harness/controller/results/untried_roles.h"
 #include "harness/history/verdict_words.h"
 #include "harness/plan/plan_workload.h"
 #include "harness/record/findings/known_bugs.h"
 #include "harness/record/request/run_place.h"
-#include "harness/record/struck_faults.h"
 #include "harness/verdict/untried.h"
-#include "nemesis/registry.h"
 #include "reports/report.h"
 #include "reports/run_summary.h"
 #include "targets/described_targets.h"
@@ -61,28 +58,6 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
   untried->push_back(CountOf(others, "other workload") + " (--workload)");
 }
 
-/// A fault on all nodes cannot show what one role does while the others work on.
-void AddUntriedRoles(const TargetInfo& target, const TestOptions& options, const History& history,
-                     std::vector<std::string>* untried) {
-  if (target.roles.size() < 2 || OnlyConnects(options)) return;
-  const std::vector<NodeRole> roles = RolesOfNodes(target.roles, options.nodes);
-  std::map<std::string, std::string> role_of;
-  for (size_t i = 0; i < roles.size(); ++i) role_of["n" + std::to_string(i + 1)] = roles[i].name;
-  std::set<std::string> had_turn;
-  for (const FaultSpan& fault : history.course().faults) {
-    const FaultInfo* const row = FindFault(fault.fault);
-    if (row == nullptr || row->strikes != Strikes::kNodes) continue;
-    if (NeverStruck(fault) || fault.effective == false) continue;
-    std::set<std::string> struck;
-    for (const std::string& node : fault.nodes) struck.insert(role_of[node]);
-    if (struck.size() == 1) had_turn.merge(struck);
-  }
-  for (const NodeRole& role : target.roles) {
-    if (had_turn.contains(role.name)) continue;
-    untried->push_back("a failure of " + role.name + " alone (--nemesis kill:" + role.name + ")");
-  }
-}
-
 }  // namespace
 
 std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOptions& options,
@@ -92,7 +67,8 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
     const std::string option = OptionForReplicas(*target);
     if (!option.empty()) untried.push_back("replicas (" + option + ")");
   }
-  if (target != nullptr) AddUntriedRoles(*target, options, history, &untried);
+  if (target != nullptr)
+    std::ranges::move(UntriedRoles(*target, options, history), std::back_inserter(untried));
   if (target != nullptr && !target->traits.writes_replace)
     untried.emplace_back(R"(overwrites (the file has "replaces": false))");
   const auto ops = history.operations();

@@ -12,7 +12,7 @@
 #include "harness/plan/running/way_back.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
-#include "harness/run/nodes/first_nodes.h"
+#include "harness/run/nodes/part_of_cluster.h"
 #include "harness/run/run_until_done.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/registry.h"
@@ -171,7 +171,7 @@ WayBack ForeseeHarm(const Plan& plan) {
 
 WayBack FindHarm(asio::io_context& io, RemoteCluster& cluster, const Plan& plan) {
   if (!plan.options.running) return {};
-  FirstNodes nodes(cluster, plan.options.nodes);
+  PartOfCluster nodes(cluster, 0, plan.options.nodes);
   return HarmSurvey(plan).Ask(&io, &nodes);
 }
 

@@ -136,11 +136,27 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const SeenAnomali
          std::ranges::none_of(bug.unless, given) && says_it && HasNeedsOf(bug, options, all, seen);
 }
 
+/// The version of a stack lists its stores: "with postgres 15.14, valkey 8.1.1".
+std::string VersionOfStore(const KnownBug& bug, const std::string& version) {
+  if (bug.store.empty()) return version;
+  const std::string name = " " + bug.store.substr(0, bug.store.find(' ')) + " ";
+  const std::string list = version + ",";
+  if (list.find(name) == std::string::npos) return "";
+  const size_t begin = list.find(name) + name.size();
+  return list.substr(begin, list.find(',', begin) - begin);
+}
+
 }  // namespace
 
-std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
-                                    const std::string& target) {
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const std::string& target,
+                                    const std::vector<std::string>& stores) {
   std::vector<KnownBug> bugs;
+  for (const std::string& store : stores) {
+    for (KnownBug& bug : ReadKnownBugs(targets, store.substr(0, store.find(' ')))) {
+      bugs.emplace_back(std::move(bug)).store = store;
+    }
+  }
+  if (!stores.empty()) return bugs;
   std::error_code absent;
   for (const auto& folder : std::filesystem::directory_iterator(targets, absent)) {
     const auto file = folder.path() / "known-bugs.json", rows = folder.path() / "gallery.json";
@@ -177,7 +193,8 @@ void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& argumen
   const std::string options = arguments + " ";
   for (SeenAnomaly& seen : *all) {
     const auto bug = std::ranges::find_if(bugs, [&](const KnownBug& one) {
-      return ShowsBug(one, options, *all, seen) && IsAffected(one.versions, store_version);
+      return ShowsBug(one, options + one.store + " ", *all, seen) &&
+             IsAffected(one.versions, VersionOfStore(one, store_version));
     });
     seen.bug = bug != bugs.end() ? bug->about : PublishedBug();
   }
@@ -186,7 +203,11 @@ void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& argumen
 std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
                                       const Judgement& judgement, size_t worst) {
   SeenAnomalies all = SeenAnomaliesOf(judgement);
-  RecogniseBugs(ReadKnownBugs(targets, test.target), Join(test.options.command, " "),
+  std::vector<std::string> stores;
+  for (const Json& role : At(test.target_description, "roles")) {
+    if (role.contains("target")) stores.push_back(TextAt(role, "target"));
+  }
+  RecogniseBugs(ReadKnownBugs(targets, test.target, stores), Join(test.options.command, " "),
                 test.target_version, &all);
   std::ranges::stable_partition(all,
                                 [worst](const SeenAnomaly& seen) { return seen.number == worst; });

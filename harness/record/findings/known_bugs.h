@@ -27,11 +27,14 @@ struct KnownBug {
   std::string keeps = {};  // a level of isolation that the anomaly's check has not refuted
   std::string where = {};  // the place of FaultsByPlace in which `faults` lie; "": anywhere before
   std::vector<std::string> functions = {};  // each has reached its keys: see AnomalyContext
+  /// In a stack: its store with the options, as in "postgres --topology standby".
+  std::string store = {};
 };
 
-/// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.
-std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
-                                    const std::string& target);
+/// Those of one target, from all folders in `targets`. A stack has those of its `stores`. Throws
+/// UsageError if a file is wrong.
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const std::string& target,
+                                    const std::vector<std::string>& stores = {});
 
 /// Whether the pattern, with a shell's wildcards, is this word. Spaces and hyphens are the same.
 bool NamesAnomaly(const std::string& pattern, const std::string& word);

@@ -11,6 +11,7 @@
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/nodes/private_files.h"
+#include "harness/run/nodes/target_part.h"
 
 namespace cleave {
 namespace {
@@ -62,6 +63,23 @@ asio::awaitable<void> ForEachNode(Cluster& cluster,
   std::vector<asio::awaitable<void>> each;
   for (const auto& node : cluster.nodes()) each.push_back(work(*node));
   co_await AwaitAll(std::move(each));
+}
+
+asio::awaitable<void> StartInOrder(Cluster& cluster, Target& target,
+                                   std::function<asio::awaitable<void>(Cluster&)> await,
+                                   const bool* give_up) {
+  const std::vector<const TargetPart*> parts = target.parts();
+  for (const TargetPart* part : parts) {
+    co_await part->target().BeforeFirstStart();
+    if (!*give_up) co_await StartInOrder(part->cluster(), part->target(), await, give_up);
+    if (*give_up) co_return;
+  }
+  if (!parts.empty()) co_return;
+  const std::function<asio::awaitable<void>(Node&)> start = [&target](Node& node) {
+    return target.Start(node);
+  };
+  co_await ForEachNode(cluster, start);
+  co_await await(cluster);
 }
 
 asio::awaitable<void> AwaitAll(std::vector<asio::awaitable<void>> work) {

@@ -17,6 +17,12 @@ asio::awaitable<void> AwaitAll(std::vector<asio::awaitable<void>> work);
 asio::awaitable<void> ForEachNode(Cluster& cluster,
                                   std::function<asio::awaitable<void>(Node&)> work);
 
+/// Gives all nodes their first start, and waits for them by `await`. The parts of a target start
+/// one after the other, until `*give_up` is set.
+asio::awaitable<void> StartInOrder(Cluster& cluster, Target& target,
+                                   std::function<asio::awaitable<void>(Cluster&)> await,
+                                   const bool* give_up);
+
 /// Probes the nodes until all are ready, `time` nanoseconds have passed or `*give_up` is set.
 /// Returns the nodes that are not ready. If a node's process ends and `exits_allowed` is false, it
 /// throws at once, with the exit of the process and the end of its log.

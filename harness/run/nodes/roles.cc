@@ -5,6 +5,12 @@
 
 namespace cleave {
 
+std::vector<std::string> StackRole::NodeNames() const {
+  std::vector<std::string> names(nodes);
+  for (int i = 0; i < nodes; ++i) names[i] = "n" + std::to_string(first + i + 1);
+  return names;
+}
+
 int FewestNodes(const std::vector<NodeRole>& roles) {
   int fewest = 0;
   for (const NodeRole& role : roles) fewest += std::max(role.nodes, 1);

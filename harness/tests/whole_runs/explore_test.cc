@@ -24,6 +24,7 @@ TEST_F(Exploring, SeventyRunsTryEverySequenceAndTheBroadWorkloads) {
   const std::string words = Trials("raft", 70);
   for (const FaultSequence& sequence : FaultSequences()) {
     if (sequence.leaderless || sequence.name == kLateRequestsKind) continue;  // for log-txn
+    if (sequence.on != FaultSequence::kAllNodes) continue;
     const auto is_action = [](const Json& step) {
       return step.value("start", "") == "action" || step.value("start", "") == "membership";
     };

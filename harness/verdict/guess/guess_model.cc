@@ -23,6 +23,7 @@ struct Hints {
   bool writes_many = false;              // a `write` of several keys, or ["write",k,v] in a txn
   bool reads_subkeys = false;            // a read of k returns [k, [subkey…]]
   bool reads_stamps = false;             // a read returns [{"val","sts"}…]
+  bool names_owners = false;             // an acquire has {"owner": "red"}
   bool names_tokens = false;             // an acquire returns {"fence": 7}
   bool reads_many = false;               // a read of several keys: [["r",k,null],…]
   bool revisions = false;                // a put, get or delete of {"key"} returns {"revision"}
@@ -47,6 +48,9 @@ void LookIntoTransaction(const ValueTable& values, ValueId value, Hints* hints) 
 
 void LookIntoAnswer(const ValueTable& values, const Operation& op, Hints* hints) {
   if (op.function == kAcquire && values.kind(op.output) == ValueKind::kMap) {
+    for (const ValueId value : {op.input, op.output}) {
+      hints->names_owners |= FieldOf(values, value, CheckOptions().owner_field) != kNoValue;
+    }
     hints->names_tokens = hints->names_tokens || FencingToken(values, op.output) != kNoValue;
   }
   if ((op.function == kGet || op.function == kPut || op.function == kDelete) &&
@@ -109,8 +113,10 @@ const char* Guess(const Hints& hints) {
   if (hints.reads_many) return "long-fork";
   if (hints.seen[kTransfer]) return "bank";
   if (hints.seen[kAppend]) return hints.seen[kRead] ? "list" : "kv-append";
+  if (hints.seen[kDequeue] && hints.seen[kAcquire]) return "jobs";
   if (hints.seen[kDrain]) return "total-queue";
   if (hints.Any({kEnqueue, kDequeue})) return "queue";
+  if (hints.names_owners) return "lock";
   if (hints.Any({kAcquire, kRelease})) return hints.names_tokens ? "fenced-mutex" : "mutex";
   if (hints.reads_subkeys && hints.seen[kWrite]) return "sequential";
   if (hints.reads_stamps && hints.seen[kAdd]) return "monotonic";

@@ -15,6 +15,7 @@ struct FunctionOfType {
   std::set<std::string> placeholders;  // it must use all of them
   bool optional = false;
   Json absent = nullptr;
+  std::string unneeded = {};  // a placeholder that it may do without
 };
 
 const std::vector<FunctionOfType>& FunctionsOfTypes() {
@@ -26,8 +27,9 @@ const std::vector<FunctionOfType>& FunctionsOfTypes() {
       {"register", "create", {"key", "new"}, true},
       {"set", "add", {"value"}},
       {"set", "read", {}, false, Json::array()},
-      {"counter", "add", {"value"}},
+      {"counter", "add", {"value"}, false, nullptr, "value"},
       {"counter", "read", {}, false, 0},
+      {"queue", "enqueue", {"key", "value"}, false, nullptr, "key"},
       {"ids", "generate", {}}};
   return kFunctions;
 }
@@ -78,10 +80,15 @@ TableFunction ReadTableFunction(const JsonReader& in, const FunctionOfType& know
 
   for (const std::string& name : known.placeholders) {
     const auto uses = [&](const RequestForm& form) { return form.needed.contains(name); };
-    if (name == "old" || std::ranges::any_of(probe.requests(), uses)) continue;
+    if (name == "old" || name == known.unneeded || std::ranges::any_of(probe.requests(), uses))
+      continue;
     in.Fail(Join({"\"", known.name, "\" must send {", name, "}, in its URL or its body"}, ""));
   }
   if (probe.OnlyConnects()) in.Fail("\"" + known.name + R"(" needs a line in "send")");
+  const bool retries = std::ranges::any_of(probe.requests(), &RequestForm::retries);
+  // A repeated cas would find its own value, and a repeated read is just another one.
+  if (retries && known.name != "add" && known.name != "enqueue")
+    in.Fail("\"" + known.name + R"(" takes no "retry": only "add" and "enqueue" do)");
   if (known.name == "cas") RequireComparison(in, function);
   if (known.name == "create") {
     const auto& answers = probe.requests()[function.writer].answers;
@@ -123,7 +130,7 @@ ClientTable ReadClientTable(const JsonReader& file, const ProbeReader& probes) {
   const Json& json = At(file.json(), "client");
   if (!json.is_object() || json.contains("url") || json.contains("definite")) return {};
   const JsonReader types = file.Part("client", json);
-  types.RequireKeys({"register", "set", "counter", "ids"});
+  types.RequireKeys({"register", "set", "counter", "queue", "ids"});
   if (json.empty()) types.Fail(R"(it needs the requests of a data type, such as "register")");
   if (file.Find("offers") != nullptr) file.Fail(R"(remove "offers": it follows from "client")");
   ClientTable table;

@@ -56,6 +56,7 @@ class RequestReader {
             const std::filesystem::path& folder) {
     takes_ = takes;
     form_.replaces = in.Find("replaces") == nullptr || in.Flag("replaces");
+    form_.retries = in.Flag("retry");
     if (in.Find("command") != nullptr) return ReadCommand(in);
     const std::string url = TextAt(in.json(), "url");
     if (url.starts_with("tcp://") || url.starts_with("tls://")) return ReadLines(in);
@@ -80,6 +81,7 @@ class RequestReader {
   void RequireKeys(const JsonReader& in, std::vector<std::string> keys) const {
     keys.insert(keys.end(), {"expect", "guessed", "answers"});
     if (form_.given.contains("key") && form_.given.contains("value")) keys.emplace_back("replaces");
+    if (form_.given.contains("value")) keys.emplace_back("retry");
     keys.insert(keys.end(), takes_.begin(), takes_.end());
     in.RequireKeys(keys, {keys.front()});
   }

@@ -88,6 +88,7 @@ struct RequestForm {
   std::set<std::string> from_setup;  // a header is left out as long as one of these is empty
 
   bool replaces = true;       // false: this write refuses a key that exists
+  bool retries = false;       // its operation is repeated while the outcome is unknown
   bool bare = false;          // a probe that is only a URL: see BareUrlRequest
   bool hides_values = false;  // its response has secrets
 

@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <atomic>
+#include <boost/asio/experimental/awaitable_operators.hpp>
 
 #include "harness/history/verdict_words.h"
+#include "harness/run/sleep.h"
 #include "targets/described/requests/send_probe.h"
 #include "targets/described/requests/step_outcome.h"
 #include "workloads/types/data_types.h"
@@ -78,6 +80,10 @@ int64_t FreshNumberFor(const Placeholders& node) {
   return ++taken + (node.contains(kUrlOfConnect) ? kBegan : 0);
 }
 
+struct RequestNumbers {
+  int64_t client, request;
+};
+
 class TableClient : public Client {
  public:
   TableClient(std::shared_ptr<TableClients::State> state, Placeholders node)
@@ -85,7 +91,14 @@ class TableClient : public Client {
     sender_.account().strays.NoteNode(node_);
   }
 
+  RequestNumbers NextNumbers() const { return {number_, FreshNumberFor(node_)}; }
+  const std::string& node() const { return node_.at("node"); }
+
   asio::awaitable<Completion> Invoke(const Invocation& call) override {
+    return Send(call, NextNumbers());
+  }
+
+  asio::awaitable<Completion> Send(const Invocation& call, RequestNumbers numbers) {
     const auto function = FunctionOfCall(state_->table, call);
     if (function == state_->table.end()) {
       throw EnvironmentError("\"client\" has no request for " + call.f);
@@ -105,8 +118,8 @@ class TableClient : public Client {
 
     const std::chrono::milliseconds timeout((call.deadline - call.time) / 1'000'000);
     Json given = PlaceholdersOfCall(*function, call);
-    if (!node_.contains(kClientNumber)) given[kClientNumber] = number_;
-    if (!node_.contains(kRequestNumber)) given[kRequestNumber] = FreshNumberFor(node_);
+    if (!node_.contains(kClientNumber)) given[kClientNumber] = numbers.client;
+    if (!node_.contains(kRequestNumber)) given[kRequestNumber] = numbers.request;
     const RequestFiller filler(node_, given);
     for (size_t step = 0;; ++step) {
       const RequestForm& form = function->probe.requests()[step];
@@ -187,6 +200,74 @@ class TableClient : public Client {
   const int64_t number_ = FreshNumberFor(node_);
 };
 
+bool HasRetry(const TableFunction& function) {
+  return std::ranges::any_of(function.probe.requests(), &RequestForm::retries);
+}
+
+/// Repeats a request of unknown outcome with the same numbers, as the client of an idempotent API
+/// does. The history has one operation for all attempts.
+class RetryingClient : public Client {
+ public:
+  RetryingClient(std::shared_ptr<TableClients::State> state, std::vector<Placeholders> nodes)
+      : state_(std::move(state)),
+        nodes_(std::move(nodes)),
+        home_(std::in_place, state_, nodes_[0]) {}
+
+  asio::awaitable<Completion> Invoke(const Invocation& call) override {
+    constexpr std::chrono::milliseconds kPauseOfRetry{50};
+    const auto function = FunctionOfCall(state_->table, call);
+    if (function == state_->table.end() || !HasRetry(*function))
+      co_return co_await home_->Invoke(call);
+    const RequestNumbers numbers = home_->NextNumbers();
+    Completion done = co_await Attempt(*home_, call, numbers);
+    if (!done.served) home_.emplace(state_, nodes_[0]);  // Its connection may be broken.
+    if (done.outcome != Outcome::kInfo) co_return done;
+    // A later refusal does not undo the first attempt. The runner ends this loop in its time.
+    for (size_t attempt = 1; done.outcome != Outcome::kOk; ++attempt) {
+      co_await Sleep(kPauseOfRetry);
+      TableClient other(state_, nodes_[attempt % nodes_.size()]);
+      done = co_await Attempt(other, call, numbers);
+      done.node = other.node();
+    }
+    co_return done;
+  }
+
+ private:
+  /// A node that does not answer gets half of the operation's time.
+  static asio::awaitable<Completion> Attempt(TableClient& client, const Invocation& call,
+                                             RequestNumbers numbers) {
+    using asio::experimental::awaitable_operators::operator||;
+    const std::chrono::milliseconds patience((call.deadline - call.time) / 2'000'000);
+    std::exception_ptr fatal;
+    auto first = co_await (Caught(client, call, numbers, &fatal) || Sleep(patience));
+    if (fatal) std::rethrow_exception(fatal);
+    if (first.index() == 0) co_return std::get<0>(std::move(first));
+    Completion silence;
+    silence.served = false;
+    co_return silence;
+  }
+
+  static asio::awaitable<Completion> Caught(TableClient& client, const Invocation& call,
+                                            RequestNumbers numbers, std::exception_ptr* fatal) {
+    Completion done;
+    try {
+      done = co_await client.Send(call, numbers);
+    } catch (const StoreError& error) {
+      if (error.definite) done = Refused(error.symbol, error.what());
+      done.served = false;
+    } catch (const boost::system::system_error&) {
+      done.served = false;
+    } catch (const std::exception&) {
+      *fatal = std::current_exception();
+    }
+    co_return done;
+  }
+
+  const std::shared_ptr<TableClients::State> state_;
+  const std::vector<Placeholders> nodes_;
+  std::optional<TableClient> home_;
+};
+
 }  // namespace
 
 TableClients::TableClients(std::string file, const ClientTable& table, const std::string& type,
@@ -195,8 +276,11 @@ TableClients::TableClients(std::string file, const ClientTable& table, const std
   std::erase_if(state_->table, [&](const TableFunction& one) { return one.type != type; });
 }
 
-std::unique_ptr<Client> TableClients::Open(Placeholders node) const {
-  return std::make_unique<TableClient>(state_, std::move(node));
+std::unique_ptr<Client> TableClients::Open(std::vector<Placeholders> nodes) const {
+  if (Retries()) return std::make_unique<RetryingClient>(state_, std::move(nodes));
+  return std::make_unique<TableClient>(state_, std::move(nodes[0]));
 }
+
+bool TableClients::Retries() const { return std::ranges::any_of(state_->table, HasRetry); }
 
 }  // namespace cleave

@@ -17,7 +17,9 @@ class TableClients {
                const RequestSender& sender);
 
   /// The client throws EnvironmentError once a request has never shown the value that it names.
-  std::unique_ptr<Client> Open(Placeholders node) const;
+  /// It talks to the first of the `nodes`. A request with "retry" goes to the others in turn.
+  std::unique_ptr<Client> Open(std::vector<Placeholders> nodes) const;
+  bool Retries() const;
 
   struct State;
 

@@ -330,6 +330,16 @@ void AddCheck(CLI::App& app, Action* action) {
   AddRecordOptions(command, &arguments->records);
   command->add_option("--permits", options.permits, "semaphore: how many permits it has")
       ->capture_default_str();
+  command
+      ->add_option_function<std::string>(
+          "--lease", [&options](const std::string& time) { options.lease = ParseDuration(time); },
+          "lock: a holder counts only for this time after the call of its acquire")
+      ->type_name("TIME");
+  command
+      ->add_option("--owner-field", options.owner_field,
+                   "lock: the field of a value that names the holder in place of the process")
+      ->type_name("NAME")
+      ->capture_default_str();
   command->add_option("-o,--bank-total,--total-amount", options.bank_total,
                       "bank: the sum of all balances; by default that of the first read");
   command->add_flag("-n,--negative-balances,--allow-negative-balances", options.negative_balances,

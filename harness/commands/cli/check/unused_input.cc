@@ -100,6 +100,12 @@ class UnusedInputFinder {
                            VerdictWith("semaphore", options) != Verdict::kInvalid;
       Idle("--permits", model, matters, "give --model semaphore");
     }
+    if (!Has(CheckInfo::kLeases)) {
+      const bool matters = invalid_ && Has(CheckInfo::kLocks);
+      if (options.lease > 0) Idle("--lease", model, matters, "give --model lock");
+      if (options.owner_field != usual.owner_field)
+        Idle("--owner-field", model, matters, "give --model lock");
+    }
     if (options.bank_total && !Has(CheckInfo::kBalances)) Idle("--bank-total", model);
     if (options.negative_balances && !Has(CheckInfo::kBalances)) Idle("--negative-balances", model);
     if (options.group_size != usual.group_size && !Has(CheckInfo::kGroupSize)) {

@@ -131,10 +131,10 @@ void CheckSuiteRows(Suite* suite) {
       const TestOptions& options = plan.options;
       if (options.on_failure == "hold")
         throw UsageError("nobody attends these runs; use `cleave replay RUN --on-failure hold`");
-      auto& of_target = bugs[plan.target->name];
+      auto& of_target = bugs[plan.target->name + Join(StoresOfStack(*plan.target))];
       if (of_target == nullptr) {
         of_target = std::make_shared<std::vector<KnownBug>>(
-            ReadKnownBugs(TargetsFolder(), plan.target->name));
+            ReadKnownBugs(TargetsFolder(), plan.target->name, StoresOfStack(*plan.target)));
       }
       test.expectation.bugs = of_target;
       test.expectation.arguments = Join(test.request.Words(), " ");

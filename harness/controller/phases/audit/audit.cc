@@ -12,13 +12,6 @@ namespace {
 
 constexpr char kOverBudget[] = "the search had used up its budget";
 
-bool HasFailedOtherwise(const TestOutcome& outcome, bool unless_unready = false) {
-  const Recovery& recovery = outcome.recovery;
-  return outcome.interrupted || !outcome.violation.empty() || !outcome.error.empty() ||
-         (!recovery.missing.empty() && !unless_unready) || !recovery.unreadable.empty() ||
-         !recovery.unwritable.empty() || !recovery.untested.empty();
-}
-
 /// The nodes whose data a fault may have damaged for good, each with that fault.
 std::map<std::string, std::string> DamagedNodes(const TestSetup& setup) {
   std::map<std::string, std::string> damaged;
@@ -49,6 +42,13 @@ std::string WhyNoAudit(const TestSetup& setup, const LastPhase& phase, const Rec
 }
 
 }  // namespace
+
+bool HasFailedOtherwise(const TestOutcome& outcome, bool unless_unready) {
+  const Recovery& recovery = outcome.recovery;
+  return outcome.interrupted || !outcome.violation.empty() || !outcome.error.empty() ||
+         (!recovery.missing.empty() && !unless_unready) || !recovery.unreadable.empty() ||
+         !recovery.unwritable.empty() || !recovery.untested.empty();
+}
 
 std::string Audit::WaitsFor() const {
   if (touring_) return "each node to lead";

@@ -10,6 +10,9 @@ namespace cleave {
 
 class AuditSteps;
 
+/// Whether the run has failed already, so that it needs no audit.
+bool HasFailedOtherwise(const TestOutcome& outcome, bool unless_unready = false);
+
 class Audit : public RunPart {
  public:
   Audit(AuditPlan plan, const TestSetup& setup, std::span<const FaultInfo> faults)

@@ -1,0 +1,150 @@
+// See jobs.h.
+#include "checkers/queue/jobs.h"
+
+#include "checkers/findings.h"
+#include "checkers/lock/lock.h"
+#include "checkers/promise.h"
+#include "checkers/words.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+
+namespace cleave {
+namespace {
+
+struct Job {
+  uint32_t submitted = 0, runs = 0;
+  uint32_t enqueue = kNone;  // an accepted one if there is any, or else the last
+  uint32_t last_run = kNone;
+};
+
+class JobSweep {
+ public:
+  explicit JobSweep(Findings* findings) : findings_(*findings), history_(findings->history()) {
+    findings->Hold(history_.values().size() * sizeof(Job), "the jobs");
+    jobs_.resize(history_.values().size());
+  }
+
+  /// The operations are in the order of their calls.
+  void Take(uint32_t i) {
+    const Operation& op = findings_.op(i);
+    findings_.Step(1, i);
+    const bool ok = op.outcome == Outcome::kOk;
+    if (op.function == kEnqueue) {
+      Job& job = jobs_.at(op.input);
+      job.submitted += op.outcome != Outcome::kFail;
+      if (!Accepted(job)) job.enqueue = i;
+    } else if (op.function == kDequeue) {
+      if (ok && op.output != kNoValue) Ran(i, jobs_[op.output]);
+    } else if (op.function == kDrain) {
+      has_jobs_ = true;
+      if (ok) drain_ = i;
+    } else if (op.function != kAcquire && op.function != kRelease) {
+      UnknownFunction(history_, i, "enqueue, dequeue, drain, acquire and release");
+    }
+  }
+
+  /// Adds its words to those about the locks. Returns whether the history is about jobs.
+  bool Conclude(Shown* shown, std::vector<std::string>* valid) {
+    if (!has_jobs_) return false;
+    uint64_t accepted = 0, not_awaited = 0;
+    for (const Job& job : jobs_) {
+      accepted += Accepted(job);
+      if (!Accepted(job) || job.runs > 0) continue;
+      const bool awaited =
+          drain_ != kNone && findings_.op(job.enqueue).ret < findings_.op(drain_).call;
+      awaited ? NeverRan(job.enqueue) : void(++not_awaited);
+    }
+    shown->data.update({{"acknowledged", accepted},
+                        {"runs", runs_},
+                        {"repeated", repeated_},
+                        {"lost", findings_.Count("never-ran")}});
+    if (accepted == 0) shown->unknown = "no job was accepted, so there was nothing to judge";
+    if (not_awaited > 0) {
+      shown->unknown = CountOf(not_awaited, "accepted job") +
+                       " had not run when the test stopped waiting for the workers";
+    }
+    const std::string all = "all " + CountOf(accepted, "accepted job") + " ran";
+    valid->push_back(repeated_ == 0 ? all + ", each once"
+                                    : all + ", " + Grouped(repeated_) +
+                                          " of them more than once, as at-least-once allows");
+    return true;
+  }
+
+ private:
+  bool Accepted(const Job& job) const {
+    return job.enqueue != kNone && findings_.op(job.enqueue).outcome == Outcome::kOk;
+  }
+  std::string RunOf(uint32_t run) const {
+    const std::string& node = history_.node_names()[history_.nodes()[run]];
+    return (node.empty() ? findings_.Who(run) : node) + " ran it " +
+           Findings::Event(findings_.Found(run));
+  }
+
+  void Ran(uint32_t run, Job& job) {
+    has_jobs_ = true;
+    ++runs_;
+    const uint32_t before = std::exchange(job.last_run, run);
+    if (++job.runs != job.submitted + 1) return;
+    const ValueId number = findings_.op(run).output;
+    const auto explained = [&](const std::string& text) {
+      return Explained{"Job " + findings_.Text(number) + text,
+                       {{"job", findings_.values().ToShortJson(number)}}};
+    };
+    if (job.submitted == 0) {
+      findings_.Report("unexpected", kNoKey, {job.enqueue, run}, [&] {
+        const bool refused = job.enqueue != kNone;
+        return explained(std::string(" ran, although ") +
+                         (refused ? "it had been refused.\n" : "nobody had submitted it.\n") +
+                         Capital(RunOf(run)) +
+                         (refused ? ", but " + findings_.Name(job.enqueue) + " had failed." : "."));
+      });
+    } else if (AllowsDuplicates(findings_.options().consistency_models)) {
+      ++repeated_;
+    } else {
+      findings_.Report("ran-twice", kNoKey, {job.enqueue, before, run}, [&] {
+        return explained(" ran more often than it was submitted.\nFirst " + RunOf(before) +
+                         ", and then " + RunOf(run) + ".");
+      });
+    }
+  }
+
+  void NeverRan(uint32_t enqueue) {
+    findings_.Report("never-ran", kNoKey, {enqueue, drain_}, [&] {
+      const ValueId number = findings_.op(enqueue).input;
+      const auto [began, ended] = history_.times()[drain_];
+      const std::string time = began == kNoTime ? "" : " for " + Duration(ended - began);
+      return Explained{"Job " + findings_.Text(number) + " was accepted, and never ran.\n" +
+                           Capital(findings_.Name(enqueue)) +
+                           " succeeded. After the last fault, the test waited for the workers" +
+                           time + ".",
+                       {{"job", findings_.values().ToShortJson(number)}}};
+    });
+  }
+
+  Findings& findings_;
+  const History& history_;
+  std::vector<Job> jobs_;  // by value
+  uint64_t runs_ = 0, repeated_ = 0;
+  uint32_t drain_ = kNone;
+  bool has_jobs_ = false;
+};
+
+}  // namespace
+
+CheckResult CheckJobs(const History& history, const CheckOptions& options) {
+  return Judged("jobs", history, options, [&history](Findings* findings) {
+    JobSweep sweep(findings);
+    for (uint32_t i = 0; i < history.operations().size(); ++i) sweep.Take(i);
+    Shown shown;
+    std::vector<std::string> valid;
+    const bool has_jobs = sweep.Conclude(&shown, &valid);
+    const uint64_t held = JudgeFinishedHoldings(findings);
+    shown.data["held"] = held;
+    if (held > 0) valid.push_back(Grouped(held) + " times a lock was held, never by two at once");
+    if (held == 0 && !has_jobs) shown.unknown = "no worker ran a job or held a lock";
+    shown.valid = Join(valid, "; ");
+    return shown;
+  });
+}
+
+}  // namespace cleave

@@ -1,0 +1,208 @@
+// Turns the lines of the nodes' logs that "effects" describes into operations of the history.
+//
+// A line has no time that all nodes share, so its operation gets the time at which Cleave reads it.
+// Cleave reads all logs again and again until none has a new effect. What it has then is all that
+// was written before some moment. Only the order within such a batch is unknown, and it is chosen
+// so that it invents no overlap of two holders.
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <map>
+
+#include "harness/base/colours.h"
+#include "harness/controller/parts/parts.h"
+#include "harness/plan/plan_stack.h"
+#include "harness/record/logins/secrets.h"
+#include "harness/run/nodes/nodes.h"
+#include "harness/run/nodes/server_logs.h"
+#include "harness/run/sleep.h"
+#include "harness/run/spawn.h"
+#include "harness/run/workload_error.h"
+
+namespace cleave {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenLooksForEffects{5};
+
+struct EffectPattern {
+  std::string function;
+  std::unique_ptr<RE2> pattern;
+  int key = 0, value = 0;  // the numbers of their groups; 0: it has none
+  bool matched = false;
+};
+
+std::vector<EffectPattern> EffectPatternsOf(const std::map<std::string, std::string>& effects) {
+  std::vector<EffectPattern> patterns;
+  for (const auto& [function, text] : effects) {
+    EffectPattern& one =
+        patterns.emplace_back(EffectPattern{function, std::make_unique<RE2>(text)});
+    std::map<std::string, int> groups = one.pattern->NamedCapturingGroups();
+    if (groups.empty() && one.pattern->NumberOfCapturingGroups() == 1) {
+      groups[function == "acquire" || function == "release" ? "key" : "value"] = 1;
+    }
+    one.key = groups["key"];
+    one.value = groups["value"];
+  }
+  return patterns;
+}
+
+class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
+ public:
+  Effects(const TestSetup& setup, const std::map<std::string, std::string>& effects)
+      : setup_(setup), patterns_(EffectPatternsOf(effects)) {}
+
+  void ServerStarts(const Node& node, const Program& program) override {
+    if (!program.terminal) return;
+    Node& own = **std::ranges::find(setup_.cluster.nodes(), &node, &std::unique_ptr<Node>::get);
+    const auto [watched, is_new] = nodes_.try_emplace(node.name(), Watched{&own});
+    if (is_new) watched->second.logs = ServerLogs(node.log_directory(), program.log);
+    if (!records_) return;
+    Read(watched->second, /*ended=*/true);
+    Look();
+    watched->second.holders.clear();  // They have died with the program.
+  }
+
+  asio::awaitable<void> BeforeClients() override {
+    records_ = true;
+    Spawn(co_await asio::this_coro::executor, "the watch of effects", Watch(shared_from_this()));
+  }
+
+  /// A built-in check would take the lack of lines for the application's failure, or pass it.
+  asio::awaitable<void> BeforeFinalReads(const LastPhase&) override {
+    Look();
+    const auto unmatched = std::ranges::find(patterns_, false, &EffectPattern::matched);
+    if (unmatched == patterns_.end() || setup_.workload.file || nodes_.empty()) co_return;
+    const auto has_no_clients = [this](const auto& one) {
+      return std::ranges::count(NodesWithClients(setup_), one.second.node) == 0;
+    };
+    const auto worker = std::ranges::find_if(nodes_, has_no_clients);
+    throw WorkloadError(
+        "no line of a log has matched the effect " + unmatched->function + ", " +
+        unmatched->pattern->pattern() + ". " +
+        EndOfNewestLog(*(worker != nodes_.end() ? worker : nodes_.begin())->second.node));
+  }
+
+  /// The last writes are not in the history, so their effects must not be either.
+  asio::awaitable<void> AtRest(const LastPhase&, Rest, TestOutcome*) override {
+    BeforeStop();
+    co_return;
+  }
+  void BeforeStop() override {
+    if (records_) Look();
+    records_ = false;
+  }
+
+ private:
+  struct Watched {
+    Node* node;
+    ServerLogs logs = {};
+    std::vector<int32_t> idle = {};                            // processes
+    std::map<std::string, std::vector<int32_t>> holders = {};  // by key, the latest one last
+  };
+  struct Seen {
+    Watched* on;
+    Event event;
+  };
+
+  static asio::awaitable<void> Watch(std::shared_ptr<Effects> self) {
+    for (;;) {
+      co_await Sleep(kBetweenLooksForEffects);
+      if (!self->records_) co_return;
+      self->Look();
+    }
+  }
+
+  void Look() {
+    constexpr int kMostPasses = 50;  // Otherwise the next look completes the batch.
+    for (int pass = 0; pass < kMostPasses; ++pass) {
+      const size_t before = batch_.size();
+      for (auto& [name, watched] : nodes_) Read(watched, /*ended=*/false);
+      if (batch_.size() == before) return RecordBatch();
+    }
+  }
+
+  void Read(Watched& watched, bool ended) {
+    watched.node->FlushOutput();
+    watched.logs.Read(ended, [&](const ServerLogLine& line) {
+      const std::string text = WithoutColours(line.text);
+      for (EffectPattern& one : patterns_) {
+        std::vector<re2::StringPiece> groups(one.pattern->NumberOfCapturingGroups() + 1);
+        const int size = static_cast<int>(groups.size());
+        if (!one.pattern->Match(text, 0, text.size(), RE2::UNANCHORED, groups.data(), size))
+          continue;
+        one.matched = true;
+        Event event;
+        event.f = one.function;
+        event.node = watched.node->name();
+        if (one.key > 0) event.key = Redact(std::string(groups[one.key]));
+        if (one.value > 0) event.value = NumberOrText(std::string(groups[one.value]));
+        batch_.push_back({&watched, std::move(event)});
+      }
+    });
+  }
+
+  static Json NumberOrText(const std::string& text) {
+    const Json number = TryParseJson(text);
+    return number.is_number_integer() ? number : Json(Redact(text));
+  }
+
+  /// First the ends of earlier holdings, then those that lie within the batch, one after the other,
+  /// and then those that go on. A release belongs to the latest acquire of its node and key.
+  void RecordBatch() {
+    std::vector<Seen> open;
+    std::vector<std::pair<Seen, Seen>> whole;
+    for (Seen& seen : std::exchange(batch_, {})) {
+      const auto same = [&seen](const Seen& one) {
+        return one.on == seen.on && one.event.key == seen.event.key;
+      };
+      const auto begun = std::find_if(open.rbegin(), open.rend(), same);
+      if (seen.event.f == "acquire") {
+        open.push_back(std::move(seen));
+      } else if (seen.event.f == "release" && begun != open.rend()) {
+        whole.emplace_back(std::move(*begun), std::move(seen));
+        open.erase(std::prev(begun.base()));
+      } else {
+        Record(seen);
+      }
+    }
+    for (const auto& [acquire, release] : whole) {
+      Record(acquire);
+      Record(release);
+    }
+    for (const Seen& acquire : open) Record(acquire);
+  }
+
+  /// A holder keeps its process until it has released the lock.
+  void Record(const Seen& seen) const {
+    Event event = seen.event;
+    std::vector<int32_t>& idle = seen.on->idle;
+    const bool locks = event.f == "acquire" || event.f == "release";
+    std::vector<int32_t>& holders = locks ? seen.on->holders[PlainText(event.key)] : idle;
+    std::vector<int32_t>& from = event.f == "release" ? holders : idle;
+    if (from.empty() && event.f == "release") return;  // A worker may release what it has not got.
+    if (from.empty()) from.push_back(setup_.new_process());
+    event.process = from.back();
+    from.pop_back();
+    (event.f == "acquire" ? holders : idle).push_back(event.process);
+    setup_.record(event);
+    event.type = EventType::kOk;
+    setup_.record(std::move(event));
+  }
+
+  const TestSetup& setup_;
+  std::vector<EffectPattern> patterns_;
+  std::map<std::string, Watched> nodes_;
+  std::vector<Seen> batch_;
+  bool records_ = false;
+};
+
+}  // namespace
+
+/// The other built-in checks would not know these operations.
+void SetUpEffects(const LiveRun& run) {
+  const std::map<std::string, std::string>& effects = run.plan.target->traits.effects;
+  if (effects.empty() || !RecordsEffects(run.plan)) return;
+  run.setup.parts.push_back(std::make_shared<Effects>(run.setup, effects));
+}
+
+}  // namespace cleave

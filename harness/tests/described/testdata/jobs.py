@@ -1,0 +1,86 @@
+"""jobs.py ROLE HOST [MISTAKE]: a broker, its workers and a payment service, for a stack.
+
+The broker keeps its jobs in memory, and gives a job out again half a second after it was taken.
+"""
+import fcntl
+import http.server
+import json
+import os
+import sys
+import threading
+import time
+import urllib.request
+
+ROLE, HOST, MISTAKE = (sys.argv[1:] + [""])[:3]
+LEASE = 0.5
+jobs, charges, guard = {}, [], threading.Lock()
+
+
+def ask(path):
+    with urllib.request.urlopen(os.environ["BROKER"] + path, timeout=1) as answer:
+        return json.load(answer)
+
+
+def broker(verb, number):
+    if verb == "put":
+        jobs[number] = 0
+    elif verb == "done":
+        jobs.pop(number, None)
+    elif verb == "take":
+        free = [job for job, until in jobs.items() if until < time.monotonic()]
+        if free:
+            jobs[free[0]] = time.monotonic() + LEASE
+        return free[:1]
+    elif verb == "charge" or (verb == "once" and number not in charges):
+        charges.append(number)
+    return charges
+
+
+def service(verb, number):
+    if verb == "pay":
+        ask(f"/{'charge' if MISTAKE == 'no-key' else 'once'}/{number}")
+        # The first instance dies between the charge and its answer.
+        if number >= 10 and HOST == os.environ["SERVICES"].split(",")[0]:
+            os._exit(1)
+    return ask("/charges")
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        verb, _, number = self.path[1:].partition("/")
+        with guard:
+            body = json.dumps({"broker": broker, "service": service}[ROLE](verb, int(number or 0)))
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def log_message(self, *_):
+        pass
+
+
+def work():
+    for job in ask("/take"):
+        if MISTAKE == "skips" and job == 3:
+            ask(f"/done/{job}")
+            continue
+        time.sleep(0.1)
+        print("done job", job)
+        ask(f"/done/{job}")
+    time.sleep(0.01)
+
+
+def hold():
+    """All nodes share the machine's files, so this lock is right, and changes hands at once."""
+    with open(os.environ["LOCK"], "a") as file:
+        if MISTAKE != "no-lock":
+            fcntl.flock(file, fcntl.LOCK_EX)
+        print("enter a")
+        time.sleep(0.1 if MISTAKE else int.from_bytes(os.urandom(1), "big") % 4 / 1000)
+        print("leave a")
+
+
+if ROLE in ("broker", "service"):
+    http.server.ThreadingHTTPServer((HOST, 8000), Handler).serve_forever()
+while True:
+    {"worker": work, "holder": hold}[ROLE]()
