@@ -15,6 +15,7 @@
 #include "harness/commands/cli/commands.h"
 #include "harness/commands/cli/test_arguments.h"
 #include "harness/commands/init/init_store.h"
+#include "harness/commands/init/stack/init_stack.h"
 #include "reports/screen/wrapped.h"
 #include "targets/described/description_reader.h"
 #include "targets/registry.h"
@@ -204,8 +205,18 @@ std::vector<std::string> WorkloadsOfFile(const std::string& file) {
 
 int InitFromReadme(const InitArguments& arguments) {
   RequireStoreName(arguments.folder);
-  const int code = InitFromCommands(arguments.folder, arguments.readme,
-                                    [](const auto& file) { return PlanWithoutFaults(file); });
+  const ReadmeCommands& given = arguments.readme;
+  const auto plan_of = [](const auto& file) { return PlanWithoutFaults(file); };
+  const bool has_client = !(given.write + given.read + given.client).empty();
+  if (!given.compose.empty() || (!given.procfile.empty() && !has_client)) {
+    const bool of_store = !(given.remove + given.status + given.promises).empty() ||
+                          !given.ports.empty() || !given.starts.empty() || !given.setup.empty();
+    if (of_store || has_client || (!given.compose.empty() && !given.procfile.empty()))
+      throw UsageError("for an application, give only --compose FILE or only --procfile FILE");
+    return InitStack(arguments.folder, given,
+                     [](const auto& file) { return PlanWithoutFaults(file, {"--run", "true"}); });
+  }
+  const int code = InitFromCommands(arguments.folder, given, plan_of);
   if (code != 0 || arguments.readme.client.empty()) return code;
   std::cout << Wrapped("Its client has these workloads for --workload: " +
                        Join(WorkloadsOfFile(arguments.folder + ".json")) +
@@ -225,7 +236,13 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->add_option("--start", readme->starts,
                        "starts the whole cluster, or one node each time that you give it")
           ->type_name("COMMAND"),
-      command->add_option("--procfile", readme->procfile, "a Procfile to read instead of --start")
+      command
+          ->add_option("--procfile", readme->procfile,
+                       "a Procfile to read instead of --start; alone, it gives each line a role")
+          ->type_name("FILE"),
+      command
+          ->add_option("--compose", readme->compose,
+                       "gives each service of this Compose file a role")
           ->type_name("FILE"),
       command
           ->add_option("--write", readme->write,
@@ -255,8 +272,8 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
 }  // namespace
 
 void AddInit(CLI::App& app, Action* action) {
-  CLI::App* command =
-      app.add_subcommand("init", "Write the first files for your own store, or your own workload");
+  CLI::App* command = app.add_subcommand(
+      "init", "Write the first files for your own store, application or workload");
   auto arguments = std::make_shared<InitArguments>();
   command->add_option("name", arguments->folder, "its name, and the folder for its files")
       ->required();
@@ -269,9 +286,9 @@ void AddInit(CLI::App& app, Action* action) {
       ->capture_default_str();
   const std::vector<CLI::Option*> of_readme = AddReadmeOptions(command, &arguments->readme);
   command->footer(
-      "With --start or --procfile, it writes NAME.json here, and starts the store to complete it.\n"
+      "With --start, --procfile or --compose, it writes NAME.json here, and starts your servers.\n"
       "It never overwrites a file.\n\nExamples:\n  cleave init mystore\n"
-      "  cleave init shop --workload\n"
+      "  cleave init shop --workload\n  cleave init shop --compose compose.yaml\n"
       "  cleave init kv --start ./start-cluster.sh \\\n"
       "    --write 'curl -X PUT localhost:9001/{key} -d {value}' --read 'curl "
       "localhost:9001/{key}'");

@@ -14,6 +14,7 @@ struct ReadmeCommands {
   std::string write, read;
   std::string client;                    // a URL or a program, instead of those two
   std::string remove, status, promises;  // each may be empty
+  std::string compose;                   // instead of all others
 };
 
 }  // namespace cleave

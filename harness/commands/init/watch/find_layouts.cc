@@ -13,6 +13,7 @@
 #include "harness/base/suggest.h"
 #include "harness/base/user_text.h"
 #include "harness/base/words.h"
+#include "harness/commands/init/stack/procfile.h"
 #include "harness/commands/init/watch/script_choice.h"
 #include "harness/commands/init/watch/shims.h"
 #include "harness/commands/init/watch/transcript.h"
@@ -30,28 +31,6 @@ constexpr const char* kAboutContainers =
     "`init` cannot watch servers in containers. Give --start the server's own command, or start "
     "the containers yourself and test them with --cluster: see docs/clusters.md";
 
-struct Procfile {
-  std::vector<std::string> names, commands;
-};
-
-Procfile ReadProcfile(const std::filesystem::path& file) {
-  if (!std::ifstream(file)) throw UsageError("cannot read the Procfile " + file.string());
-  std::istringstream in(ReadUserText(file));
-  Procfile lines;
-  int number = 0;
-  for (std::string line; std::getline(in, line);) {
-    ++number;
-    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
-    if (RE2::FullMatch(line, R"(\s*([\w.-]+)\s*:\s*(.*?)\s*)", &lines.names.emplace_back(),
-                       &lines.commands.emplace_back())) {
-      continue;
-    }
-    throw UsageError(file.string() + ": line " + std::to_string(number) + " must be NAME: COMMAND");
-  }
-  if (lines.names.empty()) throw UsageError(file.string() + " has no command");
-  return lines;
-}
-
 /// Only servers become nodes. A test without the workers of an application would pass too easily.
 void RequireNoWorkers(const SeenStart& seen, const std::filesystem::path& procfile) {
   std::set<size_t> workers;
@@ -62,9 +41,8 @@ void RequireNoWorkers(const SeenStart& seen, const std::filesystem::path& procfi
   if (workers.empty()) return;
   throw UsageError(
       procfile.string() + ": " + ReadProcfile(procfile).names.at(*workers.begin()) +
-      " keeps running but listens on no port, so `init` cannot make a node of it. Leave that line "
-      "out. If the test needs it, give it a role in the new file: see \"Nodes with roles\" in "
-      "docs/target-files.md");
+      " keeps running but listens on no port, so it is no server of a store. Leave out --write, "
+      "--read and --client, and `init` gives each line a role");
 }
 
 /// A run keeps a server's output in a log of its own, so a single command needs no such folder.
