@@ -76,6 +76,8 @@ struct TargetOptions {
   int64_t time_limit = 0;
   /// Only for TargetInfo::connect: the user has been told what a look at the store has found.
   bool looked = false;
+  /// An application uses the store, and expects the defaults of the store's own manual.
+  bool for_application = false;
 
   /// The value of a flag that may not have been given.
   std::string Flag(const std::string& name, const std::string& otherwise) const {

@@ -155,7 +155,8 @@ std::map<std::string, std::string> MariadbAccess(const Node& node, const TargetO
 
 void IsolateOwnClients(const TargetOptions& options, Program* program) {
   if (!options.empty || options.interface == "rows") return;
-  program->argv.push_back("--transaction-isolation=" + options.Flag("isolation", "serializable"));
+  const char* const usual = options.for_application ? "repeatable-read" : "serializable";
+  program->argv.push_back("--transaction-isolation=" + options.Flag("isolation", usual));
 }
 
 MariadbServer MariadbServerOf(const Node& node, const TargetOptions& options) {

@@ -232,8 +232,8 @@ TargetFlag IsolationFlag() {
 }
 
 std::string IsolationOf(const TargetOptions& options, const std::string& usual) {
-  std::string level =
-      options.Flag("isolation", options.interface == "rows" ? usual : "serializable");
+  const bool keeps_usual = options.interface == "rows" || options.for_application;
+  std::string level = options.Flag("isolation", keeps_usual ? usual : "serializable");
   std::replace(level.begin(), level.end(), '-', ' ');
   return level;
 }

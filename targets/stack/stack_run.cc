@@ -152,6 +152,7 @@ class StackRun : public Target, public ReplicaProbe {
       options.interface = of_test.interface;
       options.empty = of_test.empty;
     }
+    options.for_application = options.empty;
     return role.store->make(options);
   }
 
