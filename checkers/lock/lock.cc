@@ -10,6 +10,7 @@
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
 #include "harness/history/numbers/decimal.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -219,6 +220,7 @@ class LockSweep {
                            findings_.history().ProcessJson(op(second.acquire).process)}},
                          {"from", Begin(second)}};
           if (until != kNever) detail["until"] = until;
+          if (only_finished_) return OverlapOfWorkers(first, second, time, std::move(detail));
           for (const Holding* h : {&first, &second}) {
             if (h->end != kNone && Expired(h->end)) {
               detail["expired"].push_back(findings_.history().ProcessJson(op(h->acquire).process));
@@ -234,20 +236,37 @@ class LockSweep {
         });
   }
 
+  Explained OverlapOfWorkers(const Holding& first, const Holding& second, const std::string& time,
+                             Json detail) const {
+    const History& history = findings_.history();
+    const auto name = [&](const Holding& h) {
+      const std::string& node = history.node_names()[history.nodes()[h.acquire]];
+      return node.empty() ? findings_.Who(h.acquire)
+                          : NodesWithRoles({node}, history.course().roles.get());
+    };
+    const auto span = [&](const Holding& h) {
+      return name(h) + " held it from event " + std::to_string(Begin(h)) + " to event " +
+             std::to_string(End(h));
+    };
+    detail.update({{"moment", name(second) + " entered, while " + name(first) + " had not left"},
+                   {"event", Begin(second)},
+                   {"time", history.times()[second.acquire].ret}});
+    return {"The lock" + findings_.Of(op(second.acquire).key) + " had two holders at once" + time +
+                ".\n" + span(first) + ", and " + span(second) + ".",
+            std::move(detail)};
+  }
+
   /// "process 3 acquired it on n2 (event 12, token 7)".
   std::string Acquired(const Holding& h) const {
     const History& history = findings_.history();
     const std::string& node = history.node_names()[history.nodes()[h.acquire]];
-    const std::string place = node.empty() ? "" : " on " + node;
-    const bool by_node = only_finished_ && !node.empty();  // A worker's process means nothing.
-    return (by_node ? node + " acquired it" : findings_.Who(h.acquire) + " acquired it" + place) +
+    return findings_.Who(h.acquire) + " acquired it" + (node.empty() ? "" : " on " + node) +
            " (event " + std::to_string(Begin(h)) +
            (HasToken(h) ? ", token " + findings_.Text(h.token) : "") + ")";
   }
 
   std::string Ended(const Holding& h) const {
     if (h.end == kNone) return "had not given it back at the end";
-    if (only_finished_) return "released it at event " + std::to_string(End(h));
     const std::string word(findings_.history().FunctionName(op(h.end).function));
     const std::string called = "called " + word + " at event " + std::to_string(End(h));
     if (op(h.end).outcome == Outcome::kInfo) return called + ", whose outcome is unknown";

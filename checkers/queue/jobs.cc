@@ -6,6 +6,7 @@
 #include "checkers/promise.h"
 #include "checkers/words.h"
 #include "harness/base/words.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -74,10 +75,20 @@ class JobSweep {
   bool Accepted(const Job& job) const {
     return job.enqueue != kNone && findings_.op(job.enqueue).outcome == Outcome::kOk;
   }
-  std::string RunOf(uint32_t run) const {
+  std::string NodeOf(uint32_t run) const {
     const std::string& node = history_.node_names()[history_.nodes()[run]];
-    return (node.empty() ? findings_.Who(run) : node) + " ran it " +
-           Findings::Event(findings_.Found(run));
+    return node.empty() ? findings_.Who(run)
+                        : NodesWithRoles({node}, history_.course().roles.get());
+  }
+  std::string RunOf(uint32_t run) const {
+    return NodeOf(run) + " ran it " + Findings::Event(findings_.Found(run));
+  }
+  /// No store has answered these operations, so the anomaly has its own words for its moment.
+  Json DetailOf(ValueId job, uint32_t last, const std::string& moment) const {
+    return {{"job", findings_.values().ToShortJson(job)},
+            {"moment", moment},
+            {"event", findings_.Found(last)},
+            {"time", history_.times()[last].ret}};
   }
 
   void Ran(uint32_t run, Job& job) {
@@ -88,14 +99,14 @@ class JobSweep {
     const ValueId number = findings_.op(run).output;
     const auto explained = [&](const std::string& text) {
       return Explained{"Job " + findings_.Text(number) + text,
-                       {{"job", findings_.values().ToShortJson(number)}}};
+                       DetailOf(number, run, NodeOf(run) + " ran the job")};
     };
     if (job.submitted == 0) {
       findings_.Report("unexpected", kNoKey, {job.enqueue, run}, [&] {
         const bool refused = job.enqueue != kNone;
         return explained(std::string(" ran, although ") +
                          (refused ? "it had been refused.\n" : "nobody had submitted it.\n") +
-                         Capital(RunOf(run)) +
+                         RunOf(run) +
                          (refused ? ", but " + findings_.Name(job.enqueue) + " had failed." : "."));
       });
     } else if (AllowsDuplicates(findings_.options().consistency_models)) {
@@ -117,7 +128,7 @@ class JobSweep {
                            Capital(findings_.Name(enqueue)) +
                            " succeeded. After the last fault, the test waited for the workers" +
                            time + ".",
-                       {{"job", findings_.values().ToShortJson(number)}}};
+                       DetailOf(number, drain_, "the test gave up waiting for the job")};
     });
   }
 

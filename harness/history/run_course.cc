@@ -70,6 +70,11 @@ RunCourse::RunCourse(const History& history) {
     } else if (name == kGroupMark && mark.value.is_object()) {
       const ReplicaGroup& group = shapes.Take(now.time, mark.value).group;
       reports.push_back({now, group.leader, group.name, group.guessed});
+    } else if (name == kRolesMark && mark.value.is_object()) {
+      NodeRoles named;
+      for (const auto& node : mark.value.items())
+        named[node.key()] = TextAt(mark.value, node.key());
+      roles = std::make_shared<const NodeRoles>(std::move(named));
     } else if (name == kServerExitMark) {
       exits.push_back(ExitOfMark(mark));
     } else {
@@ -77,6 +82,7 @@ RunCourse::RunCourse(const History& history) {
     }
   }
   faults = SpansOfMarks(marks);
+  for (FaultSpan& fault : faults) fault.roles = roles;
   leaders = Leaders(std::move(reports), std::move(rejoined), shapes);
 }
 

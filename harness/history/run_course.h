@@ -59,6 +59,7 @@ struct RunCourse {
   std::vector<FaultSpan> faults;
   Leaders leaders;
   RecordedShape shapes;
+  std::shared_ptr<const NodeRoles> roles;  // nullptr if the history names none
   std::vector<RecordedExit> exits;
   /// In their order: the operations of the nemesis, and the notes that belong to one feature, such
   /// as the steps of a storm or of a migration. Phases, leaders, groups and exits are not here.

@@ -54,7 +54,7 @@ std::string Describe(const FaultSpan& fault) {
   if (const std::string change = TextAt(fault.injected, "change"); !change.empty()) {
     const bool drifts = fault.injected.contains("ppm");
     return text + " " + change + " by " + DumpJson(At(fault.injected, drifts ? "ppm" : "ms")) +
-           (drifts ? " ppm: " : " ms: ") + Join(fault.nodes, " ");
+           (drifts ? " ppm: " : " ms: ") + NodesWithRoles(fault.nodes, fault.roles.get());
   }
   const std::string shape = TextAt(fault.parameters, "shape", TextAt(fault.injected, "shape"));
   if (!shape.empty() && shape != "groups") text += " " + shape;  // the groups are added below
@@ -63,14 +63,11 @@ std::string Describe(const FaultSpan& fault) {
   if (groups.is_array() && !groups.empty()) {
     std::string sides;
     for (const Json& group : groups) {
-      if (!sides.empty()) sides += " |";
-      for (const std::string& node : NodesOfSide(group)) sides += (sides.empty() ? "" : " ") + node;
+      sides += (sides.empty() ? "" : " | ") + NodesWithRoles(NodesOfSide(group), fault.roles.get());
     }
     return text + ": " + sides;
   }
-  if (!fault.nodes.empty()) text += ":";
-  for (const std::string& node : fault.nodes) text += " " + node;
-  return text;
+  return fault.nodes.empty() ? text : text + ": " + NodesWithRoles(fault.nodes, fault.roles.get());
 }
 
 std::vector<FaultSpan> FaultsAsStruck(const History& history) {

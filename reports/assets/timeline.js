@@ -250,6 +250,8 @@ const drawNodeName = (context, name, y, width) => {
   context.fillStyle = palette.ink;
   context.font = '650 13px ' + palette.font;
   context.fillText(name, 4, y + 11, laneLeft - 8);
+  context.font = '11px ' + palette.font;
+  if (Object.hasOwn(page.roles, name)) context.fillText(page.roles[name], 4, y + 25, laneLeft - 8);
   context.restore();
 };
 

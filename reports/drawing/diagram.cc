@@ -5,6 +5,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
+#include "harness/history/run_course.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -166,7 +167,8 @@ class Diagram {
   /// "n3 · process 37": the node that answered, and the client.
   std::string NameOf(const Bar& bar) const {
     const std::string& node = history_.node_names()[history_.nodes()[bar.operation]];
-    return (node.empty() ? "" : Printable(Shorten(node, 40)) + " · ") + "process " +
+    const std::string named = NodesWithRoles({node}, history_.course().roles.get());
+    return (node.empty() ? "" : Printable(Shorten(named, 40)) + " · ") + "process " +
            history_.ProcessName(history_.operations()[bar.operation].process) +
            (bar.call > final_phase_ ? " · final read, after healing" : "");
   }

@@ -62,6 +62,12 @@ std::string TimelineColumns(const ReportInput& input, TimedLines timed, size_t b
   }
   (*page)["logs-cut"] = timed.cut;
   (*page)["cluster"] = input.test ? input.test->nodes : std::vector<std::string>();
+  Json& roles = (*page)["roles"] = Json::object();
+  if (input.test) {
+    for (const auto& [role, nodes] : input.test->roles) {
+      for (const std::string& node : nodes) roles[node] = role;
+    }
+  }
   Json exits = Json::array();
   for (const RecordedExit& exit : history.course().exits) {
     if (exit.runs_on) continue;

@@ -87,14 +87,16 @@ void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes
 int64_t FocusOfViolation(const History& history, const std::vector<uint32_t>& cited,
                          const FirstViolation& first) {
   const AnomalyInfo info = AnomalyNamed(first.anomaly.name);
-  if (!info.Has(AnomalyInfo::kProvenLate)) return first.moment;
+  // Every read of an application shows an effect of some earlier request.
+  const bool of_stack = history.course().roles != nullptr;
+  if (!info.Has(AnomalyInfo::kProvenLate) && !of_stack) return first.moment;
   const Clock clock(history);
   const Position final_phase = FinalPhase(history);
   std::optional<int64_t> written;
   bool by_final_read = false;
   for (const uint32_t i : cited) {
     const Operation& op = history.operations()[i];
-    if (op.call > final_phase) {
+    if (op.call > final_phase || (of_stack && (op.function == kRead || op.function == kDrain))) {
       by_final_read = by_final_read || clock.Call(i) <= first.moment;
     } else if (op.function != kRead) {
       written = op.outcome == Outcome::kOk ? clock.Return(i) : clock.Call(i);

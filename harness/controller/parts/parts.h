@@ -35,7 +35,7 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
-SetUpPart SetUpEffects, SetUpWorkers, SetUpRoleLinks;
+SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -48,7 +48,7 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
     SetUpActions,     SetUpRelay,         SetUpAssertions,
     SetUpDriver,  // replaces the clients, and needs the relay and the assertions
-    SetUpEffects,     SetUpWorkers,       SetUpRoleLinks,    SetUpLateAnswers,
+    SetUpEffects,     SetUpWorkers,       SetUpRoles,        SetUpLateAnswers,
     SetUpLastLook,    SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload

@@ -1,6 +1,7 @@
 // Plays sequences of faults, which ask the store for their nodes.
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/parts/sequence_requests.h"
+#include "harness/history/faults/fault_spans.h"
 #include "harness/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/live/store_view.h"
@@ -103,17 +104,28 @@ void LetSequencesTakeRoles(const LiveRun& run, SequenceStage* stage) {
 
 }  // namespace
 
-void SetUpRoleLinks(const LiveRun& run) {
-  const auto note = [&run, noted = std::make_shared<bool>()]() -> asio::awaitable<void> {
+void SetUpRoles(const LiveRun& run) {
+  const std::vector<StackRole>& roles = run.plan.target->stack;
+  const auto name_roles = [&run, &roles]() -> asio::awaitable<void> {
+    Json value;
+    for (const StackRole& role : roles) {
+      for (const std::string& node : role.NodeNames()) value[node] = role.name;
+    }
+    run.setup.mark(kRolesMark, std::move(value));
+    co_return;
+  };
+  const auto note_links = [&run, &roles,
+                           noted = std::make_shared<bool>()]() -> asio::awaitable<void> {
     Json value = {{"unused", Json::array()}};
-    for (const auto& [role, other] : LinksOfStack(run.plan.target->stack)) {
+    for (const auto& [role, other] : LinksOfStack(roles)) {
       if (!RolesTalk(run.setup.cluster, *role, *other))
         value["unused"].push_back(NameOfLink(*role, *other));
     }
     if (!std::exchange(*noted, true)) run.setup.mark(kLinksEvent, std::move(value));
     co_return;
   };
-  if (!run.plan.target->stack.empty()) run.setup.parts.push_back(PartOf({.after_faults = note}));
+  if (roles.empty()) return;
+  run.setup.parts.push_back(PartOf({.before_clients = name_roles, .after_faults = note_links}));
 }
 
 void SetUpSequences(const LiveRun& run) {

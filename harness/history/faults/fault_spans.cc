@@ -57,6 +57,19 @@ std::optional<FaultOperation> JepsenFault(std::string_view name, bool kills) {
 
 }  // namespace
 
+std::string NodesWithRoles(const std::vector<std::string>& nodes, const NodeRoles* roles) {
+  const auto role = [&](size_t i) {
+    return roles != nullptr && i < nodes.size() && roles->contains(nodes[i]) ? roles->at(nodes[i])
+                                                                             : "";
+  };
+  std::string text;
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    text += (i == 0 ? "" : " ") + nodes[i];
+    if (!role(i).empty() && role(i) != role(i + 1)) text += " (" + role(i) + ")";
+  }
+  return text;
+}
+
 std::vector<FaultSpan> SpansOfMarks(std::span<const RunMark> marks) {
   const bool kills = std::ranges::count(marks, "kill", &RunMark::name) > 0;
   std::vector<FaultSpan> spans;

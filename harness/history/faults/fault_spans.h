@@ -1,6 +1,8 @@
 // When each fault of a history was active, and what is known about it, from the nemesis's events.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,6 +25,13 @@ struct RunMark : FaultMoment {
   Json value;
 };
 
+/// The history of a stack begins with this event. Its value has the role of each node.
+inline constexpr char kRolesMark[] = "roles";
+using NodeRoles = std::map<std::string, std::string>;
+
+/// "n2 n3 (worker) n4 (db)". `roles` may be nullptr.
+std::string NodesWithRoles(const std::vector<std::string>& nodes, const NodeRoles* roles);
+
 /// One fault. It was certainly in force from `begun` to `stopped`, and perhaps from `asked` to
 /// last().
 struct FaultSpan {
@@ -36,6 +45,7 @@ struct FaultSpan {
   bool failed = false;             // the start's completion has an error
   bool refused = false;            // it has no evidence either, so the fault was never in force
   bool action = false;             // maintenance of the store; `effective`: it succeeded
+  std::shared_ptr<const NodeRoles> roles;  // of all nodes; nullptr if the history names none
 
   Position last() const { return refused ? begun.position : healed.position; }
 };

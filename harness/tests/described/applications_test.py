@@ -91,7 +91,7 @@ class Locks(Stack):
 
     def test_two_holders_are_named_by_their_nodes(self):
         said = self.says(1, self.holders("no-lock"), "--nemesis", "none", "--time-limit", "2s")
-        self.assertRegex(said, r"two holders at once: n\d acquired it")
+        self.assertRegex(said, r"two holders at once.* n\d \(holder\) held it")
 
 
 class Services(Stack):
