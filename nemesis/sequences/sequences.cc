@@ -17,12 +17,12 @@
 #include "nemesis/points/strike.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/role_turns.h"
 
 namespace cleave {
 namespace {
 
 constexpr char kSequencesText[] =
-#include "nemesis/sequences/role_turns.h"
 #include "sequences.inc"
     ;
 

@@ -253,6 +253,14 @@ const RunKind& RunKindNamed(const std::string& name) {
        .timeouts = {"2s"},
        .faults = {"answer-lost", "kill", "partition", "pause", "client-reset", "request-delayed",
                   "power-loss", "client-cut"}},
+      // A kill of an instance does harm only in the middle of a request or a job, so none is idle.
+      {.name = kRolesKind,
+       .workloads = {kAnyModel},
+       .thresholds = {kVaried},
+       .nodes = {3},
+       .rates = {1000},
+       .clients = {10},
+       .timeouts = {"2s"}},
       // Races between clients need a high load, and no faults. A store that offers a workload for
       // bugs of isolation gets such a run after each other one.
       {.name = kCalmKind,

@@ -22,6 +22,7 @@ inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
                       kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
                       kLargeValuesKind[] = "large-values", kMovesKind[] = "moves";
 inline constexpr char kAimedWritesKind[] = "aimed-writes", kOneFaultKind[] = "one-fault";
+inline constexpr char kRolesKind[] = "roles";
 /// Each plays the sequence of its name, on a store with logs.
 inline constexpr char kLastReplicaKind[] = "last-replica", kLateRequestsKind[] = "late-requests";
 /// Each is also the selector of its storm.

@@ -42,7 +42,7 @@ SearchSpace::SearchSpace(ExploreSetup setup)
     : setup_(std::move(setup)), base_(setup_.plan(setup_.request)) {
   fixed_ = FixedOptions(setup_.request);
   const TestOptions& options = base_.options;
-  limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid)};
+  limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid), base_.target->stack};
   RequireAvoidable(limits_.avoid);
   needs_variant_ = std::ranges::count(limits_.avoid, kTargetDefaults) > 0 &&
                    std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
@@ -152,7 +152,7 @@ bool SearchSpace::VariantFits(const std::string& value, int nodes) const {
 }
 
 void SearchSpace::AddNodes() {
-  if (!IsLocal(base_.options) || Fixed("schedule")) return;
+  if (!IsLocal(base_.options) || Fixed("schedule") || !limits_.roles.empty()) return;
   std::vector<std::string> counts = {"3", "4", "5"};
   std::erase_if(counts, [this](const auto& count) {
     return needs_variant_ && std::ranges::none_of(base_.target->variants, [&](const auto& one) {
@@ -299,7 +299,7 @@ void SearchSpace::AddRates() {
 void SearchSpace::AddLoads() {
   // A user who fixes the rate does not want more than that, and neither does a running store.
   if (Fixed("rate") || Fixed("ballast") || Fixed("burst") || base_.options.running ||
-      !base_.target->steps.empty() || !base_.options.schedule.empty()) {
+      !base_.target->steps.empty() || !base_.options.schedule.empty() || !limits_.roles.empty()) {
     return;
   }
   for (const char* load : {kSteadyLoad, kBallastLoad, kBurstLoad}) Add("load", load, 1);
@@ -324,7 +324,8 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   const bool usual =
       (!fault.only_by_name && base_.target->faults) || std::ranges::count(survives, fault.name) > 0;
   std::vector<std::string> shapes;
-  if (usual) shapes = ShapesLeft(fault.name, limits_);
+  if (usual)
+    shapes = limits_.roles.empty() ? ShapesLeft(fault.name, limits_) : ShapesOnRoles(fault);
   const size_t usual_shapes = shapes.size();
   for (const std::string& word : survives) {
     const RequestedFault declared(word);
@@ -346,7 +347,7 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
   for (size_t i = 0; i < shapes.size(); ++i)
     Add("shape", shapes[i], i < usual_shapes ? 1 : declared, WhyImpossibleHere(shapes[i]));
   for (const FaultInfo& row : fault.selectors) {
-    if (!row.Has(kInBackground) || Has("shape", row.Word())) continue;
+    if (!row.Has(kInBackground) || Has("shape", row.Word()) || !limits_.roles.empty()) continue;
     if (IsAvoided(limits_.avoid, row.name, row.selector)) continue;
     Add("shape", row.Word(), 1, Refusal("nemesis", row.Word()));
   }
@@ -397,7 +398,7 @@ void SearchSpace::AddFaults() {
       ValidateNemesis(survives, std::max(kEnoughForEveryShape, base_.options.nodes), roles);
   if (problem) throw UsageError("in \"survives\": " + *problem);
   if (limits_.nodes == 1 && base_.target->single_node) std::erase_if(survives, NeedsOtherNodes);
-  if (!Fixed("nemesis") && !Fixed("schedule") && base_.options.rounds == 0 &&
+  if (!Fixed("nemesis") && !Fixed("schedule") && setup_.request.options().rounds == 0 &&
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
     survives = Both(survives, SurvivedStorms());
     for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
@@ -422,22 +423,24 @@ void SearchSpace::AddOrders() {
   // Faults that overlap freely can add up to one that the store need not survive.
   const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {
     const std::string fault = RequestedFault(word).fault;
-    return IsAvoided(limits_.avoid, fault, "all") ||
+    return IsAvoided(limits_.avoid, fault, "all") || !limits_.roles.empty() ||
            (Fixed("nemesis") && !MixesFreely(*ResolveFault(word)));
   });
   if (!careful) AddOption("nemesis-overlap", {"any"});
-  if (!Fixed("nemesis-interval")) {
+  if (!Fixed("nemesis-interval") && limits_.roles.empty()) {
     for (const char* rhythm : {"fast", "usual", "slow"}) Add("rhythm", rhythm, 1);
   }
   std::string why_not;
   for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
     if (Fixed(option)) why_not = "--" + option + " asks for random faults";
   }
+  if (!limits_.roles.empty()) return AddKindsOfStack(why_not);
   const bool leaderless = LacksLeaderToAimAt(base_);
   const char* const group = leaderless ? kLeaderlessSequences : "all";
   if (why_not.empty() && Fixed("nemesis")) why_not = Refusal("sequences", group);
   for (const FaultSequence& sequence : FaultSequences()) {
     if (sequence.leaderless != leaderless || sequence.by_name) continue;
+    if (sequence.on != FaultSequence::kAllNodes) continue;
     Add("sequence", sequence.name, 1,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"

@@ -96,6 +96,9 @@ class SearchSpace {
   void AddKind(const char* name, bool possible);
   void AddFocusedKinds();
   void AddLargeValues();
+  /// These two are for an application and its stores: see space_stack.cc.
+  std::vector<std::string> ShapesOnRoles(const FaultInfo& fault) const;
+  void AddKindsOfStack(std::string why_no_sequences);
 
   ExploreSetup setup_;
   Plan base_;

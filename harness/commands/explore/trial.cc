@@ -153,6 +153,8 @@ class Trial {
     };
     const std::string name = Pick("workload", fits, [&](const auto& one, double weight) {
       if (one == kApiWorkload) return wanted == WorkloadClass::kApi ? weight : 0;
+      if (kind.name == kRolesKind)
+        return turns_.tonight().Of("workload=" + one).begun > 0 ? 0.01 : 1;
       const WorkloadTraits traits = TraitsOfWorkload(one);
       // Each data type has its own way to merge, so none stands for the others.
       if (OnlyConverges(Base().consistency)) return weight / traits.weight;
@@ -253,6 +255,8 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
   for (const auto& one : space.Values("workload")) {
     isolation = isolation || TraitsOfWorkload(one.first).needs_no_faults;
   }
+  // Each workload of an application first meets the usual faults of each role.
+  kinds.insert(kinds.end(), std::max<size_t>(1, space.Values("workload").size()), kRolesKind);
   // A user's command has more bugs than the store below it.
   constexpr size_t kFirstRunsOfCommands = 3;
   kinds.insert(kinds.end(), kFirstRunsOfCommands, kOneFaultKind);

@@ -22,7 +22,8 @@
 namespace cleave {
 namespace {
 
-constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2;  // seconds: see sequences.h
+constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2,
+                 kBeatOfRoles = 0.5;  // seconds: see sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 
@@ -51,8 +52,13 @@ class FaultChooser {
     if (OnlyConverges(space_.base().options.consistency)) {
       beat_ = std::max(beat_, kind == kWrittenKind ? kFirstBeat : 1);
     }
+    // The failover of one store says nothing about the pace of an application.
+    if (const TargetInfo& target = *space_.base().target; !target.stack.empty()) {
+      beat_ = std::max(kBeatOfRoles, static_cast<double>(target.nemesis_interval) / 1e9 / 10);
+    }
     run_.seconds = trial_.seconds;
     if (kind == kWrittenKind) AddWritten();
+    if (kind == kRolesKind) AddTurnsOfRoles();
     if (kind == kRandomKind) AddRandom();
     if (kind == kOneFaultKind) AddOneFault();
     if (kind == kComposedKind) AddComposed();
@@ -193,6 +199,8 @@ class FaultChooser {
   void ShortenRecovery(double seconds = 20) {
     constexpr double kFailoversPerRecovery = 10;
     if (run_.options.Has(&TestOptions::recovery_time)) return;
+    // No failover shows how long a queue takes to hand a dead worker's job to another.
+    if (!space_.base().target->traits.effects.empty()) return;
     const double recovery = std::max(seconds, kFailoversPerRecovery * trial_.failover);
     Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
   }
@@ -380,6 +388,20 @@ class FaultChooser {
     }
     AddActions(random_.Between(0, 2));
     Play(names, 1, kBeatsPerSequence);
+  }
+
+  /// A store meets both a kill and a power loss, because either may hide what the other shows.
+  void AddTurnsOfRoles() {
+    constexpr double kBeatsPerRole = 30;
+    std::vector<std::string> names;
+    for (const auto& [name, weight] : space_.Values("sequence")) {
+      if (!SequenceNamed(name).usual) continue;
+      names.push_back(Pick("sequence", [&name](const std::string& one) { return one == name; }));
+      for (const auto& [start, faults] : FaultsFor(SequenceNamed(name), space_.limits())) {
+        std::ranges::copy_if(faults, back_inserter(faults_), [this](auto& f) { return !Has(f); });
+      }
+    }
+    Play(names, 1, kBeatsPerRole);
   }
 
   void AddAimedWrites() {

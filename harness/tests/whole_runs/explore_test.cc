@@ -62,6 +62,29 @@ TEST_F(Exploring, ASingleNodeHasItsTransactionsTornUnlessPowerLossIsAvoided) {
   EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("torn-writes")));
 }
 
+TEST_F(Exploring, AnApplicationGetsTheTurnsOfItsRolesForEachWorkloadAndNoFaultWithoutARole) {
+  top_.Write("shop.json", R"({"name": "shop", "serves": "app",
+    "ports": {"port": 1},
+    "roles": {"db": {"target": "postgres"}, "app": {"nodes": 2, "start": ["true"]}},
+    "client": {"set": {"add": {"url": "http://{ip}:{port}/{value}"},
+                       "read": {"url": "http://{ip}:{port}/"}},
+               "counter": {"add": {"url": "http://{ip}:{port}/{value}"},
+                           "read": {"url": "http://{ip}:{port}/"}}}})");
+  const std::string words = Trials(top_ / "shop.json", 60);
+  const std::vector<std::string> runs = Alternatives(words, '\n');
+  for (const char* text : {"crash-instance", "crash-store", "cut-link", "power-loss"}) {
+    EXPECT_THAT(runs[0], HasSubstr(text));
+    EXPECT_THAT(runs[1], HasSubstr(text));
+  }
+  EXPECT_THAT(runs[0] + runs[1], HasSubstr("--workload set"));
+  EXPECT_THAT(runs[0] + runs[1], HasSubstr("--workload counter"));
+  for (const char* text : {"clock-of-role", "pause-store", ":app:one", ":db:one"})
+    EXPECT_THAT(words, HasSubstr(text));
+  for (const char* text : {"blackout", "--nodes", ":majority", ":leader", "storm"})
+    EXPECT_THAT(words, Not(HasSubstr(text)));
+  EXPECT_THAT(Trials("raft", 30), Not(HasSubstr("crash-instance")));
+}
+
 constexpr char kFileOfInit[] = R"({"name": "kv", "nodes": 3, "ports": {"port": 1},
     "start": ["true"], "ready": "tcp://{ip}:{port}", "client": {"register": {
       "read": {"url": "http://{ip}:{port}/{key}"},
