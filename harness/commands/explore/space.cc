@@ -171,7 +171,8 @@ void SearchSpace::AddWorkloads() {
   for (const WorkloadInfo& info : Workloads()) {
     if (std::ranges::count(listed, info.name) > 0 || info.search.weight == 0) continue;
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
-    const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload;
+    const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload &&
+                     limits_.roles.empty();
     Add("workload", info.name, info.search.weight + (own ? declared : 0),
         !offered                              ? "the target does not offer it"
         : IsAvoided(limits_.avoid, info.name) ? kNeedNotSurvive

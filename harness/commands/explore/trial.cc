@@ -153,11 +153,11 @@ class Trial {
     };
     const std::string name = Pick("workload", fits, [&](const auto& one, double weight) {
       if (one == kApiWorkload) return wanted == WorkloadClass::kApi ? weight : 0;
-      if (kind.name == kRolesKind)
-        return turns_.tonight().Of("workload=" + one).begun > 0 ? 0.01 : 1;
       const WorkloadTraits traits = TraitsOfWorkload(one);
       // Each data type has its own way to merge, so none stands for the others.
       if (OnlyConverges(Base().consistency)) return weight / traits.weight;
+      // In an application, each workload reaches other code.
+      if (!space_.limits().roles.empty()) return weight / traits.weight;
       const bool declared = weight > traits.weight && wanted != WorkloadClass::kApi;
       if (SuitsClass(traits, wanted) || (declared && !kind.IsStorm())) return weight;
       return weight * PreferencesOfSearch().unsuited_weight;
