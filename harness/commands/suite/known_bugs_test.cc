@@ -362,5 +362,20 @@ TEST(KnownBugs, ABugDoesNotMatchTheRestOfItsFamily) {
               testing::ElementsAre("mongodb-rollback", "mongodb-rollback", ""));
 }
 
+TEST(KnownBugsOfAStack, AStoreIsBlamedForItsOwnCrashButNotForTheApplicationsLoss) {
+  const auto recognised = [](const std::string& target, const std::vector<std::string>& stores,
+                             const std::string& version) {
+    SeenAnomalies all = {{"lost", "lost write", ""},
+                         {"crashed", "crashed", "", "Stream listpack bad entry count"}};
+    all[0].needs = {{"faults", {"kill"}}};
+    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target, stores), "", version, &all);
+    return std::vector{all[0].bug.id, all[1].bug.id};
+  };
+  EXPECT_THAT(recognised("redis-sentinel", {}, "8.0.1"),
+              testing::ElementsAre("redis-sentinel-lost-writes", "redis-unloadable-stream"));
+  EXPECT_THAT(recognised("shop", {"redis-sentinel"}, "with postgres 15.1, redis-sentinel 8.0.1"),
+              testing::ElementsAre("", "redis-unloadable-stream"));
+}
+
 }  // namespace
 }  // namespace cleave

@@ -153,6 +153,8 @@ std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const 
   std::vector<KnownBug> bugs;
   for (const std::string& store : stores) {
     for (KnownBug& bug : ReadKnownBugs(targets, store.substr(0, store.find(' ')))) {
+      // The fault may have struck another role, and the application's own bug looks the same.
+      if (!bug.faults.empty() && bug.message.empty()) continue;
       bugs.emplace_back(std::move(bug)).store = store;
     }
   }
