@@ -1,6 +1,7 @@
 // See jobs.h.
 #include "checkers/queue/jobs.h"
 
+#include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/lock/lock.h"
 #include "checkers/promise.h"

@@ -1,4 +1,4 @@
-"""applications_test.py CLEAVE [CLASS]: stacks, the effects of their workers, and `init` for them."""
+"""applications_test.py CLEAVE [CLASS]: stacks, the effects of their workers, and their `init`."""
 import json
 import re
 import shutil
@@ -118,8 +118,9 @@ class Services(Stack):
         steps = [{"after": {"log": r"\|f", "node": "n3"}, "f": "start-kill",
                   "value": {"nodes": ["n1"]}},
                  {"after": {"log": r"\.2\|f", "node": "n3"}, "f": "stop-kill"}]
-        self.says((0, 1, 2), stack, "--rate", 5, "--time-limit", "15s", "--no-audit", "--keep-going",
-                  "--recovery-time", "0", "--schedule", self.write("kill.json", {"faults": steps}))
+        self.says((0, 1, 2), stack, "--rate", 5, "--time-limit", "15s", "--no-audit",
+                  "--keep-going", "--recovery-time", "0",
+                  "--schedule", self.write("kill.json", {"faults": steps}))
         primaries = re.findall(r"(\S+)\|f", self.stored("nodes/n3/server.log"))
         self.assertEqual(len(set(primaries)), 2, primaries)
 
@@ -171,8 +172,10 @@ class Init(Stack):
         stack = self.written()
         self.assertEqual([(name, role.get("nodes")) for name, role in stack["roles"].items()],
                          [("db", None), ("worker", 2)])
-        insert = ["psql", "-h", "db", "-U", "shop", "orders", "-c", "INSERT INTO jobs VALUES ({value})"]
-        stack |= {"client": {"queue": {"enqueue": insert}}, "effects": {"dequeue": r"done job (\d+)"}}
+        insert = ["psql", "-h", "db", "-U", "shop", "orders",
+                  "-c", "INSERT INTO jobs VALUES ({value})"]
+        stack |= {"client": {"queue": {"enqueue": insert}},
+                  "effects": {"dequeue": r"done job (\d+)"}}
         said = self.says(0, stack, *CALM, "--ops", 5)
         self.assertRegex(said, "all [67] accepted jobs ran")
         self.assertRegex(said, r"shop with postgres \d+")

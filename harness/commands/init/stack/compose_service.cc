@@ -9,6 +9,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/user_text.h"
+#include "targets/described/requests/response_value.h"
 
 namespace cleave {
 namespace {
