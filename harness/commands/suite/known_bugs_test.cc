@@ -362,7 +362,7 @@ TEST(KnownBugs, ABugDoesNotMatchTheRestOfItsFamily) {
               testing::ElementsAre("mongodb-rollback", "mongodb-rollback", ""));
 }
 
-TEST(KnownBugsOfAStack, AStoreIsBlamedForItsOwnCrashButNotForTheApplicationsLoss) {
+TEST(KnownBugsOfAStack, AStoreBehindAnApplicationIsBlamedForItsCrashButNotForALoss) {
   const auto recognised = [](const std::string& target, const std::vector<std::string>& stores,
                              const std::string& version) {
     SeenAnomalies all = {{"lost", "lost write", ""},
@@ -373,7 +373,9 @@ TEST(KnownBugsOfAStack, AStoreIsBlamedForItsOwnCrashButNotForTheApplicationsLoss
   };
   EXPECT_THAT(recognised("redis-sentinel", {}, "8.0.1"),
               testing::ElementsAre("redis-sentinel-lost-writes", "redis-unloadable-stream"));
-  EXPECT_THAT(recognised("shop", {"redis-sentinel"}, "with postgres 15.1, redis-sentinel 8.0.1"),
+  EXPECT_THAT(recognised("redis-sentinel", {"redis-sentinel"}, "with redis-sentinel 8.0.1"),
+              testing::ElementsAre("redis-sentinel-lost-writes", "redis-unloadable-stream"));
+  EXPECT_THAT(recognised("", {"redis-sentinel"}, "with postgres 15.1, redis-sentinel 8.0.1"),
               testing::ElementsAre("", "redis-unloadable-stream"));
 }
 

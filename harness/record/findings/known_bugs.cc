@@ -153,8 +153,8 @@ std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const 
   std::vector<KnownBug> bugs;
   for (const std::string& store : stores) {
     for (KnownBug& bug : ReadKnownBugs(targets, store.substr(0, store.find(' ')))) {
-      // The fault may have struck another role, and the application's own bug looks the same.
-      if (!bug.faults.empty() && bug.message.empty()) continue;
+      // Behind an application, its own bugs look the same, and the fault may have struck it.
+      if (store != target && !bug.faults.empty() && bug.message.empty()) continue;
       bugs.emplace_back(std::move(bug)).store = store;
     }
   }
@@ -206,10 +206,13 @@ std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, cons
                                       const Judgement& judgement, size_t worst) {
   SeenAnomalies all = SeenAnomaliesOf(judgement);
   std::vector<std::string> stores;
-  for (const Json& role : At(test.target_description, "roles")) {
+  const Json& roles = At(test.target_description, "roles");
+  for (const Json& role : roles) {
     if (role.contains("target")) stores.push_back(TextAt(role, "target"));
   }
-  RecogniseBugs(ReadKnownBugs(targets, test.target, stores), Join(test.options.command, " "),
+  const Json& serving = At(roles, TextAt(test.target_description, "serves"));
+  const std::string target = stores.empty() ? test.target : TextAt(serving, "target");
+  RecogniseBugs(ReadKnownBugs(targets, target, stores), Join(test.options.command, " "),
                 test.target_version, &all);
   std::ranges::stable_partition(all,
                                 [worst](const SeenAnomaly& seen) { return seen.number == worst; });

@@ -31,8 +31,9 @@ struct KnownBug {
   std::string store = {};
 };
 
-/// Those of one target, from all folders in `targets`. A stack has those of its `stores`. Throws
-/// UsageError if a file is wrong.
+/// Those of one target, from all folders in `targets`. A stack has those of its `stores`, and
+/// `target` is the one of them to which its clients talk, if any. Throws UsageError if a file is
+/// wrong.
 std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const std::string& target,
                                     const std::vector<std::string>& stores = {});
 

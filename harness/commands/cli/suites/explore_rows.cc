@@ -107,7 +107,7 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
       setup.avoid.insert(setup.avoid.end(), words.begin(), words.end());
     }
     if (!arguments.list) setup.impossible = AskMachines(widest);
-    setup.bugs = ReadKnownBugs(TargetsFolder(), widest.target->name, StoresOfStack(*widest.target));
+    setup.bugs = KnownBugsOf(*widest.target);
     test.search = MakeExplorer(std::move(setup));
   }
 }

@@ -112,6 +112,17 @@ Plan PlanOfRow(const std::vector<std::string>& words) {
   return PlanOfRequest(ParseTestWords(words));
 }
 
+std::vector<KnownBug> KnownBugsOf(const TargetInfo& target) {
+  std::string serving = target.stack.empty() ? target.name : "";
+  for (const StackRole& role : target.stack) {
+    const auto serves = [&role](const NodeRole& one) {
+      return one.clients && one.name == role.name;
+    };
+    if (std::ranges::any_of(target.roles, serves)) serving = role.words;
+  }
+  return ReadKnownBugs(TargetsFolder(), serving, StoresOfStack(target));
+}
+
 void CheckSuiteRows(Suite* suite) {
   constexpr size_t kMostErrors = 20;
   std::vector<std::string> errors;
@@ -133,8 +144,7 @@ void CheckSuiteRows(Suite* suite) {
         throw UsageError("nobody attends these runs; use `cleave replay RUN --on-failure hold`");
       auto& of_target = bugs[plan.target->name + Join(StoresOfStack(*plan.target))];
       if (of_target == nullptr) {
-        of_target = std::make_shared<std::vector<KnownBug>>(
-            ReadKnownBugs(TargetsFolder(), plan.target->name, StoresOfStack(*plan.target)));
+        of_target = std::make_shared<std::vector<KnownBug>>(KnownBugsOf(*plan.target));
       }
       test.expectation.bugs = of_target;
       test.expectation.arguments = Join(test.request.Words(), " ");

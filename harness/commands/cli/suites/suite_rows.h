@@ -6,6 +6,7 @@
 
 #include "harness/commands/suite/suite.h"
 #include "harness/plan/plan.h"
+#include "harness/record/findings/known_bugs.h"
 
 namespace cleave {
 
@@ -13,6 +14,8 @@ namespace cleave {
 /// them, or if they have --seed or --store, which a suite sets.
 Plan PlanOfRequest(const TestRequest& request);
 Plan PlanOfRow(const std::vector<std::string>& words);
+
+std::vector<KnownBug> KnownBugsOf(const TargetInfo& target);
 
 /// Gives every test its request, its estimate and its deadline, and the suite its redactor. Starts
 /// nothing. Throws UsageError with all rows that are wrong. A test that already has a request is no
