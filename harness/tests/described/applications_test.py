@@ -16,6 +16,8 @@ def program(role, *mistake):
     return ["python3", "-S", str(HERE / "testdata/jobs.py"), role, "{ip}", *mistake]
 
 
+# On a busy machine, Python may need longer to start than a short test lasts.
+READY = {"environment": {"UP": "{data}/up"}, "ready": ["test", "-e", "{data}/up"]}
 BROKER = {"name": "broker", "nodes": 1, "ports": {"port": 8000}, "start": program("broker"),
           "ready": "tcp://{ip}:{port}", "url": "http://{ip}:{port}",
           "avoid": ["kill"]}  # It has no disk.
@@ -25,7 +27,8 @@ def workers(*mistake, **more):
     return {"name": "jobs", "serves": "broker", "ports": {"port": 8000},
             "environment": {"BROKER": "{broker.url}"}, "lease": "500ms",
             "roles": {"broker": {"target": "broker.json"},
-                      "worker": {"nodes": 2, "start": program("worker", *mistake), "exits": True}},
+                      "worker": {"nodes": 2, "start": program("worker", *mistake), "exits": True,
+                                 **READY}},
             "client": {"queue": {"enqueue": AT + "put/{value}"}},
             "effects": {"dequeue": "done job ([0-9]+)"}} | more
 
@@ -81,7 +84,7 @@ class Jobs(Stack):
 class Locks(Stack):
     def holders(self, *mistake):
         return {"name": "lock", "environment": {"LOCK": "{dir}/lock"},
-                "roles": {"holder": {"nodes": 3, "start": program("holder", *mistake)}},
+                "roles": {"holder": {"nodes": 3, "start": program("holder", *mistake), **READY}},
                 "effects": {"acquire": r"enter (\w+)", "release": r"leave (\w+)"}}
 
     def test_quick_handovers_and_killed_holders_invent_no_overlap(self):
@@ -107,6 +110,12 @@ class Services(Stack):
             said = self.says(code, stack, *CALM, "--ops", 40, "--recovery-time", "0")
             self.assertEqual("duplicated" in said, code == 1, said)
             self.assertNotIn("info", [one["type"] for one in self.events() if one["f"] == "add"])
+
+    def test_an_add_without_a_number_counts_one(self):
+        store = BROKER | {"client": {"counter": {"add": AT + "charge/1", "read": AT + "count"}}}
+        self.says(0, store, *CALM, "--ops", 20, "--no-audit")
+        self.assertEqual({one["value"] for one in self.events() if one["f"] == "add"}, {1})
+        self.assertIn("The file fits the store.", self.cleave(0, "doctor", "store.json"))
 
     def test_the_name_of_a_store_follows_its_leader(self):
         self.needs_postgres()

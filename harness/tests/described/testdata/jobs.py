@@ -31,6 +31,8 @@ def broker(verb, number):
         if free:
             jobs[free[0]] = time.monotonic() + LEASE
         return free[:1]
+    elif verb == "count":
+        return len(charges)
     elif verb == "charge" or (verb == "once" and number not in charges):
         charges.append(number)
     return charges
@@ -82,5 +84,7 @@ def hold():
 
 if ROLE in ("broker", "service"):
     http.server.ThreadingHTTPServer((HOST, 8000), Handler).serve_forever()
+if "UP" in os.environ:
+    open(os.environ["UP"], "w").close()
 while True:
     {"worker": work, "holder": hold}[ROLE]()
