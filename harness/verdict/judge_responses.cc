@@ -82,7 +82,8 @@ bool RepeatCouldExplain(const History& history, const Anomaly& anomaly) {
     const Operation& op = history.operations()[i];
     return op.function == kRead && op.output == kNull;
   };
-  return !AnomalyNamed(anomaly.name).Has(kLoss | kDivergence | kStandstill) &&
+  const AnomalyInfo info = AnomalyNamed(anomaly.name);
+  return !info.Has(kLoss | kDivergence | kStandstill) && info.severity != Severity::kLostData &&
          std::ranges::none_of(BlamedOperations(history, anomaly.detail), finds_nothing);
 }
 

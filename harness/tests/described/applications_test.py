@@ -62,7 +62,10 @@ class Jobs(Stack):
         self.assertNotIn([["n4"], ["n1"]], cuts)
 
     def test_a_job_that_never_ran_is_named_after_the_wait(self):
-        said = self.says(1, workers("skips"), *CALM, "--ops", 8, "--recovery-time", "2s")
+        put = ["python3", "-S", "-c", f"import urllib.request as r; r.urlopen('{AT}put/{{value}}')"]
+        stack = workers("skips", client={"queue": {"enqueue": put}})
+        said = self.says(1, stack, *CALM, "--ops", 8, "--recovery-time", "2s")
+        self.assertNotIn("retries by itself", self.stored("results.json"))  # That loses no job.
         self.assertIn("Job 3 was accepted, and never ran.", said)
         self.assertIn("(1 never-ran)", said)
 
