@@ -3,7 +3,9 @@
 
 #include "harness/base/write_file.h"
 #include "harness/history/run_course.h"
+#include "harness/record/directory_record.h"
 #include "reports/banner.h"
+#include "reports/crash_page.h"
 #include "reports/facts.h"
 #include "reports/frame.h"
 #include "reports/html.h"
@@ -109,6 +111,7 @@ void AddSections(const std::vector<std::string>& contents, Frame* frame) {
 }
 
 std::string RenderPage(const ReportInput& input, const ReportLimits& limits, TimedLines lines) {
+  if (input.test && TestsDirectory(input.test->options)) return PageOfCrashes(input);
   constexpr size_t kBannerAndHeadings = 10'000;
   Frame with_script;
   with_script.data = " ";

@@ -90,6 +90,18 @@ def own_test(program: Path) -> None:
     photograph(str(report), "own-test.png", 760)
 
 
+def crashes(program: Path) -> None:
+    """The first run of docs/crashes.md."""
+    page = (HERE.parent / "crashes.md").read_text()
+    for script in ("save.sh", "check.sh"):
+        Path(script).write_text(page.split(f"$ cat {script}\n")[1].split("\n$ ")[0] + "\n")
+    cleave(program, page.split("$ cleave ")[1].split("#")[0])
+    report = Path("store/latest/report.html")
+    data = Path("store/latest/data-folder.txt").read_text().strip()
+    report.write_text(report.read_text().replace(data, "~/.local/state/cleave/data/…"))
+    photograph(str(report), "crashes.png", 650)
+
+
 def migration(program: Path) -> None:
     cleave(program, "test mariadb-dump --set replicate_from=after-dump")
     photograph("store/latest/report.html", "migration.png", 865, "migration")
@@ -179,7 +191,7 @@ def partitions(program: Path) -> None:
 PICTURES: dict[str, Callable[[Path], None]] = {
     "report": report, "cycle": cycle, "latency": latency, "migration": migration,
     "nights": nights, "storm": storm, "search": search, "partitions": partitions,
-    "own-test": own_test, "application": application}
+    "own-test": own_test, "application": application, "crashes": crashes}
 
 if __name__ == "__main__":
     if len(sys.argv) < 2 or not PICTURES.keys() >= set(sys.argv[2:]):

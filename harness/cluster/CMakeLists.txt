@@ -1,5 +1,6 @@
 add_subdirectory(disk)
 add_subdirectory(remote)
+add_subdirectory(states)
 
 cleave_library(cleave_cluster cleave_pch_asio
   GLOB *.cc calls/*.cc clock/*.cc network/*.cc points/*.cc probe/*.cc processes/*.cc view/*.cc

@@ -29,7 +29,7 @@ if(CLEAVE_OPTIMISE STREQUAL all)
   set(in_tests -Og)  # -O0 would slow the libraries down too: see cleave_link_first
 elseif(CLEAVE_OPTIMISE STREQUAL hot)
   set(CLEAVE_HOT base history types checkers reports record run phases node_tasks cluster disk
-    embedded tidy_test)
+    states directory embedded tidy_test)
 elseif(NOT CLEAVE_OPTIMISE STREQUAL nothing)
   message(FATAL_ERROR "CLEAVE_OPTIMISE is all, hot or nothing, not '${CLEAVE_OPTIMISE}'")
 endif()

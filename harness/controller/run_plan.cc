@@ -18,10 +18,12 @@
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/watch_resources.h"
 #include "harness/cluster/remote/connected_cluster.h"
+#include "harness/controller/directory/private_place.h"
 #include "harness/controller/parts/own_speed.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/phases/write_record.h"
 #include "harness/controller/results/run_results.h"
+#include "harness/controller/run_on_directory.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/controller_faults.h"
@@ -39,6 +41,7 @@
 #include "harness/project/build/build_layers.h"
 #include "harness/project/build/kept_files.h"
 #include "harness/record/data_folder.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/log_times.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
@@ -83,6 +86,10 @@ std::vector<std::string> FaultsWithIngredients(const Plan& plan) {
 
 /// Throws if this machine lacks a mechanism that a fault needs.
 void RequireMechanisms(const Plan& plan) {
+  if (const std::string why = TestsDirectory(plan.options) ? WhyMachineLacks("FUSE") : "";
+      !why.empty()) {
+    throw std::runtime_error("the target directory is impossible on this machine: " + why);
+  }
   for (const std::string& word : FaultsWithIngredients(plan)) {
     const FaultInfo& fault = *ResolveFault(word);
     const std::string why = WhyImpossible(fault), no_disk = WhyMachineLacks(fault.also_needs);
@@ -210,6 +217,7 @@ std::string NextCommand(const Plan& plan, const Judgement& judgement,
                         const std::filesystem::path& directory) {
   const KnownCause* const cause = CauseOfHeadline(judgement);
   if (cause != nullptr && !cause->by_design.empty()) return "";  // It has its own advice.
+  if (TestsDirectory(plan.options)) return "";
   if (judgement.verdict == Verdict::kInvalid)
     return CommandLine({CleaveAsCalled(), "shrink", ShortPath(directory)});
   const TestOptions& options = plan.options;
@@ -234,9 +242,10 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   const Judgement judgement = JudgeAndSummarize(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
   std::error_code ignored;
-  if (judgement.verdict == Verdict::kInvalid) {
+  const bool of_states = TestsDirectory(plan.options);
+  if (judgement.verdict == Verdict::kInvalid && !of_states) {
     KeepFilesOfRun(directory, [&plan](const std::string& name) { return plan.build->Copy(name); });
-  } else {
+  } else if (!of_states) {
     std::filesystem::remove_all(DataOfRun(directory) / "saved", ignored);
   }
   // If the store never came up, its error has said everything.
@@ -247,6 +256,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
     if (judgement.verdict == Verdict::kInvalid && !PrintsToScreen()) {
       for (const auto& [purpose, command] : NextCommands(CleaveAsCalled(), directory)) {
         std::cout << "  " << purpose << ": " << command << std::endl;
+        if (of_states) break;  // A state can only be replayed.
       }
     }
     const KnownCause* const cause = PrintsToScreen() ? CauseOfHeadline(judgement) : nullptr;
@@ -326,6 +336,16 @@ int RunInside(Plan* fitted, const CallerSide& caller, SharedText* path) {
   return JudgeAndReport(directory.path(), outcome, plan);
 }
 
+int RunDirectoryInside(const Plan& plan, const std::filesystem::path& mount_point,
+                       SharedText* path) {
+  RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
+  path->Set(directory.path());
+  const TestOutcome outcome = RunOnDirectory(plan, mount_point, directory);
+  for (const std::string& warning : outcome.warnings) std::cerr << "cleave: " << warning << "\n";
+  if (!outcome.error.empty()) std::cerr << "cleave: " << outcome.error << "\n";
+  return JudgeAndReport(directory.path(), outcome, plan);
+}
+
 std::vector<std::string> ActionsWith(const Plan& plan, const std::vector<std::string>& noticed) {
   std::vector<std::string> actions = ClusterActions(plan);
   for (const std::string& action : plan.way_back.actions) actions.push_back(action);
@@ -369,8 +389,12 @@ PlanOutcome RunPlan(const Plan& planned) {
   RemoveDeadAuditScratch();
   FreeDataOfDeletedRuns();
   RequireMachine(plan);
-  plan.build = RequireBuild(plan);
-  std::ranges::move(plan.build->Warnings(), std::back_inserter(plan.options.warnings));
+  const bool has_nodes = !TestsDirectory(plan.options);
+  const std::filesystem::path mount_point = has_nodes ? "" : MakeMountPointOfPlaces();
+  if (has_nodes) {
+    plan.build = RequireBuild(plan);
+    std::ranges::move(plan.build->Warnings(), std::back_inserter(plan.options.warnings));
+  }
   LookAtMachines(&plan);
   KeepWayBack(&plan);
   if (!plan.brief) {
@@ -381,7 +405,8 @@ PlanOutcome RunPlan(const Plan& planned) {
   SharedText directory, failure;
   const auto run = [&] {
     try {
-      return RunInside(&plan, caller, &directory);
+      return has_nodes ? RunInside(&plan, caller, &directory)
+                       : RunDirectoryInside(plan, mount_point, &directory);
     } catch (const std::exception& error) {
       failure.Set(Redact(error.what()));
       std::cerr << "cleave: " << Redact(error.what()) << "\n";

@@ -48,6 +48,10 @@ constexpr AnomalyInfo kRows[] = {
     // A user's commands.
     {"check-failed", 0, 0, kBrokenInvariant},
     {"command-failed", 0, 0, kBrokenInvariant},
+    {"missing-sync", 0, 0, kBrokenInvariant},
+    {"torn-write", 0, 0, kBrokenInvariant},
+    {"not-atomic", 0, 0, kBrokenInvariant},
+    {"ignored-sync-error", 0, 0, kBrokenInvariant},
 
     // Liveness.
     {"did-not-recover", kStandstill | kStaysDown, 0, kNoRecovery},

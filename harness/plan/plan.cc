@@ -13,6 +13,7 @@
 #include "harness/plan/plan_actions.h"
 #include "harness/plan/plan_audit.h"
 #include "harness/plan/plan_clocks.h"
+#include "harness/plan/plan_directory.h"
 #include "harness/plan/plan_failovers.h"
 #include "harness/plan/plan_points.h"
 #include "harness/plan/plan_scene.h"
@@ -258,10 +259,11 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   if (IsTargetFile(name)) {
     return WithActionsDeclared(std::make_shared<const TargetInfo>(DescribedTarget(name)));
   }
-  const TargetInfo* target = FindTarget(name);
+  const TargetInfo* target = name == kDirectoryTarget ? &DirectoryTarget() : FindTarget(name);
   if (target == nullptr) {
-    throw UsageError(UnknownWord("target", name, Names(Targets(), kName)) +
-                     ", or a file that ends in .json");
+    std::vector<std::string> names = Names(Targets(), kName);
+    names.emplace_back(kDirectoryTarget);
+    throw UsageError(UnknownWord("target", name, names) + ", or a file that ends in .json");
   }
   if (!target->problem.empty()) throw UsageError(target->problem);
   return WithActionsDeclared({std::shared_ptr<const TargetInfo>(), target});  // not owned
@@ -275,6 +277,7 @@ std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options) {
 }
 
 Plan MakePlan(const TestOptions& options_given) {
+  if (TestsDirectory(options_given)) return PlanDirectory(options_given);
   TestOptions options = options_given;
   if (options.schedule == "-") options.schedule = "/dev/stdin";
   RequireRanges(options);

@@ -26,6 +26,7 @@
 #include "harness/verdict/guess/doubt_guess.h"
 #include "harness/verdict/guess/guess_model.h"
 #include "harness/verdict/guess/read_independent.h"
+#include "harness/verdict/judge_directory.h"
 #include "harness/verdict/keys_on_disks.h"
 #include "harness/verdict/needs.h"
 #include "harness/verdict/run_checks.h"
@@ -292,6 +293,7 @@ History ReadAnyHistory(const std::string& path, ReadOptions options) {
 }
 
 std::vector<std::string> CheckersOf(const RecordedRun& run) {
+  if (IsRunOnDirectory(run)) return {kStatesCheck};
   if (run.workload) return CheckersOfOwnWorkload(*run.workload);
   const WorkloadInfo* workload = run.test ? FindWorkload(run.test->options.workload) : nullptr;
   if (workload != nullptr) return workload->make(WorkloadOptions{}).checkers;
@@ -328,6 +330,7 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
 }
 
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
+  if (IsRunOnDirectory(run)) return JudgeDirectory(run);
   // A store that never came up gets no verdict: checkers would only find that nothing happened.
   const bool began = !run.test || run.test->error_cause != kSetupFailed;
   if (run.test && run.test->error_cause == kWorkloadFailed) {

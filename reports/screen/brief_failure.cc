@@ -151,6 +151,9 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
         {SummaryLine::kEvidence, "      " + (by_operations ? WithShortKeys(text) : text)});
   }
   if (by_operations && !told) add(FaultsInALine(anomaly, history));
+  for (const Anomaly& other : std::span(failed.anomalies).subspan(1)) {
+    if (other.detail.contains("advice")) add("Also: " + WhatHappened(other.explanation));
+  }
   add(OtherFailures(judgement, failed));
   return lines;
 }

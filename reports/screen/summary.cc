@@ -73,13 +73,14 @@ void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLine
   AddLines(SummaryLine::kEvidence, 6, evidence, lines);
 }
 
-/// One anomaly of each name, up to `most`, and how many more there are.
+/// One anomaly of each name or known cause, up to `most`, and how many more there are.
 void AddLinesOfAnomalies(const CheckResult& result, const History& history, size_t most,
                          SummaryLines* lines) {
   std::set<std::string> names;
   uint64_t told = 0;
   for (const Anomaly& anomaly : result.anomalies) {
-    if (names.size() == most || !names.insert(anomaly.name).second) continue;
+    const std::string cause = anomaly.detail.contains("advice") ? anomaly.log_line : "";
+    if (names.size() == most || !names.insert(anomaly.name + cause).second) continue;
     AddAnomalyLines(anomaly, history, lines);
     told += StandsFor(anomaly.detail);
   }

@@ -48,7 +48,16 @@ dev_t DeviceOfCall(int proc, const HeldCall& call) {
   return DeviceOfPath(proc, std::to_string(call.thread()) + "/fd/" + std::to_string(descriptor));
 }
 
-/// Returns 0, or a negative error. The machine's own disks are left alone.
+}  // namespace
+
+std::vector<CallRule> CallsThatSyncAll() {
+  return {{SYS_sync},
+          {SYS_syncfs},
+          {.number = kForeignSync, .foreign = true},
+          {.number = kForeignSyncfs, .foreign = true}};
+}
+
+/// The machine's own disks are left alone.
 int SyncNodeDisk(const std::filesystem::path& folder) {
   const ScopedFd root(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   // The kernel sends the dirty pages of mappings, but need not wait until they have arrived.
@@ -59,8 +68,6 @@ int SyncNodeDisk(const std::filesystem::path& folder) {
   }
   return more < 0 ? -errno : 0;
 }
-
-}  // namespace
 
 void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& calls) {
   if (!IsNodeDisk(data_directory)) return;
@@ -76,10 +83,9 @@ void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& cal
     const dev_t device = DeviceOfCall(calls.proc(), call);
     view || device == disk || device == below ? sync_all(call) : call.Continue();
   };
-  calls.On({SYS_sync}, sync_all);
-  calls.On({SYS_syncfs}, sync_one);
-  calls.On({.number = kForeignSync, .foreign = true}, sync_all);
-  calls.On({.number = kForeignSyncfs, .foreign = true}, sync_one);
+  for (const CallRule& rule : CallsThatSyncAll()) {
+    calls.On(rule, rule.number == (rule.foreign ? kForeignSync : SYS_sync) ? sync_all : sync_one);
+  }
   constexpr uint32_t kMoves = FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE;
   calls.On({SYS_fallocate, {{1, kMoves, 0, false}}}, [=, &calls](const HeldCall& call) {
     // The watch of points holds every other fallocate, too.

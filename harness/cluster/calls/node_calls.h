@@ -48,6 +48,11 @@ class NodeCalls {
   std::vector<std::function<void()>> threads_;
 };
 
+/// The calls that sync a whole file system.
+std::vector<CallRule> CallsThatSyncAll();
+/// Does that for the disk over this folder. Returns 0, or a negative error.
+int SyncNodeDisk(const std::filesystem::path& folder);
+
 // These add their rules, and throw std::system_error. The first adds none for an ordinary folder,
 // and the second returns false without a view.
 void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& calls);

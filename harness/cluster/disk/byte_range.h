@@ -6,6 +6,7 @@
 namespace cleave {
 
 inline constexpr off_t kDiskPage = 4096;  // the unit of the page cache, and of allocation
+inline constexpr off_t kDiskSector = 512;  // the least that a disk writes as a whole
 
 /// By default the whole file, however long it is.
 struct ByteRange {

@@ -29,14 +29,14 @@ int MountFuse(const std::filesystem::path& folder) {
 }
 
 /// Gives this thread its own table of descriptors, with only the standard ones and `kept`.
-void UseOwnDescriptors(int kept) {
+void UseOwnDescriptors(const std::set<int>& kept) {
   Checked(unshare(CLONE_FILES), "unshare");
   std::vector<int> copies;
   for (const auto& entry : std::filesystem::directory_iterator("/proc/thread-self/fd")) {
     copies.push_back(std::stoi(entry.path().filename()));
   }
   for (const int copy : copies) {
-    if (copy > STDERR_FILENO && copy != kept) close(copy);
+    if (copy > STDERR_FILENO && !kept.contains(copy)) close(copy);
   }
 }
 
@@ -74,8 +74,9 @@ struct Disk::Served {
   std::unique_ptr<fuse_session, void (*)(fuse_session*)> session{nullptr, fuse_session_destroy};
 };
 
-Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
+Disk::Disk(std::filesystem::path folder, std::filesystem::path removed, DiskRecorder* recorder)
     : folder_(std::move(folder)),
+      recorder_(recorder),
       below_(Checked(open(folder_.c_str(), O_PATH | O_CLOEXEC), folder_)),
       wake_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
   AllowManyFiles();
@@ -87,8 +88,9 @@ Disk::Disk(std::filesystem::path folder, std::filesystem::path removed)
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   try {
     OnThread([&] {
-      UseOwnDescriptors(wake_.get());
+      UseOwnDescriptors({wake_.get(), recorder_ ? recorder_->output() : -1});
       served_ = std::make_unique<Served>(folder_, std::move(removed));
+      served_->tree.recorder = recorder_;
       // New files get exactly the mode that the kernel says. The mask is then the thread's own.
       unshare(CLONE_FS);
       umask(0);
@@ -142,10 +144,11 @@ void Disk::Unmount() {
 }
 
 void Disk::Serve() {
-  pollfd waiting[] = {{-1, POLLIN, 0}, {wake_.get(), POLLIN, 0}};
+  pollfd waiting[] = {
+      {-1, POLLIN, 0}, {wake_.get(), POLLIN, 0}, {recorder_ ? recorder_->output() : -1, POLLIN, 0}};
   fuse_buf buffer = {};
   for (auto looked = Unsynced::Clock::now();;) {
-    if (poll(waiting, 2, kTick) < 0) continue;
+    if (poll(waiting, std::size(waiting), kTick) < 0) continue;
     if (eventfd_t calls = 0; waiting[1].revents && eventfd_read(wake_.get(), &calls) == 0) {
       // The caller's task may be gone as soon as it is done.
       std::packaged_task<void()> task = std::move(*work_.load());
@@ -158,6 +161,7 @@ void Disk::Serve() {
     if (waiting[0].fd < 0) continue;
     fuse_session* const session = served_->session.get();
     const int size = waiting[0].revents ? fuse_session_receive_buf(session, &buffer) : -EAGAIN;
+    if (recorder_) recorder_->TakeOutput();
     if (size > 0) {
       AdaptRequest(waiting[0].fd, buffer.mem);
       fuse_session_process_buf(session, &buffer);
@@ -165,7 +169,7 @@ void Disk::Serve() {
       waiting[0].fd = -1;  // It was unmounted.
     }
     const auto now = Unsynced::Clock::now();
-    if (now < looked + std::chrono::milliseconds(kTick)) continue;
+    if (recorder_ || now < looked + std::chrono::milliseconds(kTick)) continue;
     looked = now;
     try {
       served_->unsynced.SyncOld(now);

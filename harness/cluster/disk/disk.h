@@ -23,8 +23,10 @@ void AllowManyFiles();
 class Disk {
  public:
   /// `removed` names a folder beside `folder`, which is made and removed again. Throws
-  /// std::system_error if FUSE is not available.
-  Disk(std::filesystem::path folder, std::filesystem::path removed);
+  /// std::system_error if FUSE is not available. With a recorder, which must outlive the disk,
+  /// nothing becomes durable by its age.
+  Disk(std::filesystem::path folder, std::filesystem::path removed,
+       DiskRecorder* recorder = nullptr);
   ~Disk();
 
   DiskFailures& failures() { return failures_; }
@@ -53,6 +55,7 @@ class Disk {
   void End();
 
   std::filesystem::path folder_;
+  DiskRecorder* const recorder_;
   DiskFailures failures_;
   ScopedFd below_;
   ScopedFd wake_;  // an eventfd, which both tables have

@@ -27,11 +27,13 @@ void FileSystem::SetExtended(fuse_req_t request, fuse_ino_t inode, const char* n
   const int error = of_overlay ? 0 : failures_.Next(false, *At(inode), {"setxattr"});
   if (error != 0) ThrowErrno("", error);
   Checked(lsetxattr(At(inode)->path().c_str(), name, value, size, flags), "");
+  if (tree_.recorder) tree_.recorder->ChangedAttributes(*At(inode));
   fuse_reply_err(request, 0);
 }
 
 void FileSystem::RemoveExtended(fuse_req_t request, fuse_ino_t inode, const char* name) {
   Checked(lremovexattr(At(inode)->path().c_str(), name), "");
+  if (tree_.recorder) tree_.recorder->ChangedAttributes(*At(inode));
   fuse_reply_err(request, 0);
 }
 

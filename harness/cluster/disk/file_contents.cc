@@ -50,8 +50,9 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
     inode->staged = At(parent)->IsWork();
     ++inode->removed_names;
     inode->Discard(made);
+    if (tree_.recorder) tree_.recorder->IdOfNew(*inode);
   } else {
-    unsynced_.names().Made(folder, made);
+    Named(folder, name, *inode, false);
     if (!inode->OfOverlay()) NoteUse(request, *inode);  // A store may keep its data in names alone.
   }
   const fuse_entry_param entry = Entry(inode);
@@ -114,9 +115,17 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
   unsynced_.Of(written).WillWrite(range);
   const ssize_t done = Checked(pwrite(written->Contents(), data, size, offset), "");
   if (!written->staged) unsynced_.keys().Wrote(written, offset, {data, static_cast<size_t>(done)});
+  if (tree_.recorder) {
+    // Asynchronous I/O has no thread either.
+    const pid_t thread = file->writepage ? 0 : std::max(fuse_req_ctx(request)->pid, 1);
+    tree_.recorder->Wrote(*written, offset, {data, static_cast<size_t>(done)}, thread);
+  }
   const bool synced = (file->flags & O_DSYNC) != 0;
   if (synced || file->writepage) written->whole_syncs = 0;
-  if (synced && !failures_.Lies(*written)) {
+  if (synced && tree_.recorder) synced_writers_.insert(fuse_req_ctx(request)->pid);
+  if (synced && tree_.recorder && tree_.recorder->SyncFails(*written)) {
+    FailSync(written, {range});
+  } else if (synced && !failures_.Lies(*written)) {
     unsynced_.Sync(written, (file->flags & O_SYNC) != O_SYNC, range);
   }
   fuse_reply_write(request, static_cast<size_t>(done));
@@ -133,11 +142,16 @@ void FileSystem::Allocate(fuse_req_t request, fuse_ino_t inode, int mode, off_t 
   if (const int error = failures_.Next(grows, *file, {"allocate", offset})) ThrowErrno("", error);
   const off_t before = file->Attributes().st_size;
   UnsyncedFile& unsynced = unsynced_.Of(file);
-  if (frees || (mode & FALLOC_FL_ZERO_RANGE)) {
+  const bool zeroes = frees || (mode & FALLOC_FL_ZERO_RANGE);
+  if (zeroes) {
     unsynced.WillChange({offset, std::min(range.end, before)});
     file->written_until = std::min(file->written_until, offset);
   }
   Checked(fallocate(file->Contents(), mode, offset, size), "");
+  if (zeroes && tree_.recorder && offset < before) {
+    const std::string zeros(std::min(range.end, before) - offset, '\0');
+    tree_.recorder->Wrote(*file, offset, zeros, fuse_req_ctx(request)->pid);
+  }
   if (file->Attributes().st_size != before) unsynced.Resized(before);
   if (range.end > file->written_until) unsynced.Remapped();
   frees ? reservations_.Remove(*file, range) : reservations_.Add(*file, range);

@@ -70,14 +70,19 @@ std::vector<ByteRange> FileSystem::RangesOfSync(pid_t caller, Inode& file) {
   return {ByteRange()};
 }
 
+void FileSystem::FailSync(const InodePtr& file, const std::vector<ByteRange>& ranges) {
+  for (const ByteRange& range : ranges) unsynced_.Of(file).FailSync(range);
+  ++file->failed_syncs;
+}
+
 void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* handle) {
   const InodePtr& file = At(inode);
   NoteReliance(request, *file);
-  const std::vector<ByteRange> ranges = RangesOfSync(fuse_req_ctx(request)->pid, *file);
-  if (failures_.Next(false, *file, {"sync"}) != 0) {
-    for (const ByteRange& range : ranges) unsynced_.Of(file).FailSync(range);
-    ++file->failed_syncs;
-  }
+  const pid_t caller = fuse_req_ctx(request)->pid;
+  const bool logged = synced_writers_.erase(caller) > 0;
+  const std::vector<ByteRange> ranges = RangesOfSync(caller, *file);
+  const bool chosen = tree_.recorder && !logged && tree_.recorder->SyncFails(*file);
+  if (chosen || failures_.Next(false, *file, {"sync"}) != 0) FailSync(file, ranges);
   // Linux reports a failure once to each open file, because the lost pages may be anybody's.
   uint64_t& reported = reported_failures_[handle->fh];
   if (std::exchange(reported, file->failed_syncs) != file->failed_syncs) ThrowErrno("", EIO);
@@ -90,6 +95,7 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
 void FileSystem::SyncFolder(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
   if (const int error = failures_.Next(false, *At(inode), {"sync"})) ThrowErrno("", error);
   const InodePtr& folder = At(inode);
+  if (tree_.recorder && tree_.recorder->SyncFails(*folder)) ThrowErrno("", EIO);
   if (!folder->OfOverlay() && !failures_.Lies(*folder)) unsynced_.names().SyncFolder(folder);
   fuse_reply_err(request, 0);
 }
@@ -99,6 +105,7 @@ void FileSystem::Control(fuse_req_t request, fuse_ino_t, int command, void*, fus
   if (static_cast<unsigned>(command) != kSyncDiskRequest) ThrowErrno("", ENOTTY);
   // It never fails, because sync(2) could not tell its caller.
   failures_.Delay(*tree_.root());
+  if (tree_.recorder) tree_.recorder->Add(LoggedCall{LoggedCall::kSyncAll});
   if (!failures_.Lies(*tree_.root())) unsynced_.names().Settle();
   unsynced_.SyncFiles([&](const UnsyncedFile& file) { return !failures_.Lies(file.file()); });
   fuse_reply_ioctl(request, std::exchange(mapped_writes_, false) ? 1 : 0, nullptr, 0);

@@ -143,6 +143,7 @@ void FileSystem::SetAttributes(fuse_req_t request, fuse_ino_t inode, struct stat
   if (which & FUSE_SET_ATTR_MODE) {
     if (S_ISLNK(file->Attributes().st_mode)) ThrowErrno("", EOPNOTSUPP);  // chmod would follow it
     Checked(chmod(path.c_str(), attributes->st_mode), "");
+    if (tree_.recorder) tree_.recorder->ChangedAttributes(*file);
   }
   if (which & (FUSE_SET_ATTR_UID | FUSE_SET_ATTR_GID)) {
     const uid_t user = which & FUSE_SET_ATTR_UID ? attributes->st_uid : static_cast<uid_t>(-1);
@@ -171,13 +172,25 @@ void FileSystem::ReadLink(fuse_req_t request, fuse_ino_t inode) {
   fuse_reply_readlink(request, target);
 }
 
+void FileSystem::Named(const InodePtr& folder, const char* name, const Inode& file, bool linked) {
+  unsynced_.names().Made(folder, name);
+  DiskRecorder* const recorder = tree_.recorder;
+  if (recorder == nullptr) return;
+  if (!linked) recorder->IdOfNew(file);
+  const auto kind = linked ? LoggedCall::kLink : LoggedCall::kCreate;
+  unsynced_.names().Log(recorder->CallOnName(kind, file, nullptr, "", folder.get(), name));
+}
+
 void FileSystem::Make(fuse_req_t request, fuse_ino_t parent, const char* name,
-                      const std::function<int(const char*)>& make) {
+                      const std::function<int(const char*)>& make, const Inode* linked) {
   const InodePtr folder = At(parent);
   if (const int error = failures_.Next(true, *folder, {"create", -1, name})) ThrowErrno("", error);
   Checked(make(folder->PathOf(name).c_str()), "");
-  unsynced_.names().Made(folder, name);
-  const fuse_entry_param entry = Entry(tree_.Find(folder, name));
+  // The lookup of its new name makes a linked file forget the old one.
+  if (linked != nullptr) Named(folder, name, *linked, true);
+  const InodePtr file = tree_.Find(folder, name);
+  if (linked == nullptr) Named(folder, name, *file, false);
+  const fuse_entry_param entry = Entry(file);
   fuse_reply_entry(request, &entry);
 }
 
@@ -213,17 +226,26 @@ void FileSystem::Link(fuse_req_t request, fuse_ino_t inode, fuse_ino_t parent, c
     fuse_reply_entry(request, &entry);
     return;
   }
-  Make(request, parent, name, [&](const char* path) { return link(file.c_str(), path); });
+  const auto make = [&](const char* path) { return link(file.c_str(), path); };
+  Make(request, parent, name, make, At(inode).get());
+}
+
+void FileSystem::Remove(const InodePtr& folder, const char* name) {
+  if (tree_.recorder == nullptr) return unsynced_.names().Remove(folder, name);
+  LoggedCall call = tree_.recorder->CallOnName(LoggedCall::kRemove, *tree_.Find(folder, name),
+                                               folder.get(), name, nullptr, "");
+  unsynced_.names().Remove(folder, name);
+  unsynced_.names().Log(std::move(call));
 }
 
 void FileSystem::Unlink(fuse_req_t request, fuse_ino_t parent, const char* name) {
-  unsynced_.names().Remove(At(parent), name);
+  Remove(At(parent), name);
   fuse_reply_err(request, 0);
 }
 
 void FileSystem::RemoveFolder(fuse_req_t request, fuse_ino_t parent, const char* name) {
   RequireEmpty(*tree_.Find(At(parent), name));
-  unsynced_.names().Remove(At(parent), name);
+  Remove(At(parent), name);
   fuse_reply_err(request, 0);
 }
 
@@ -240,8 +262,17 @@ void FileSystem::Rename(fuse_req_t request, fuse_ino_t parent, const char* name,
   const InodePtr file = tree_.Find(At(parent), name);
   const bool replaces = replaced ? !replaced->IsWhiteout()
                                  : may_replace && !LowerFile(*At(new_parent), new_name).empty();
-  if (replaces && unsynced_.Has(*file)) unsynced_.Of(file).Sync();  // ext4's auto_da_alloc
+  std::optional<LoggedCall> call;
+  if (DiskRecorder* const recorder = tree_.recorder) {
+    const bool exchanges = (flags & RENAME_EXCHANGE) != 0;
+    call = recorder->CallOnName(exchanges ? LoggedCall::kExchange : LoggedCall::kRename, *file,
+                                At(parent).get(), name, At(new_parent).get(), new_name);
+    const InodePtr other = tree_.Lookup(At(new_parent), new_name);
+    if (other) call->other = recorder->IdOf(*other);
+  }
   unsynced_.names().Rename(At(parent), name, At(new_parent), new_name, flags, replaced != nullptr);
+  if (call) unsynced_.names().Log(std::move(*call));
+  if (replaces && unsynced_.Has(*file)) unsynced_.Of(file).SaveReplacement();
   fuse_reply_err(request, 0);
 }
 

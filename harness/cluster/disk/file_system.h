@@ -13,6 +13,7 @@
 
 #include "harness/cluster/calls/unmodelled.h"
 #include "harness/cluster/disk/disk_failures.h"
+#include "harness/cluster/disk/disk_recorder.h"
 #include "harness/cluster/disk/reservations.h"
 #include "harness/cluster/disk/unsynced.h"
 
@@ -79,7 +80,12 @@ class FileSystem {
   void Drop(fuse_ino_t inode, uint64_t lookups);
   /// Makes something new in the folder by `make`, and answers with it.
   void Make(fuse_req_t request, fuse_ino_t parent, const char* name,
-            const std::function<int(const char* path)>& make);
+            const std::function<int(const char* path)>& make, const Inode* linked = nullptr);
+  /// The file has got this name. It is new, unless it was `linked`.
+  void Named(const InodePtr& folder, const char* name, const Inode& file, bool linked);
+  void Remove(const InodePtr& folder, const char* name);
+  /// Marks the pages of the ranges clean. Each open file hears of it at its next sync.
+  void FailSync(const InodePtr& file, const std::vector<ByteRange>& ranges);
   void NoteUse(fuse_req_t request, const Inode& file,
                StoredData::Change change = StoredData::Change::kMade);
   void NoteReliance(fuse_req_t request, const Inode& file);
@@ -101,6 +107,7 @@ class FileSystem {
   std::unordered_map<uint64_t, uint64_t> reported_failures_;  // of syncs, by open file
   // Owned here, because an unmount drops the releases that the kernel has not sent yet.
   std::unordered_map<uint64_t, std::shared_ptr<Listing>> listings_;
+  std::set<pid_t> synced_writers_;  // threads whose write with O_DSYNC still has its sync to come
   uint64_t handles_ = 0;
   bool mapped_writes_ = false;  // see kSyncDiskRequest
 };

@@ -24,6 +24,8 @@ std::string Inode::NameOnDisk(const std::string& name) const {
   return all_.layers ? all_.layers->name(StoredName(name)) : StoredName(name);
 }
 
+DiskRecorder* Inode::recorder() const { return all_.recorder; }
+
 bool Inode::IsWork() const {
   constexpr int kDepth = 3;  // work/NUMBER/work
   if (!all_.layers) return false;

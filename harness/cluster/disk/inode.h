@@ -20,6 +20,7 @@
 
 namespace cleave {
 
+class DiskRecorder;
 class Inode;
 class Inodes;
 using InodePtr = std::shared_ptr<Inode>;
@@ -48,6 +49,8 @@ class Inode {
   /// The same as reports show it.
   std::string NameOnDisk(const std::string& name = "") const;
   const Inode* folder() const { return folder_.get(); }
+  const std::string& name() const { return name_; }
+  DiskRecorder* recorder() const;
   /// Whether it is the work folder of an overlay, or a folder above that.
   bool IsWork() const;
   /// Whether only an overlay uses it, and no program.
@@ -109,6 +112,7 @@ class Inodes {
   std::optional<DiskLayers> layers;
   bool used = false;  // a program other than Cleave has stored something
   StoredData data;
+  DiskRecorder* recorder = nullptr;
 
  private:
   friend class Inode;

@@ -52,6 +52,7 @@ LostData Unsynced::LosePower(const PowerLoss& loss) {
   std::map<size_t, std::shared_ptr<const Inode>> removed;  // by their place in `files`
   for (auto& [number, file] : files_) {
     Json shown;
+    if (loss.strict) file.UnsaveReplacement();
     const uint64_t bytes = file.Gone() ? 0 : file.LosePower(loss.torn, random, &shown);
     lost.bytes += bytes;
     lost.files += bytes > 0;

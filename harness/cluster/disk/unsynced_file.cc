@@ -8,8 +8,6 @@
 namespace cleave {
 namespace {
 
-constexpr off_t kSector = 512;  // the least that a disk writes as a whole
-
 std::string ReadPart(int file, off_t offset, off_t size) {
   std::string part(static_cast<size_t>(size), '\0');
   part.resize(Checked(pread(file, part.data(), part.size(), offset), "reading a page"));
@@ -50,7 +48,14 @@ Json JoinedRanges(std::vector<ByteRange> ranges) {
 }  // namespace
 
 UnsyncedFile::UnsyncedFile(InodePtr file)
-    : file_(std::move(file)), size_(SizeNow()), set_size_(size_) {}
+    : file_(std::move(file)), size_(SizeNow()), set_size_(size_), lowest_size_(size_) {}
+
+void UnsyncedFile::Tell(CallEffect effect) const {
+  DiskRecorder* const recorder = file_->recorder();
+  if (recorder == nullptr) return;
+  effect.file = recorder->IdOf(*file_);
+  recorder->Add(std::move(effect));
+}
 
 void UnsyncedFile::WillChange(ByteRange range) {
   if (range.begin >= range.end) return;
@@ -83,6 +88,8 @@ void UnsyncedFile::WillWrite(ByteRange range) {
 
 void UnsyncedFile::Resized(off_t before) {
   set_size_ = SizeNow();
+  lowest_size_ = std::min(lowest_size_, set_size_);
+  if (file_->recorder() && set_size_ != before) file_->recorder()->Resized(*file_);
   std::erase_if(leaps_, [this](const ByteRange& leap) { return leap.begin >= set_size_; });
   if (!leaps_.empty()) leaps_.back().end = std::min(leaps_.back().end, set_size_);
   if (set_size_ > before) leaps_.push_back({before, set_size_});
@@ -90,13 +97,44 @@ void UnsyncedFile::Resized(off_t before) {
 
 bool UnsyncedFile::Sync(ByteRange range) {
   range = range.Pages();
+  const bool commits = Save(range, CallEffect::kSaved);
+  if (!strict_) return commits;
+  Pages& pages = strict_->dirty;
+  pages.erase(pages.lower_bound(range.begin), pages.lower_bound(range.end));
+  pages.erase(pages.lower_bound(SizeNow()), pages.end());
+  *strict_ = {size_, size_, std::move(pages)};
+  if (strict_->dirty.empty()) strict_.reset();
+  return commits;
+}
+
+void UnsyncedFile::SaveReplacement() {
+  if (!strict_) strict_ = {size_, lowest_size_};
+  strict_->lowest_size = std::min(strict_->lowest_size, lowest_size_);
+  strict_->dirty.merge(dirty_);
+  strict_->leaps.insert(strict_->leaps.end(), leaps_.begin(), leaps_.end());
+  Save({}, CallEffect::kSavedByExt4);
+}
+
+void UnsyncedFile::UnsaveReplacement() {
+  if (!strict_) return;
+  size_ = strict_->size;
+  lowest_size_ = std::min(lowest_size_, strict_->lowest_size);
+  strict_->dirty.merge(dirty_);  // It has the older content of a page that both have.
+  dirty_ = std::move(strict_->dirty);
+  leaps_.insert(leaps_.begin(), strict_->leaps.begin(), strict_->leaps.end());
+  remapped_ = true;
+  strict_.reset();
+}
+
+bool UnsyncedFile::Save(ByteRange range, CallEffect::Kind effect) {
   const off_t before = size_, now = SizeNow();
   dirty_.erase(dirty_.lower_bound(range.begin), dirty_.lower_bound(range.end));
   dirty_.erase(dirty_.lower_bound(now), dirty_.end());
-  size_ = set_size_ = std::max(set_size_, std::min(range.end, now));
+  size_ = lowest_size_ = set_size_ = std::max(set_size_, std::min(range.end, now));
+  Tell({.kind = effect, .range = range, .size = size_});
   leaps_.clear();
   last_sync_failed_ = false;
-  if (dirty_.empty()) since_ = std::chrono::steady_clock::now();
+  if (dirty_.empty() && effect == CallEffect::kSaved) since_ = std::chrono::steady_clock::now();
   return std::exchange(remapped_, false) || size_ != before;
 }
 
@@ -105,6 +143,7 @@ void UnsyncedFile::FailSync(ByteRange range) {
   auto page = dirty_.lower_bound(range.Pages().begin);
   while (page != dirty_.end() && page->first < end) failed_.insert(dirty_.extract(page++));
   last_sync_failed_ = true;
+  Tell({.kind = CallEffect::kFailed, .range = range.Pages()});
 }
 
 bool UnsyncedFile::EvictFailed() {
@@ -113,6 +152,13 @@ bool UnsyncedFile::EvictFailed() {
   const off_t size = appended_since ? SizeNow() : set_size_;
   RestoreFailed(size);
   Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");
+  if (DiskRecorder* const recorder = file_->recorder()) {
+    recorder->Resized(*file_, LoggedCall::kEvict);
+    for (const auto& [page, old] : failed_) {
+      const std::string bytes = ReadPart(file_->Contents(), page, kDiskPage);
+      Tell({.kind = CallEffect::kReverted, .range = {page, page + kDiskPage}, .bytes = bytes});
+    }
+  }
   // A power loss may still undo a truncation, and needs the old pages for that.
   if (size < size_) dirty_.merge(failed_);
   failed_.clear();
@@ -146,25 +192,36 @@ uint64_t UnsyncedFile::RestoreFailed(off_t size) {
   return lost;
 }
 
-uint64_t UnsyncedFile::LosePower(bool torn, Random& random, Json* shown) {
-  const off_t now = SizeNow(), step = torn ? kSector : kDiskPage;
-  off_t size = size_;
-  if (remapped_) file_->written_until = 0;
-  // The kernel writes the end of a growing file in order. It cuts a file at once, or not at all.
-  if (torn && now > size) size += static_cast<off_t>(random.Below(now - size + 1));
+/// The kernel writes the end of a growing file in order.
+off_t UnsyncedFile::TornSize(off_t from, Random& random) const {
+  const off_t now = SizeNow();
+  if (now <= from) return from;
+  off_t size = from + static_cast<off_t>(random.Below(now - from + 1));
   // ftruncate and fallocate set the size in one commit of the journal, so no size between is left.
   for (const ByteRange& leap : leaps_) {
-    if (size <= std::max(leap.begin, size_) || size >= leap.end) continue;
-    size = size - leap.begin < leap.end - size ? std::max(leap.begin, size_) : leap.end;
+    if (size <= std::max(leap.begin, from) || size >= leap.end) continue;
+    size = size - leap.begin < leap.end - size ? std::max(leap.begin, from) : leap.end;
   }
-  if (torn && now < size && random.Below(2) == 0) size = now;
+  return size;
+}
+
+uint64_t UnsyncedFile::LosePower(bool torn, Random& random, Json* shown) {
+  const off_t now = SizeNow(), step = torn ? kDiskSector : kDiskPage;
+  if (remapped_) file_->written_until = 0;
+  // A file is cut at once, or not at all. What is written beyond the cut gets new blocks, so it
+  // never mixes with the old bytes.
+  const bool undoes_cut = lowest_size_ < size_ && (!torn || random.Below(2) == 0);
+  const off_t old_end = undoes_cut ? size_ : lowest_size_;
+  const off_t size = torn && !undoes_cut ? TornSize(old_end, random) : size_;
+  const bool resized = size != size_ || old_end != size_;
   uint64_t lost = static_cast<uint64_t>(std::max<off_t>(0, now - size)) + RestoreFailed(size);
   for (const auto& page : dirty_) {
-    const off_t end = std::min({page.first + kDiskPage, size_, size});
+    const off_t end = std::min(page.first + kDiskPage, old_end);
     for (off_t begin = page.first; begin < end; begin += step) {
-      const off_t part_end = std::min(begin + step, end);
-      if (torn && part_end <= now && random.Below(2) == 0) continue;
-      lost += Restore(page, {begin, part_end});
+      if (resized && begin + step > old_end) continue;  // This sector came with the new size.
+      const bool beyond_cut = undoes_cut && begin + step > lowest_size_;
+      if (torn && !beyond_cut && random.Below(2) == 0) continue;
+      lost += Restore(page, {begin, std::min(begin + step, end)});
     }
   }
   Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");

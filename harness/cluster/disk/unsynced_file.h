@@ -7,8 +7,7 @@
 
 #include "harness/base/json.h"
 #include "harness/base/random.h"
-#include "harness/cluster/disk/byte_range.h"
-#include "harness/cluster/disk/inode.h"
+#include "harness/cluster/disk/disk_recorder.h"
 
 namespace cleave {
 
@@ -29,6 +28,10 @@ class UnsyncedFile {
   /// Writes the dirty pages of the range. Returns whether that takes a commit of the journal:
   /// the size or the blocks have changed (ext4's i_datasync_tid).
   bool Sync(ByteRange range = {});
+  /// The file has replaced another one by a rename, and ext4 writes it then (auto_da_alloc).
+  void SaveReplacement();
+  /// Takes that back, for a strict power loss.
+  void UnsaveReplacement();
   /// Marks the dirty pages of the range clean without writing them, as Linux does.
   void FailSync(ByteRange range);
   /// If the last sync has failed, its pages leave the cache: programs then read what the disk has.
@@ -38,7 +41,7 @@ class UnsyncedFile {
   uint64_t LosePower(bool torn, Random& random, Json* shown = nullptr);
 
   bool Durable() const {
-    return !remapped_ && dirty_.empty() && failed_.empty() && size_ == SizeNow();
+    return !remapped_ && !strict_ && dirty_.empty() && failed_.empty() && size_ == SizeNow();
   }
   bool Gone() const { return file_->Gone(); }
   const Inode& file() const { return *file_; }
@@ -49,6 +52,16 @@ class UnsyncedFile {
   /// By offset: what the disk has there, without the zeros at its end.
   using Pages = std::map<off_t, std::string>;
 
+  /// What the disk would have if no rename had saved the file.
+  struct Strict {
+    off_t size, lowest_size;
+    Pages dirty = {};
+    std::vector<ByteRange> leaps = {};
+  };
+
+  bool Save(ByteRange pages, CallEffect::Kind effect);
+  void Tell(CallEffect effect) const;
+  off_t TornSize(off_t from, Random& random) const;
   off_t SizeNow() const { return file_->Attributes().st_size; }
   uint64_t Restore(const Pages::value_type& page, ByteRange part);
   uint64_t RestoreFailed(off_t size);
@@ -56,6 +69,8 @@ class UnsyncedFile {
   InodePtr file_;
   off_t size_;      // that is durable
   off_t set_size_;  // that any sync makes durable, because it needs no data to be written
+  off_t lowest_size_;  // since the last sync; below `size_` if the file was cut
+  std::optional<Strict> strict_;
   std::vector<ByteRange> leaps_;  // where the file has grown without a write, since the last sync
   Pages dirty_;
   Pages failed_;  // no sync writes them, until they are changed again

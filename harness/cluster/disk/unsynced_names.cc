@@ -66,13 +66,26 @@ void UnsyncedNames::RemoveFromWork(const InodePtr& work, const std::string& name
   entry->removed = file;
 }
 
+void UnsyncedNames::Log(LoggedCall call) {
+  const size_t place = inodes_.recorder->Add(std::move(call));
+  for (auto entry = entries_.rbegin(); entry != entries_.rend() && !entry->call; ++entry) {
+    entry->call = place;
+  }
+}
+
+void UnsyncedNames::Tell(CallEffect::Kind kind, const Entry& entry) const {
+  if (entry.call) inodes_.recorder->Add(CallEffect{.kind = kind, .call = *entry.call});
+}
+
 size_t UnsyncedNames::CountUntil(Clock::time_point until) const {
   const auto old = [&](const Entry& entry) { return entry.since <= until; };
   return std::partition_point(entries_.begin(), entries_.end(), old) - entries_.begin();
 }
 
 void UnsyncedNames::Commit(Clock::time_point until) {
-  committed_ = std::max(committed_, CountUntil(until));
+  for (const size_t count = CountUntil(until); committed_ < count; ++committed_) {
+    Tell(CallEffect::kCommitted, entries_[committed_]);
+  }
 }
 
 void UnsyncedNames::Settle(Clock::time_point until) { SettleOldest(CountUntil(until)); }
@@ -82,6 +95,7 @@ void UnsyncedNames::SettleOldest(size_t count) {
   committed_ -= std::min(committed_, count);
   for (; count > 0; --count, entries_.pop_front()) {
     const Entry& entry = entries_.front();
+    Tell(CallEffect::kSettled, entry);
     if (entry.removed) entry.removed->Discard(entry.new_name);
   }
 }
@@ -93,9 +107,12 @@ void UnsyncedNames::SyncFolder(const InodePtr& folder) {
     return entry.from == folder || entry.to == folder;
   };
   const auto joins = [&](const Entry& entry) { return entry.joins_folders && inside(entry); };
+  Commit();
   SettleOldest(entries_.rend() - std::find_if(entries_.rbegin(), entries_.rend(), joins));
   for (const Entry& entry : entries_) {
-    if (entry.removed && inside(entry)) entry.removed->Discard(entry.new_name);
+    if (!inside(entry)) continue;
+    Tell(CallEffect::kSettled, entry);
+    if (entry.removed) entry.removed->Discard(entry.new_name);
   }
   std::erase_if(entries_, inside);
   committed_ = entries_.size();

@@ -9,7 +9,7 @@
 
 #include "harness/base/json.h"
 #include "harness/base/random.h"
-#include "harness/cluster/disk/inode.h"
+#include "harness/cluster/disk/disk_recorder.h"
 
 namespace cleave {
 
@@ -30,6 +30,9 @@ class UnsyncedNames {
   /// `hides_folder`: it is the whiteout of a folder.
   void Publish(const InodePtr& work, const std::string& name, const InodePtr& folder,
                const std::string& new_name, unsigned flags, bool hides_folder);
+
+  /// Gives the disk's recorder the call that has made the last change.
+  void Log(LoggedCall call);
 
   // These take the changes that were made until then.
   void Commit(Clock::time_point until = Clock::time_point::max());
@@ -54,8 +57,10 @@ class UnsyncedNames {
     bool joins_folders = false;  // it depends on the changes of another folder
     bool whiteout = false;       // that is what was made or removed
     Clock::time_point since = Clock::now();
+    std::optional<size_t> call = {};  // in the recorder's log
   };
 
+  void Tell(CallEffect::Kind kind, const Entry& entry) const;
   size_t CountUntil(Clock::time_point until) const;
   void SettleOldest(size_t count);
   void RemoveFromWork(const InodePtr& work, const std::string& name);

@@ -12,6 +12,7 @@
 #include "harness/commands/cli/commands.h"
 #include "harness/plan/known_models.h"
 #include "harness/plan/plan.h"
+#include "harness/plan/plan_directory.h"
 #include "harness/run/faults/membership_action.h"
 #include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"
@@ -86,6 +87,7 @@ void ListTargets() {
     if (!brief) ListTarget(target);
     if (brief) Line(target.name, Shorten(target.summary, std::min<size_t>(room, 76)));
   }
+  Line(DirectoryTarget().name, DirectoryTarget().summary);
   Line("FILE.json", "your own store, described by a file: see docs/your-own-store.md");
   if (brief) std::cout << "\n`cleave list targets NAME` shows its data types, settings and bugs.\n";
 }

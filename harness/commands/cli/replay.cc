@@ -5,6 +5,7 @@
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/cli/commands.h"
+#include "harness/commands/cli/replay_states.h"
 #include "harness/commands/cli/rerun.h"
 #include "harness/commands/cli/result/command_result.h"
 #include "harness/commands/cli/run_of_search.h"
@@ -316,6 +317,7 @@ void PreferShrunkTest(bool quiet, Original* original) {
 }
 
 int ReplayRun(RerunArguments arguments) {
+  if (IsRunWithStates(arguments.run)) return ReplayStates(arguments);
   constexpr char kBudgetOfComparison[] = "10m";
   const bool until_clear = arguments.compare && !arguments.runs_given;
   if (until_clear && arguments.budget.empty()) arguments.budget = kBudgetOfComparison;

@@ -77,29 +77,6 @@ void ChooseWorkloadOfRun(bool yes, Original* original) {
   original->request.Set(&TestOptions::workload, file);
 }
 
-/// The run's commands and variables can do anything, so they need consent too. A variable that is
-/// set now keeps its value.
-void TakeCommandsOfRun(const Original& original, const TestRequest& executed, bool yes) {
-  constexpr size_t kMostNamed = 12;
-  const MissingVariables missing = VariablesMissingHere(original.directory);
-  std::vector<std::string> actions, names;
-  for (const auto line : {&TestOptions::setup, &TestOptions::run, &TestOptions::check}) {
-    if (!executed.Has(line)) continue;
-    actions.push_back("execute the run's --" + TestOptionOf(line).name + ", " +
-                      Printable(executed.Text(line)));
-  }
-  for (const auto& [name, value] : missing.known) names.push_back(Printable(name));
-  if (!names.empty()) actions.push_back("set the run's variables " + Join(names));
-  if (!missing.unknown.empty()) {
-    const auto end = std::ranges::next(missing.unknown.begin(), kMostNamed, missing.unknown.end());
-    std::cerr
-        << "cleave: note: the run had variables whose values it did not store; set them if its "
-        << "commands need them: " << Printable(Join({missing.unknown.begin(), end})) << "\n";
-  }
-  if (!actions.empty()) RequireConsent(actions, yes);
-  for (const auto& [name, value] : missing.known) setenv(name.c_str(), value.c_str(), 0);
-}
-
 /// The recorded options. It takes from the changes only what the run could not store: secrets, and
 /// the new place of a file that is gone.
 TestRequest RequestOfOldBuild(const Original& original, const TestRequest& recorded,
@@ -152,6 +129,27 @@ size_t RerunJobs(const RerunArguments& arguments, bool shared) {
 }
 
 }  // namespace
+
+void TakeCommandsOfRun(const fs::path& run, const TestRequest& executed, bool yes) {
+  constexpr size_t kMostNamed = 12;
+  const MissingVariables missing = VariablesMissingHere(run);
+  std::vector<std::string> actions, names;
+  for (const auto line : {&TestOptions::setup, &TestOptions::run, &TestOptions::check}) {
+    if (!executed.Has(line)) continue;
+    actions.push_back("execute the run's --" + TestOptionOf(line).name + ", " +
+                      Printable(executed.Text(line)));
+  }
+  for (const auto& [name, value] : missing.known) names.push_back(Printable(name));
+  if (!names.empty()) actions.push_back("set the run's variables " + Join(names));
+  if (!missing.unknown.empty()) {
+    const auto end = std::ranges::next(missing.unknown.begin(), kMostNamed, missing.unknown.end());
+    std::cerr
+        << "cleave: note: the run had variables whose values it did not store; set them if its "
+        << "commands need them: " << Printable(Join({missing.unknown.begin(), end})) << "\n";
+  }
+  if (!actions.empty()) RequireConsent(actions, yes);
+  for (const auto& [name, value] : missing.known) setenv(name.c_str(), value.c_str(), 0);
+}
 
 void PrintFitted(SuiteConsole& console, const std::string& text) {
   console.Print(LinesForTerminal(text, STDOUT_FILENO));
@@ -212,7 +210,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   if (command == "replay") original->request = original->request.With(FailoverRequest(recorded));
   if (!changes.Has(&TestOptions::workload)) ChooseWorkloadOfRun(arguments.yes, original);
   const auto unchanged = [&](const GivenOption& given) { return !changes.Mentions(given); };
-  TakeCommandsOfRun(*original, arguments.compare ? recorded : recorded.Edited(unchanged),
+  TakeCommandsOfRun(original->directory, arguments.compare ? recorded : recorded.Edited(unchanged),
                     arguments.yes);
   if (const std::string beside = original->request.options().beside;
       IsWorkloadPath(beside) && !changes.Has(&TestOptions::beside)) {

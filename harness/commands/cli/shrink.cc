@@ -6,6 +6,7 @@
 
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
+#include "harness/commands/cli/replay_states.h"
 #include "harness/commands/cli/rerun.h"
 #include "harness/commands/cli/run_of_search.h"
 #include "harness/commands/cli/sql/play_scripts.h"
@@ -58,6 +59,9 @@ void ShowShrinking(const Original& original, const std::string& budget, Rerun* r
 }
 
 int ShrinkRun(RerunArguments arguments) {
+  if (IsRunWithStates(arguments.run)) {
+    RefuseRunWithStates(arguments.run, "each finding of this run is reduced to its cause already");
+  }
   ChooseRunOfSearch(&arguments);
   Original original = ReadOriginal(arguments.run, arguments.anomaly);
   if (original.result.anomalies.empty()) {

@@ -86,6 +86,7 @@ void AddTest(CLI::App& app, Action* action) {
       "Examples:\n"
       "  cleave test raft\n"
       "  cleave test postgres --setup 'pgbench -i' --run 'pgbench -T 60' --check ./balance.sh\n"
+      "  cleave test directory --run './prog {data}' --check './check {data} {lines}'\n"
       "  cleave test raft --bug stale-read --nemesis partition:leader --time-limit 2m\n"
       "  cleave test etcd --workload append --nemesis partition,kill,pause\n"
       "  cleave test etcd --serializable --seed 7\n"

@@ -11,6 +11,7 @@
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/plan_actions.h"
+#include "harness/plan/plan_directory.h"
 #include "harness/plan/plan_failovers.h"
 #include "harness/plan/plan_stack.h"
 #include "harness/plan/play_sequences.h"
@@ -125,6 +126,7 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
 
 TestOptions ToTestOptions(const TestRequest& typed) {
   if (!typed.Has(&TestOptions::target)) throw UsageError("target is required");
+  if (TestsDirectory(typed.options())) return OptionsOfDirectory(typed);
   const auto target = RequireTarget(typed.options());
   const TestRequest request = WithoutJepsenNames(typed, *target);
   TestOptions options = WithAbsoluteFolders(request, request).options();

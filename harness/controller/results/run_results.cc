@@ -8,6 +8,7 @@
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/results/untried_roles.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/plan/plan_workload.h"
 #include "harness/record/findings/known_bugs.h"
@@ -111,7 +112,8 @@ void Attempt(const std::function<void()>& write, std::vector<std::string>* probl
 Judgement JudgeAndSummarize(const RecordedRun& run, const Judges& judges) {
   Judgement judgement = Judge(run, judges);
   // Only a run of Cleave's whose workload has worked has this.
-  if (judgement.left_out) judgement.summary = SummaryOfJudgement(run, judgement);
+  if (judgement.left_out && !judgement.summary)
+    judgement.summary = SummaryOfJudgement(run, judgement);
   return judgement;
 }
 

@@ -26,6 +26,7 @@
 #include "harness/record/history_file.h"
 #include "harness/run/workload_error.h"
 #include "harness/verdict/guess/guess_model.h"
+#include "harness/verdict/judge_directory.h"
 #include "harness/verdict/judge_failovers.h"
 #include "targets/registry.h"
 #include "workloads/own/workload_file.h"
@@ -147,6 +148,10 @@ Judged JudgePath(const std::string& path, const CheckArguments& arguments, ReadO
   for (const CheckResult& result : judgement.results) {
     const bool starved = result.data.contains(kMachineOutOfMemory);
     if (starved && judgement.verdict != Verdict::kInvalid) throw std::bad_alloc();
+  }
+  // A run without operations has no input that could be unused or misread.
+  if (model.empty() && IsRunOnDirectory(run)) {
+    return {std::move(run), std::move(judges), std::move(judgement), {}};
   }
   UnusedInput unused;
   if (!judgement.results.empty()) {

@@ -1,0 +1,1 @@
+cleave_library(cleave_states cleave_pch_asio LINK cleave_disk TEST_LINK cleave_cluster_test_main)

@@ -1,0 +1,1 @@
+cleave_library(cleave_directory cleave_pch_asio LINK cleave_states cleave_cluster cleave_record)

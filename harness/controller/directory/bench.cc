@@ -1,0 +1,277 @@
+// See bench.h.
+#include "harness/controller/directory/bench.h"
+
+#include <dirent.h>
+#include <poll.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <termios.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/base/text.h"
+#include "harness/cluster/disk/disk.h"
+#include "harness/history/verdict_words.h"
+#include "harness/record/logins/secrets.h"
+
+namespace cleave {
+namespace {
+
+/// Up to this weight, writing a state anew is faster than mounting a disk over it.
+constexpr uint64_t kLargestCopiedState = 4 << 20;
+constexpr size_t kMostSaidBytes = 1200, kLongestShownLine = 100;
+
+std::string WithPath(std::string line, const std::string& mark, const std::string& path) {
+  for (size_t at = 0; (at = line.find(mark, at)) != std::string::npos; at += path.size()) {
+    line.replace(at, mark.size(), path);
+  }
+  return line;
+}
+
+/// A shell takes about as long to start as a small check takes to run. So a line that is only the
+/// path of a program and plain words gets none.
+std::vector<std::string> WordsToExecute(const std::string& line) {
+  const auto plain = [](unsigned char c) { return std::isalnum(c) || strchr(" _-+./,:=@%", c); };
+  std::istringstream in(line);
+  const std::vector<std::string> words(std::istream_iterator<std::string>(in), {});
+  const bool direct = std::ranges::all_of(line, plain) && !words.empty() &&
+                      words[0].find('/') != std::string::npos &&
+                      words[0].find('=') == std::string::npos;
+  return direct ? words : std::vector<std::string>{"/bin/sh", "-c", line};
+}
+
+/// Programs do not hold their lines back if they print to a terminal.
+struct Terminal {
+  Terminal() : ours(Checked(posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK), "ptmx")) {
+    Checked(unlockpt(ours.get()), "unlocking a terminal");
+    theirs = ScopedFd(Checked(ioctl(ours.get(), TIOCGPTPEER, O_RDWR | O_NOCTTY | O_CLOEXEC),
+                              "opening a terminal"));
+    termios mode = {};
+    tcgetattr(theirs.get(), &mode);
+    cfmakeraw(&mode);
+    tcsetattr(theirs.get(), TCSANOW, &mode);
+  }
+
+  ScopedFd ours, theirs;
+};
+
+/// Removes a state after its check, and notes how the check has changed it.
+class Sweeper {
+ public:
+  explicit Sweeper(timespec laid_at) : laid_at_(laid_at) {}
+
+  uint64_t Traces() const {
+    uint64_t hash = 0;
+    for (const std::string& one : traces_) hash = MixedHash(hash, std::hash<std::string>()(one));
+    return hash;
+  }
+
+  void Remove(int parent, const std::string& name, const TreeNode* laid) {
+    struct stat now = {};
+    if (fstatat(parent, name.c_str(), &now, AT_SYMLINK_NOFOLLOW) < 0) return Note("gone ", name);
+    if (laid == nullptr) {
+      Note("new ", name);
+    } else if (S_ISREG(now.st_mode) && now.st_size != laid->bytes.size()) {
+      Note(now.st_size < laid->bytes.size() ? "shorter " : "longer ", name);
+    } else if (S_ISREG(now.st_mode) &&
+               (now.st_mtim.tv_sec != laid_at_.tv_sec || now.st_mtim.tv_nsec != laid_at_.tv_nsec)) {
+      Note("written ", name);
+    }
+    if (S_ISDIR(now.st_mode)) Empty(parent, name, laid ? laid->All() : TreeNode::Entries());
+    Checked(unlinkat(parent, name.c_str(), S_ISDIR(now.st_mode) ? AT_REMOVEDIR : 0), name);
+  }
+
+ private:
+  void Empty(int parent, const std::string& name, TreeNode::Entries entries) {
+    constexpr int kFlags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+    const std::unique_ptr<DIR, int (*)(DIR*)> folder(
+        fdopendir(Checked(openat(parent, name.c_str(), kFlags), name)), closedir);
+    if (!folder) ThrowErrno(name);
+    while (const dirent* entry = readdir(folder.get())) entries.try_emplace(entry->d_name);
+    for (const auto& [inner, node] : entries) {
+      if (inner != "." && inner != "..") Remove(dirfd(folder.get()), inner, node.get());
+    }
+  }
+
+  void Note(const char* how, const std::string& name) { traces_.insert(how + MaskedPath(name)); }
+
+  const timespec laid_at_;
+  std::set<std::string> traces_;
+};
+
+}  // namespace
+
+std::string MaskedPath(const std::string& path) {
+  std::string masked;
+  for (auto at = path.begin(); at != path.end();) {
+    const auto end = std::find_if(at, path.end(), [](unsigned char c) { return !std::isalnum(c); });
+    const bool whole_folder = end - at == 2 && end != path.end() && *end == '/';
+    const bool has_digit = std::any_of(at, end, [](unsigned char c) { return std::isdigit(c); });
+    const bool hex = std::all_of(at, end, [](unsigned char c) { return std::isxdigit(c); });
+    if (hex && (has_digit || whole_folder)) masked += '#', at = end;
+    for (; at != end; ++at) {
+      const bool digit = std::isdigit(static_cast<unsigned char>(*at)) != 0;
+      if (!digit || !masked.ends_with('#')) masked += digit ? '#' : *at;
+    }
+    if (at != path.end()) masked += *at++;
+  }
+  return masked;
+}
+
+uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls) {
+  uint64_t shape = 0;
+  std::set<uint64_t> seen;
+  uint64_t before = 0;
+  for (const LoggedCall& call : calls) {
+    const uint64_t one = MixedHash(call.kind, std::hash<std::string>()(MaskedPath(call.path)));
+    const uint64_t pair = MixedHash(std::exchange(before, one), one);
+    if (seen.insert(pair).second) shape = MixedHash(shape, pair);
+  }
+  return std::ranges::any_of(calls, &LoggedCall::ChangesData) ? shape : 0;
+}
+
+Bench::Bench(const BenchOptions& options)
+    : options_(options),
+      data_(options.mount_point / "data"),
+      lines_(options.mount_point / "lines"),
+      place_(options.mount_point, data_),
+      nothing_(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null")) {
+  int ends[2];
+  Checked(pipe2(ends, O_CLOEXEC), "pipe");
+  from_commands_ = ScopedFd(ends[0]);
+  to_bench_ = ScopedFd(ends[1]);
+  Checked(fcntl(ends[0], F_SETFL, O_NONBLOCK), "fcntl");
+  std::map<std::string, std::string> variables = options.variables;
+  variables["STORE_DATA"] = data_;
+  variables["PWD"] = options.test.folder;
+  // The terminal must bring neither colours nor a pager.
+  variables["TERM"] = "dumb";
+  variables["PAGER"] = "cat";
+  using enum RecordedCommand::Role;
+  for (const auto role : {kSetup, kRun, kCheck}) {
+    const std::string& line = LineOf(role, options.test);
+    shell_lines_[role] = WithPath(WithPath(line, "{data}", data_), "{lines}", lines_);
+    shown_lines_[role] = Shorten(WithoutSecrets(Redact(line)), kLongestShownLine);
+    children_[role] = {WordsToExecute(shell_lines_[role]),
+                       variables,
+                       options.test.folder,
+                       nothing_.get(),
+                       to_bench_.get(),
+                       to_bench_.get()};
+  }
+}
+
+void Bench::TakeOutput() {
+  char block[1 << 16];
+  const ssize_t size = read(from_commands_.get(), block, sizeof block);
+  if (size > 0) said_.append(block, size);
+  // A secret that was cut in two would not be hidden, so the part that is shown begins later.
+  if (said_.size() > 2 * sizeof block) said_.erase(0, said_.size() - sizeof block);
+}
+
+Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& enough) {
+  constexpr int kTickMs = 20;
+  Outcome outcome = {{.role = role, .line = shown_lines_[role]}};
+  ChildOptions& child = children_[role];
+  child.out = output;
+  const auto began = std::chrono::steady_clock::now();
+  std::optional<ChildProcess> process;
+  try {
+    process.emplace(child);
+  } catch (const std::system_error&) {
+    child.argv = {"/bin/sh", "-c", shell_lines_[role]};  // It runs a script, or says what is wrong.
+    process.emplace(child);
+  }
+  const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process->pid(), 0)), "pid"));
+  said_.clear();
+  for (pollfd waits[] = {{exit.get(), POLLIN, 0}, {from_commands_.get(), POLLIN, 0}};;) {
+    if (poll(waits, std::size(waits), kTickMs) < 0) continue;
+    if (waits[1].revents != 0) TakeOutput();
+    outcome.took = std::chrono::steady_clock::now() - began;
+    if (waits[0].revents != 0 || (outcome.command.stopped = enough(outcome.took))) break;
+  }
+  siginfo_t ending = {};
+  waitid(P_PID, process->pid(), &ending, WEXITED | WNOHANG | WNOWAIT);
+  (ending.si_code == CLD_EXITED ? outcome.command.code : outcome.command.signal) = ending.si_status;
+  process->End();
+  outcome.left_processes = place_.KillStrays();
+  TakeOutput();
+  if (outcome.command.Succeeded()) return outcome;
+  std::string said = WithoutLastBlanks(Redact(said_));
+  if (said.size() > kMostSaidBytes) {
+    said.erase(0, said.size() - kMostSaidBytes);
+    said.replace(said.begin(), std::ranges::find_if(said, BeginsCharacter), "…");
+  }
+  outcome.command.said = std::move(said);
+  return outcome;
+}
+
+void Bench::Clear() {
+  std::filesystem::remove_all(data_);
+  present_ = nullptr;
+}
+
+void Bench::Lay(const FileTree& state, std::string_view lines) {
+  LayTree(data_, present_, state, options_.began);
+  present_ = state;
+  unlink(lines_.c_str());  // A command may have put a link there.
+  const ScopedFd file(
+      Checked(open(lines_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644), lines_));
+  if (write(file.get(), lines.data(), lines.size()) != std::ssize(lines))
+    ThrowErrno(lines_, ENOSPC);
+}
+
+FileTree Bench::Read() {
+  try {
+    return present_ = ReadTree(data_, kLargestDirectory);
+  } catch (const std::length_error&) {
+    throw std::runtime_error("{data} holds more than 1 GiB, which Cleave would keep in memory");
+  }
+}
+
+Bench::Outcome Bench::SetUp(const Enough& enough) {
+  const auto empty = std::make_shared<TreeNode>();
+  empty->attributes.mode = S_IFDIR | 0700;
+  Lay(empty, "");
+  if (options_.test.setup.empty()) return {{.code = 0}};
+  return Run(RecordedCommand::kSetup, to_bench_.get(), enough);
+}
+
+Bench::Outcome Bench::Check(const FileTree& state, std::string_view lines, const Enough& enough) {
+  if (state->Weight() > kLargestCopiedState) {
+    return Record(RecordedCommand::kCheck, state, lines, enough, {.most_calls = SIZE_MAX});
+  }
+  Lay(state, lines);
+  Outcome outcome = Run(RecordedCommand::kCheck, to_bench_.get(), enough);
+  Sweeper sweeper(options_.began);
+  sweeper.Remove(AT_FDCWD, data_, state.get());
+  present_ = nullptr;
+  outcome.traces = sweeper.Traces();
+  return outcome;
+}
+
+Bench::Outcome Bench::Record(RecordedCommand::Role role, const FileTree& state,
+                             std::string_view lines, const Enough& enough, RecordOptions options) {
+  Lay(state, lines);
+  std::optional<Terminal> terminal;
+  if (role == RecordedCommand::kRun) terminal.emplace();
+  DiskRecorder recorder(terminal ? terminal->ours.get() : -1, options.failing_sync);
+  bool too_long = false;
+  const auto ends = [&](std::chrono::nanoseconds age) {
+    too_long = recorder.calls() > options.most_calls || recorder.bytes() > kLargestDirectory;
+    return too_long || enough(age);
+  };
+  Outcome outcome;
+  {
+    const Disk disk(data_, options_.mount_point / "removed", &recorder);
+    outcome = Run(role, terminal ? terminal->theirs.get() : to_bench_.get(), ends);
+  }
+  outcome.too_long = too_long;
+  outcome.recording = std::make_shared<const Recording>(state, recorder.Finish());
+  outcome.traces = ShapeOfCalls(outcome.recording->calls());
+  present_ = outcome.recording->End();
+  return outcome;
+}
+
+}  // namespace cleave

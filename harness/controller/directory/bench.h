@@ -1,0 +1,80 @@
+// Runs the user's commands on directories that it lays out, one at a time. Each thread has its own.
+//
+// A small state is written into memory and removed again. A large one stays, and the check runs on
+// the recording disk, whose log tells what it has changed. So only differences are ever written.
+#pragma once
+
+#include <chrono>
+
+#include "harness/base/child_process.h"
+#include "harness/cluster/states/recording.h"
+#include "harness/controller/directory/private_place.h"
+#include "harness/record/recorded_command.h"
+
+namespace cleave {
+
+/// The most that a directory may weigh, and that a command may write. All of it is kept in memory.
+inline constexpr uint64_t kLargestDirectory = uint64_t{1} << 30;
+inline constexpr size_t kMostRecordedCalls = 200'000;
+
+struct BenchOptions {
+  const TestOptions& test;
+  std::map<std::string, std::string> variables;
+  std::filesystem::path mount_point;
+  timespec began;  // the time of all files in a state
+};
+
+/// Names with numbers or hashes in them stand for their like: "objects/#/#", "#.log".
+std::string MaskedPath(const std::string& path);
+/// Equal for runs that make the same calls on like files, however often they repeat each one.
+uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls);
+
+class Bench {
+ public:
+  /// Asked about every 20 ms, with the command's age. If it says yes, the command is killed.
+  using Enough = std::function<bool(std::chrono::nanoseconds age)>;
+
+  struct Outcome {
+    RecordedCommand command;
+    std::chrono::nanoseconds took = {};
+    uint64_t traces = 0;  // equal for checks that change like files in like ways; 0: no change
+    std::shared_ptr<const Recording> recording = nullptr;
+    bool too_long = false;  // it was stopped, because its record was full
+    bool left_processes = false;
+  };
+  struct RecordOptions {
+    size_t failing_sync = 0;  // see DiskRecorder
+    size_t most_calls = kMostRecordedCalls;
+  };
+
+  /// See PrivatePlace.
+  explicit Bench(const BenchOptions& options);
+
+  /// Runs --setup, if there is one, in an empty directory.
+  Outcome SetUp(const Enough& enough);
+  Outcome Check(const FileTree& state, std::string_view lines, const Enough& enough);
+  /// Runs --run, or --check with `lines`, on the recording disk.
+  Outcome Record(RecordedCommand::Role role, const FileTree& state, std::string_view lines,
+                 const Enough& enough, RecordOptions options);
+
+  /// What the last SetUp or Record has really left. Throws std::runtime_error if it is too large.
+  FileTree Read();
+  /// The next state is then written from scratch.
+  void Clear();
+
+ private:
+  void Lay(const FileTree& state, std::string_view lines);
+  Outcome Run(RecordedCommand::Role role, int output, const Enough& enough);
+  void TakeOutput();
+
+  const BenchOptions& options_;
+  const std::filesystem::path data_, lines_;
+  const PrivatePlace place_;
+  ScopedFd nothing_, from_commands_, to_bench_;
+  std::array<ChildOptions, 3> children_;  // by role
+  std::array<std::string, 3> shell_lines_, shown_lines_;
+  std::string said_;
+  FileTree present_;  // null: there is no directory
+};
+
+}  // namespace cleave

@@ -1,0 +1,94 @@
+// See private_place.h.
+#include "harness/controller/directory/private_place.h"
+
+#include <fcntl.h>
+#include <net/if.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/eventfd.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <csignal>
+#include <future>
+#include <sstream>
+
+#include "harness/cluster/calls/node_calls.h"
+#include "harness/cluster/network/netlink.h"
+
+namespace cleave {
+
+std::filesystem::path MakeMountPointOfPlaces() {
+  const std::string path = "/tmp/cleave-directory-" + std::to_string(geteuid());
+  if (mkdir(path.c_str(), 0700) < 0 && errno != EEXIST) ThrowErrno("cannot make " + path);
+  struct stat folder = {};
+  Checked(lstat(path.c_str(), &folder), path);
+  if (!S_ISDIR(folder.st_mode) || folder.st_uid != geteuid()) {
+    throw std::runtime_error(path + " is not a folder of yours: remove it");
+  }
+  return path;
+}
+
+PrivatePlace::PrivatePlace(const std::filesystem::path& mount_point, std::filesystem::path data)
+    : data_(std::move(data)), end_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
+  Checked(unshare(CLONE_FS | CLONE_NEWNS | CLONE_NEWNET), "making namespaces for the commands");
+  Checked(mount("states", mount_point.c_str(), "tmpfs", 0, "mode=755"), "mounting a tmpfs");
+  ifinfomsg loopback = {};
+  loopback.ifi_index = 1;
+  loopback.ifi_flags = loopback.ifi_change = IFF_UP;
+  NetlinkRequest request(RTM_NEWLINK, 0, loopback);
+  NetlinkSocket().Send(request, "bringing loopback up");
+  network_ = std::filesystem::read_symlink("/proc/thread-self/ns/net");
+  // The kernel gives orphans to the first thread.
+  const std::string children = "/proc/self/task/" + std::to_string(getpid()) + "/children";
+  orphans_ = ScopedFd(open(children.c_str(), O_RDONLY | O_CLOEXEC));
+
+  // This thread starts first, so that the filter does not hold its own calls.
+  std::promise<int> listener;
+  answerer_ = std::thread(
+      [this, later = listener.get_future()]() mutable { AnswerSyncs(ScopedFd(later.get())); });
+  const int held = HoldCalls(CallsThatSyncAll()), error = errno;
+  listener.set_value(held);
+  if (held >= 0) return;
+  answerer_.join();
+  ThrowErrno("without seccomp user notification, Cleave cannot see sync(2)", error);
+}
+
+PrivatePlace::~PrivatePlace() {
+  eventfd_write(end_.get(), 1);
+  answerer_.join();
+}
+
+void PrivatePlace::AnswerSyncs(ScopedFd listener) const {
+  pollfd waits[] = {{listener.get(), POLLIN, 0}, {end_.get(), POLLIN, 0}};
+  while (listener.get() >= 0 && waits[1].revents == 0) {
+    if (poll(waits, std::size(waits), -1) <= 0 || (waits[0].revents & POLLIN) == 0) continue;
+    const std::optional<HeldCall> call = HeldCall::Receive(listener.get());
+    if (!call) continue;
+    SyncNodeDisk(data_);  // It fails where a state lies in plain memory.
+    call->Return(0);
+  }
+}
+
+bool PrivatePlace::KillStrays() const {
+  for (bool any = false;; any = true) {
+    char text[4096];
+    const ssize_t size = pread(orphans_.get(), text, sizeof text, 0);
+    if (size <= 0) return any;
+    bool killed = false;
+    std::istringstream list(std::string(text, size));
+    for (pid_t orphan = 0; list >> orphan;) {
+      if (waitpid(orphan, nullptr, WNOHANG) != 0) continue;
+      std::error_code gone;
+      const std::string link = "/proc/" + std::to_string(orphan) + "/ns/net";
+      if (std::filesystem::read_symlink(link, gone) != network_) continue;
+      kill(orphan, SIGKILL);
+      waitpid(orphan, nullptr, 0);
+      killed = true;
+    }
+    if (!killed) return any;
+  }
+}
+
+}  // namespace cleave
