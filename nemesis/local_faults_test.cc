@@ -305,7 +305,8 @@ TEST_F(LocalFaults, EveryTroubleOfADiskIsFeltAndHeals) {
   const std::string file = node(1).data_directory() / "file";
   const auto write = [&] {
     const ScopedFd opened(open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600));
-    return ::write(opened.get(), "x", 1) == 1 && fsync(opened.get()) == 0;
+    const std::string page(4096, 'x');
+    return ::write(opened.get(), page.data(), page.size()) == 4096 && fsync(opened.get()) == 0;
   };
   for (const std::string name : {"disk-full", "disk-errors", "disk-slow", "disk-lies"}) {
     EXPECT_TRUE(write()) << name;

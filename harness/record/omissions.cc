@@ -48,6 +48,7 @@ Json ToJson(const Omissions& omissions) {
                {"cut_short", omissions.cut_short},
                {"seconds", omissions.seconds},
                {"planned_seconds", omissions.planned}};
+  if (omissions.strict) json["strict_power_loss"] = true;
   if (!omissions.paths.empty()) json["rare_paths"] = omissions.paths;
   if (!omissions.served.empty()) json["served"] = omissions.served;
   if (!omissions.implied.empty()) json["implied_models"] = omissions.implied;
@@ -65,6 +66,7 @@ std::optional<Omissions> OmissionsFromJson(const Json& json) {
     return At(json, key).is_number() ? At(json, key).get<double>() : 0;
   };
   Omissions omissions = {MissingFaultsFromJson(At(json, "impossible"))};
+  omissions.strict = At(json, "strict_power_loss") == true;
   read("idle", &omissions.idle);
   read("untried", &omissions.untried);
   read("struck", &omissions.struck);

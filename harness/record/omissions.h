@@ -30,6 +30,7 @@ struct Omissions {
   std::set<std::string> paths = {};       // the rare paths that the store took, such as "snapshot"
   std::set<std::string> implied = {};     // the consistency models that its promise includes
   std::map<std::string, std::set<std::string>> served = {};  // for each function, on which nodes
+  bool strict = false;                                       // a strict power loss took effect
 };
 
 inline constexpr char kNoPassWithoutFault[] =

@@ -88,8 +88,10 @@ Omissions OmissionsOfRun(const RecordedRun& run, const TestRecord& test, Verdict
   const TestOptions& options = test.options;
   Omissions omissions = {MissingFaultsOfRun(run), {}, UntriedFaults(options, run.history)};
   for (const FaultSpan& fault : run.history.course().faults) {
-    if (!NeverStruck(fault) && !fault.refused && fault.effective != false)
-      omissions.struck.insert(fault.fault);
+    if (NeverStruck(fault) || fault.refused || fault.effective == false) continue;
+    omissions.struck.insert(fault.fault);
+    omissions.strict = omissions.strict || At(fault.injected, "strict") == true ||
+                       TextAt(fault.injected, "how") == "power-loss-strict";
   }
   for (const std::string& word : options.nemesis) {
     const std::string fault = RequestedFault(word).fault;

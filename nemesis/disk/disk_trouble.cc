@@ -2,11 +2,15 @@
 // servers end then, as they should, so healing also starts those that have ended. The evidence is
 // how many operations the disk has refused or slowed.
 #include "harness/run/nodes/on_node.h"
+#include "harness/run/sleep.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 
 namespace cleave {
 namespace {
+
+/// For so long, a server works on with whatever a full disk has left in its files.
+constexpr std::chrono::milliseconds kTimeWithSpace(500);
 
 struct Trouble {
   const char* counted;  // what the evidence calls the operations
@@ -36,13 +40,17 @@ class DiskFault : public Fault {
     }
     const Json files = TakeMember("files", &parameters);
     if (!files.is_null() && !files.is_string()) throw FaultError("\"files\" must be a string");
-    const Json restart = TakeMember("restart", &parameters);
-    if (!restart.is_null() && !restart.is_boolean())
-      throw FaultError("\"restart\" must be true or false");
+    Json switches = Json::object();
+    for (const std::string name : {"restart", "keep-running"}) {
+      const Json value = TakeMember(name.c_str(), &parameters);
+      if (value.is_null()) continue;
+      if (!value.is_boolean()) throw FaultError("\"" + name + "\" must be true or false");
+      switches[name] = value;
+    }
     parameters = co_await ChooseNodes(context, std::move(parameters));
     parameters.update(numbers);
     if (!files.is_null()) parameters["files"] = files;
-    if (!restart.is_null()) parameters["restart"] = restart;
+    parameters.update(switches);
     co_return parameters;
   }
 
@@ -54,6 +62,7 @@ class DiskFault : public Fault {
     trouble.files = parameters.value("files", "");
     before_.clear();
     injected_ = true;
+    keeps_running_ = parameters.value("keep-running", false);
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       Node& node = *context.cluster.nodes()[index];
       before_[node.name()] = node.DiskTroubles(kind_);
@@ -76,8 +85,11 @@ class DiskFault : public Fault {
     for (const auto& [name, before] : before_) nodes.push_back(&FindNode(context.cluster, name));
     for (Node* node : nodes) node->HealDisk(kind_);
     // Some servers refuse to work after a failed write until somebody starts them again.
-    const bool failed = kind_ == DiskTrouble::kErrors || kind_ == DiskTrouble::kFull;
+    const bool full = kind_ == DiskTrouble::kFull;
+    const bool failed = !keeps_running_ && (full || kind_ == DiskTrouble::kErrors);
     if (failed && context.before_restart) co_await context.before_restart(nodes);
+    if (failed && full && std::ranges::any_of(nodes, &Node::Running))
+      co_await Sleep(kTimeWithSpace);
     for (Node* node : nodes) {
       if (failed) co_await context.target.Stop(*node, kGrace);
       if (!node->Running()) co_await context.target.Start(*node);
@@ -112,7 +124,7 @@ class DiskFault : public Fault {
   const DiskTrouble::Kind kind_;
   const Trouble& names_;
   std::map<std::string, uint64_t> before_;  // by node: operations that were struck before
-  bool injected_ = false;
+  bool injected_ = false, keeps_running_ = false;
 };
 
 }  // namespace

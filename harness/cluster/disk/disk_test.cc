@@ -116,17 +116,32 @@ TEST_F(DiskTest, ListsFoldersWithMoreNamesThanOneAnswerHolds) {
   EXPECT_EQ(std::distance(fs::directory_iterator(folder_), fs::directory_iterator()), 1000);
 }
 
+TEST_F(DiskTest, OnlyExt4SavesAFileBecauseItReplacesAnother) {
+  for (const bool strict : {false, true}) {
+    Write("state", 0, "old", fsync);
+    Write("next", 0, "new");
+    fs::rename(At("next"), At("state"));
+    ASSERT_EQ(fsync(ScopedFd(open(folder_.c_str(), O_RDONLY)).get()), 0);
+    disk_->LosePower({.strict = strict});
+    EXPECT_EQ(Read("state"), strict ? "" : "new");
+  }
+}
+
 TEST_F(DiskTest, IsFullAndSaysSoUntilItIsHealed) {
   Write("log", 0, "0123456789");
   disk_->failures().Begin({.kind = DiskTrouble::kFull});
   EXPECT_EQ(fs::space(folder_).available, 0u);
   const ScopedFd file(Checked(open(At("log").c_str(), O_RDWR), "log"));
   EXPECT_EQ(pwrite(file.get(), "x", 1, 0), 1) << "there is room for what is overwritten";
-  EXPECT_EQ(pwrite(file.get(), "x", 1, 10), -1);
+  const std::string record(600, 'r');
+  EXPECT_EQ(pwrite(file.get(), record.data(), 600, 10), 600) << "and in the last block";
+  EXPECT_EQ(pwrite(file.get(), record.data(), 600, 610), 414) << "which takes what fits";
+  EXPECT_EQ(pwrite(file.get(), record.data(), 186, 1024), -1);
   EXPECT_EQ(errno, ENOSPC);
-  EXPECT_EQ(disk_->failures().Struck(DiskTrouble::kFull), 1u);
+  EXPECT_EQ(Read("log"), "x123456789" + std::string(1014, 'r'));
+  EXPECT_EQ(disk_->failures().Struck(DiskTrouble::kFull), 2u);
   disk_->failures().End(DiskTrouble::kFull);
-  EXPECT_EQ(pwrite(file.get(), "x", 1, 10), 1);
+  EXPECT_EQ(pwrite(file.get(), "x", 1, 1024), 1);
 }
 
 TEST_F(DiskTest, ADiskThatLiesLosesWhatItSaidToHaveSynced) {

@@ -96,15 +96,19 @@ void FileSystem::Read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t o
 void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, size_t size,
                        off_t offset, fuse_file_info* file) {
   const InodePtr& written = At(inode);
-  const ByteRange range = {offset, offset + static_cast<off_t>(size)};
+  ByteRange range = {offset, offset + static_cast<off_t>(size)};
   // Only full disks ask for the space, because asking costs time.
-  const bool grows = failures_.Full() && reservations_.NeedsSpace(*written, range);
+  const off_t room = failures_.Full() ? reservations_.EndOfRoom(*written, range) : range.end;
+  const bool grows = room < range.end;
   if (file->writepage) {
     // The program has changed its mapping long ago, so only its sync can still fail.
     mapped_writes_ = true;
     if (grows) unmodelled_.Note(kMappedHole);
   } else if (const int error = failures_.Next(grows, *written, {"write", offset})) {
-    ThrowErrno("", error);
+    // A full disk takes what fits. Only a write of which nothing fits gets the error.
+    if (error != ENOSPC || room == offset) ThrowErrno("", error);
+    range.end = room;
+    size = room - offset;
   }
   if (!written->staged && !tree_.data.certain()) {
     using enum StoredData::Change;

@@ -70,6 +70,11 @@ std::vector<ByteRange> FileSystem::RangesOfSync(pid_t caller, Inode& file) {
   return {ByteRange()};
 }
 
+bool FileSystem::SyncIsChosen(pid_t caller, const Inode& file) {
+  if (tree_.recorder) return synced_writers_.erase(caller) == 0 && tree_.recorder->SyncFails(file);
+  return caller != 0 && caller == failing_caller_ && std::exchange(failing_caller_, 0) != 0;
+}
+
 void FileSystem::FailSync(const InodePtr& file, const std::vector<ByteRange>& ranges) {
   for (const ByteRange& range : ranges) unsynced_.Of(file).FailSync(range);
   ++file->failed_syncs;
@@ -79,9 +84,8 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
   const InodePtr& file = At(inode);
   NoteReliance(request, *file);
   const pid_t caller = fuse_req_ctx(request)->pid;
-  const bool logged = synced_writers_.erase(caller) > 0;
   const std::vector<ByteRange> ranges = RangesOfSync(caller, *file);
-  const bool chosen = tree_.recorder && !logged && tree_.recorder->SyncFails(*file);
+  const bool chosen = SyncIsChosen(caller, *file);
   if (chosen || failures_.Next(false, *file, {"sync"}) != 0) FailSync(file, ranges);
   // Linux reports a failure once to each open file, because the lost pages may be anybody's.
   uint64_t& reported = reported_failures_[handle->fh];
@@ -95,13 +99,18 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
 void FileSystem::SyncFolder(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
   if (const int error = failures_.Next(false, *At(inode), {"sync"})) ThrowErrno("", error);
   const InodePtr& folder = At(inode);
-  if (tree_.recorder && tree_.recorder->SyncFails(*folder)) ThrowErrno("", EIO);
+  if (SyncIsChosen(fuse_req_ctx(request)->pid, *folder)) ThrowErrno("", EIO);
   if (!folder->OfOverlay() && !failures_.Lies(*folder)) unsynced_.names().SyncFolder(folder);
   fuse_reply_err(request, 0);
 }
 
-void FileSystem::Control(fuse_req_t request, fuse_ino_t, int command, void*, fuse_file_info*,
-                         unsigned, const void*, size_t, size_t) {
+void FileSystem::Control(fuse_req_t request, fuse_ino_t, int command, void* argument,
+                         fuse_file_info*, unsigned, const void*, size_t, size_t) {
+  if (static_cast<unsigned>(command) == kFailSyncRequest) {
+    failing_caller_ = static_cast<pid_t>(reinterpret_cast<intptr_t>(argument));
+    fuse_reply_ioctl(request, 0, nullptr, 0);
+    return;
+  }
   if (static_cast<unsigned>(command) != kSyncDiskRequest) ThrowErrno("", ENOTTY);
   // It never fails, because sync(2) could not tell its caller.
   failures_.Delay(*tree_.root());

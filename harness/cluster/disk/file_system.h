@@ -58,8 +58,8 @@ class FileSystem {
                 fuse_file_info* file);
   void Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* file);
   void SyncFolder(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_file_info* file);
-  void Control(fuse_req_t request, fuse_ino_t inode, int command, void*, fuse_file_info*, unsigned,
-               const void*, size_t, size_t);
+  void Control(fuse_req_t request, fuse_ino_t inode, int command, void* argument, fuse_file_info*,
+               unsigned, const void*, size_t, size_t);
   void OpenFolder(fuse_req_t request, fuse_ino_t inode, fuse_file_info* file);
   void ReadFolder(fuse_req_t request, fuse_ino_t inode, size_t size, off_t offset,
                   fuse_file_info* file);
@@ -84,6 +84,8 @@ class FileSystem {
   /// The file has got this name. It is new, unless it was `linked`.
   void Named(const InodePtr& folder, const char* name, const Inode& file, bool linked);
   void Remove(const InodePtr& folder, const char* name);
+  /// Counts a sync, and returns whether a fault has chosen it to fail.
+  bool SyncIsChosen(pid_t caller, const Inode& file);
   /// Marks the pages of the ranges clean. Each open file hears of it at its next sync.
   void FailSync(const InodePtr& file, const std::vector<ByteRange>& ranges);
   void NoteUse(fuse_req_t request, const Inode& file,
@@ -108,6 +110,7 @@ class FileSystem {
   // Owned here, because an unmount drops the releases that the kernel has not sent yet.
   std::unordered_map<uint64_t, std::shared_ptr<Listing>> listings_;
   std::set<pid_t> synced_writers_;  // threads whose write with O_DSYNC still has its sync to come
+  pid_t failing_caller_ = 0;        // see kFailSyncRequest
   uint64_t handles_ = 0;
   bool mapped_writes_ = false;  // see kSyncDiskRequest
 };

@@ -24,18 +24,21 @@ void Reservations::Remove(const Inode& file, ByteRange range) {
   if (ranges.empty()) files_.erase(found);
 }
 
-bool Reservations::NeedsSpace(Inode& file, ByteRange range) const {
+off_t Reservations::EndOfRoom(Inode& file, ByteRange range) const {
+  // The smallest block of ext4, so that a short fault also meets a store that writes little.
+  constexpr off_t kBlock = 1024;
   const auto found = files_.find(file.number());
   for (off_t at = range.begin; at < range.end;) {
-    off_t room = lseek(file.Contents(), at, SEEK_HOLE);  // -1 beyond the end
+    const off_t hole = lseek(file.Contents(), at - at % kBlock, SEEK_HOLE);  // -1 beyond the end
+    off_t room = (hole + kBlock - 1) / kBlock * kBlock;
     if (found != files_.end()) {
       const auto reserved = found->second.upper_bound(at);
       if (reserved != found->second.end() && reserved->second <= at) room = reserved->first;
     }
-    if (room <= at) return true;
+    if (room <= at) return at;
     at = room;
   }
-  return false;
+  return range.end;
 }
 
 }  // namespace cleave

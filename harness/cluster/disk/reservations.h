@@ -15,8 +15,9 @@ class Reservations {
   void Add(const Inode& file, ByteRange range);
   /// Gives up the pages that lie wholly in the range.
   void Remove(const Inode& file, ByteRange range = {});
-  /// Whether a byte of the range is neither reserved nor written already.
-  bool NeedsSpace(Inode& file, ByteRange range) const;
+  /// The first byte of the range that is neither reserved nor in a block of the file; or its end.
+  off_t EndOfRoom(Inode& file, ByteRange range) const;
+  bool NeedsSpace(Inode& file, ByteRange range) const { return EndOfRoom(file, range) < range.end; }
 
  private:
   std::map<ino_t, std::map<off_t, off_t>> files_;  // disjoint ranges: the begin by the end

@@ -8,6 +8,8 @@
 #include <cstdlib>
 #include <memory>
 
+#include "harness/cluster/disk/sync_request.h"
+
 namespace cleave {
 namespace {
 
@@ -40,9 +42,29 @@ std::string WriteOnlyHalf(const HeldCall& call, pid_t process) {
          (plain ? " of " + std::to_string(part.size) : "") + " bytes";
 }
 
+/// A sync that fails marks its pages clean, which only the disk can do. So the launcher makes that
+/// sync itself, through the caller's own open file. An msync has none, and goes on to fail on the
+/// disk. Returns whether the call has its answer.
+bool FailSyncOnDisk(const HeldCall& call, pid_t process, const std::filesystem::path& disk) {
+  const int number = call.number();
+  if (number != SYS_fsync && number != SYS_fdatasync && number != SYS_msync) return false;
+  const ScopedFd root(open(disk.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const long thread = number == SYS_msync ? call.thread() : gettid();
+  if (ioctl(root.get(), kFailSyncRequest, thread) < 0) return false;
+  if (number == SYS_msync) {
+    call.Continue();
+    return true;
+  }
+  const ScopedFd file = DescriptorOfProcess(process, static_cast<int>(call.argument(0)));
+  syscall(number, file.get(), 0, 0, 0, 0, kPassMark);
+  ioctl(root.get(), kFailSyncRequest, 0L);
+  return false;
+}
+
 }  // namespace
 
-std::string FailCall(const HeldCall& call, const SeenCall& seen, const std::string& how) {
+std::string FailCall(const HeldCall& call, const SeenCall& seen, const std::string& how,
+                     const std::filesystem::path& disk) {
   if (!call.Waits()) return "";
   const auto fail = [&call](int error, const char* name) {
     call.Return(-error);
@@ -56,6 +78,7 @@ std::string FailCall(const HeldCall& call, const SeenCall& seen, const std::stri
     shutdown(DescriptorOfProcess(seen.process, socket).get(), SHUT_RDWR);
     return fail(ECONNRESET, "ECONNRESET");
   }
+  if (FailSyncOnDisk(call, seen.process, disk)) return "EIO";
   if (how == "eio") return fail(EIO, "EIO");
   const std::string half = how == "short-write" ? WriteOnlyHalf(call, seen.process) : "";
   return half.empty() ? fail(ENOSPC, "ENOSPC") : half;

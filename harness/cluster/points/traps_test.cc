@@ -154,6 +154,20 @@ TEST_F(Traps, OnlyOneSyncFails) {
   EXPECT_EQ(Finish(), "-1 5 0\n");
 }
 
+TEST_F(Traps, AFailedSyncLosesItsPages) {
+  if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
+  for (const std::string sync : {"fsync(f)", "m.flush()"}) {
+    std::ofstream(node().data_directory() / "f") << "old";
+    node().SyncDisk();
+    Do({{"do", "trap"}, {"id", sync}, {"trap", {{"calls", {"sync"}}, {"answer", "eio"}}}});
+    Start("import mmap\nf = open('f', O_RDWR); m = mmap.mmap(f, 3); m[:] = b'new'\ntry: " + sync +
+          "\nexcept OSError as error: say(error.errno, libc.fsync(f))");
+    EXPECT_EQ(Finish(), "5 0\n") << sync;
+    node().LosePower({});
+    EXPECT_EQ(Text("data/f"), "old") << sync;
+  }
+}
+
 TEST_F(Traps, AFailedSendEndsItsConnection) {
   Set(R"({"calls": ["send"], "file": "tcp:7000", "answer": "socket"})");
   Start(R"(

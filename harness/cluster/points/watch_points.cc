@@ -20,7 +20,10 @@ WatchedCalls WatchedBy(const CallBoard& board) {
 class PointWatcher {
  public:
   PointWatcher(const std::filesystem::path& data_directory, CallBoard& board, NodeCalls& calls)
-      : board_(board), calls_(calls), reader_(data_directory, calls, WatchedBy(board)) {}
+      : disk_(data_directory),
+        board_(board),
+        calls_(calls),
+        reader_(data_directory, calls, WatchedBy(board)) {}
 
   /// On the thread that answers.
   void Take(const HeldCall& call) {
@@ -201,7 +204,7 @@ class PointWatcher {
       const Held held = *std::exchange(trap.held, std::nullopt);
       const std::string id = key, how = trap.answer;
       lock.unlock();  // a short write waits for the disk
-      const std::string error = FailCall(held.call, held.seen, how);
+      const std::string error = FailCall(held.call, held.seen, how, disk_);
       lock.lock();
       if (const auto still = traps_.find(id); still != traps_.end()) {
         still->second.hit["error"] = error;
@@ -225,6 +228,7 @@ class PointWatcher {
     publish_at_ = Clock::time_point::max();
   }
 
+  const std::filesystem::path disk_;
   CallBoard& board_;
   NodeCalls& calls_;
   CallReader reader_;

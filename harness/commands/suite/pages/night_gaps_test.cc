@@ -52,6 +52,16 @@ TEST(NightGaps, AFaultIsUntriedOnlyIfNoRunHadIt) {
   ExpectInEveryOutput(night, "Not tried in any run: clock.");
 }
 
+TEST(NightGaps, TheStrictModeIsUntriedIfEveryPowerLossFollowedExt4) {
+  Night night = SampleNight({"p", "p"});
+  night.runs[0].first.judgement.left_out = Omissions{.untried = {"clock", "power-loss"}};
+  night.runs[1].first.judgement.left_out =
+      Omissions{.untried = {"clock"}, .struck = {"power-loss"}};
+  ExpectInEveryOutput(night, "Not tried in any run: clock, power-loss:all-strict.");
+  night.runs[1].first.judgement.left_out->strict = true;
+  ExpectInEveryOutput(night, "Not tried in any run: clock.");
+}
+
 TEST(NightGaps, AnEntryIsListedIfNoRunOfAWholeNightNeededIt) {
   Night night = SampleNight({"k", "p"});
   night.tests[0].known = night.tests[1].known = {"A (lost)", "B (stale)"};

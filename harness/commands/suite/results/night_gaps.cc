@@ -45,6 +45,8 @@ class GapCollector {
       if (!own) continue;
       missing_.insert(own->impossible.begin(), own->impossible.end());
       KeepCommon(own->untried, &untried_);
+      lost_power_ = lost_power_ || own->struck.contains("power-loss");
+      strict_ = strict_ || own->strict;
     }
     std::optional<GapNames> idle, unchecked;
     for (const NightRun* run : GreenRunsOf(test)) {
@@ -80,6 +82,7 @@ class GapCollector {
     AddLine("Not checked: ", unchecked_);
     std::vector<std::string> never = sum.untried;
     std::erase_if(never, [&](const std::string& fault) { return left_out.contains(fault); });
+    if (lost_power_ && !strict_) never.emplace_back("power-loss:all-strict");
     if (!never.empty()) gaps_.lines.push_back("Not tried in any run: " + Join(never) + ".");
 
     if (!left_out.empty()) {
@@ -159,6 +162,7 @@ class GapCollector {
   std::vector<const NightRun*> unrepeated_;
   std::set<MissingFault> missing_;
   std::optional<std::vector<std::string>> untried_;
+  bool lost_power_ = false, strict_ = false;
   std::map<std::string, GapNames> idle_, unchecked_, beside_expected_;  // each with its tests
   GapNames cut_tests_;
   size_t cut_runs_ = 0;
