@@ -27,7 +27,7 @@ const std::vector<std::vector<std::string>> kLayers = {
     {"targets/"},
     {"targets/described/"},
     {"targets/described_targets.h", "targets/releases/maven.cc"},
-    {"targets/migration/"},
+    {"targets/migration/", "targets/stack/"},
     {"targets/described_targets.cc", "targets/install", "targets/registry.cc"},
     {"workloads/own/"},
     {"harness/plan/", "harness/verdict/"},
