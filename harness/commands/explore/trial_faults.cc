@@ -22,8 +22,7 @@
 namespace cleave {
 namespace {
 
-constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2,
-                 kBeatOfRoles = 0.5;  // seconds: see sequences.h
+constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2, kBeatOfRoles = 0.5;  // s: see sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 
@@ -38,24 +37,19 @@ class FaultChooser {
     const std::string& kind = turns_.kind().name;
     if (turns_.kind().SendsOwnRequests()) return ChooseLeaderStorm();
     const bool calm = kind == kCalmKind || kind == kRequestsKind;
-    std::string rhythm;
-    if (!calm && !turns_.kind().IsStorm()) {
-      rhythm = turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms);
-    }
+    const bool paced = !calm && !turns_.kind().IsStorm();
+    const std::string rhythm =
+        paced ? turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms) : "";
     beat_ = trial_.failover > 0 ? std::max(kShortestBeat, trial_.failover) : kFirstBeat;
     // Without failovers, only the target can say how long its nodes take to notice a fault.
-    if (const TargetInfo& target = *space_.base().target; target.traits.leader.none) {
-      beat_ = std::max(beat_, static_cast<double>(target.nemesis_interval) / 1e9 / 10);
-    }
+    const double own_beat = static_cast<double>(space_.base().target->nemesis_interval) / 1e9 / 10;
+    if (space_.base().target->traits.leader.none) beat_ = std::max(beat_, own_beat);
     beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
     // Without a leader, a fault must last until conflicts have piled up.
-    if (OnlyConverges(space_.base().options.consistency)) {
+    if (OnlyConverges(space_.base().options.consistency))
       beat_ = std::max(beat_, kind == kWrittenKind ? kFirstBeat : 1);
-    }
     // The failover of one store says nothing about the pace of an application.
-    if (const TargetInfo& target = *space_.base().target; !target.stack.empty()) {
-      beat_ = std::max(kBeatOfRoles, static_cast<double>(target.nemesis_interval) / 1e9 / 10);
-    }
+    if (!space_.base().target->stack.empty()) beat_ = std::max(kBeatOfRoles, own_beat);
     run_.seconds = trial_.seconds;
     if (kind == kWrittenKind) AddWritten();
     if (kind == kRolesKind) AddTurnsOfRoles();
@@ -280,8 +274,10 @@ class FaultChooser {
   }
 
   /// The servers must read their files again, with nobody to make up for a loss if possible.
+  /// A small record saves the page of a failed sync again, so only large ones show that loss.
   void AddRestarts() {
-    if (!MayAdd(1, {"kill:all", "power-loss:all"})) MayAdd(1, {"kill:one"});
+    const bool errors = turns_.RunsOfKind() % 2 == 0 && MayAdd(1, {"disk-errors:one"});
+    if (!MayAdd(1, {errors ? "" : "kill:all", "power-loss:all"})) MayAdd(1, {"kill:one"});
     if (!faults_.empty()) Scatter(std::max(1.0, kBeatsPerFault * beat_));
   }
 
