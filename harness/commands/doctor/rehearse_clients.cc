@@ -112,8 +112,8 @@ class ClientRehearsal {
   Op NextWrite() {
     const int64_t number = ++writes_, value = 7340 + number;
     if (HasKeys()) return MakeOp("write", value, "k" + std::to_string(number));
-    if (offer_.interface == "counter" && stage_.plan.target->traits.adds_one)
-      return MakeOp("add", 1);
+    const bool counts = Accumulates() && type_.Find("read")->answer == AnswerShape::kNumber;
+    if (counts && stage_.plan.target->traits.adds_one) return MakeOp("add", 1);
     if (Accumulates()) return MakeOp("add", value);
     return OfWorkload() ? stage_.plan.workload.write_again(value).front() : MakeOp("generate");
   }
