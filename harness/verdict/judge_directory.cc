@@ -25,7 +25,10 @@ std::string AnswerOfCheck(const RecordedCommand& check) {
   while (said.size() > kMostBytes && said.find('\n') != std::string::npos) {
     said.erase(0, said.find('\n') + 1);
   }
-  said = Shorten(WithReplaced(said, '\n', ' '), kMostBytes);
+  said = WithReplaced(said, '\n', ' ');
+  said.erase(std::ranges::unique(said, [](char a, char b) { return a == ' ' && b == ' '; }).begin(),
+             said.end());
+  said = Shorten(WithoutBlanksAround(said), kMostBytes);
   if (check.code == 1 && !said.empty()) return "The check said: " + said;
   const int signal = check.stopped ? 0 : check.Signal();
   const char* const name = signal > 0 ? sigabbrev_np(signal) : nullptr;

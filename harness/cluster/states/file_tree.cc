@@ -19,22 +19,23 @@ class TreeReader {
  public:
   explicit TreeReader(uint64_t most) : most_(most) {}
 
-  FileTree Read(const std::string& path) {
+  FileTree Read(const std::string& path, const FileTree& like) {
     const auto node = std::make_shared<TreeNode>();
     node->attributes = FileAttributes::Of(path);
     if (node->IsFolder()) {
       for (const auto& entry : std::filesystem::directory_iterator(path)) {
-        node->Put(entry.path().filename(), Read(entry.path()));
+        const std::string name = entry.path().filename();
+        node->Put(name, Read(entry.path(), like ? like->Find(name) : nullptr));
       }
       node->Share();
     } else if (S_ISREG(node->attributes.mode)) {
-      ReadFile(path, node.get());
+      ReadFile(path, like ? like->bytes : FileBytes(), node.get());
     }
     return node;
   }
 
  private:
-  void ReadFile(const std::string& path, TreeNode* node) {
+  void ReadFile(const std::string& path, const FileBytes& like, TreeNode* node) {
     const ScopedFd file(Checked(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC), path));
     struct stat status = {};
     Checked(fstat(file.get(), &status), path);
@@ -42,6 +43,10 @@ class TreeReader {
     for (off_t at = 0; (at = lseek(file.get(), at, SEEK_DATA)) >= 0;) {
       const ssize_t size = Checked(pread(file.get(), block_.data(), block_.size(), at), path);
       if (size == 0) break;
+      for (off_t page = at; page % kDiskPage == 0 && page + kDiskPage <= at + size;
+           page += kDiskPage) {
+        node->bytes.SetPage(page, like.PageAt(page));
+      }
       node->bytes.Write(at, {block_.data(), static_cast<size_t>(size)});
       at += size;
       if (weight_ + node->Weight() > most_) throw std::length_error(path);
@@ -192,8 +197,8 @@ std::vector<std::string> TreeNode::NamesUnlike(const TreeNode& other) const {
   return {names.begin(), names.end()};
 }
 
-FileTree ReadTree(const std::filesystem::path& path, uint64_t most) {
-  return TreeReader(most).Read(path);
+FileTree ReadTree(const std::filesystem::path& path, uint64_t most, const FileTree& like) {
+  return TreeReader(most).Read(path, like);
 }
 
 void LayTree(const std::filesystem::path& path, const FileTree& present, const FileTree& wanted,

@@ -46,8 +46,10 @@ class TreeNode {
   int64_t linked_ = 0;
 };
 
-/// Throws std::system_error, or std::length_error if the tree weighs more than `most`.
-FileTree ReadTree(const std::filesystem::path& path, uint64_t most = UINT64_MAX);
+/// Throws std::system_error, or std::length_error if the tree weighs more than `most`. The result
+/// shares the pages that are equal in `like`, which saves time and memory.
+FileTree ReadTree(const std::filesystem::path& path, uint64_t most = UINT64_MAX,
+                  const FileTree& like = nullptr);
 
 /// Makes `path` hold `wanted`. It must hold `present` now, or nothing if that is null. The files
 /// that it writes get the time `modified`. Throws std::system_error.

@@ -3,12 +3,13 @@
 
 #include <dirent.h>
 #include <poll.h>
+#include <sys/inotify.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <termios.h>
 
 #include <algorithm>
-#include <sstream>
+#include <csignal>
 
 #include "harness/base/text.h"
 #include "harness/cluster/disk/disk.h"
@@ -18,7 +19,7 @@
 namespace cleave {
 namespace {
 
-/// Up to this weight, writing a state anew is faster than mounting a disk over it.
+/// Up to this weight, writing a state anew is as fast as finding out what has changed.
 constexpr uint64_t kLargestCopiedState = 4 << 20;
 constexpr size_t kMostSaidBytes = 1200, kLongestShownLine = 100;
 
@@ -29,16 +30,16 @@ std::string WithPath(std::string line, const std::string& mark, const std::strin
   return line;
 }
 
-/// A shell takes about as long to start as a small check takes to run. So a line that is only the
-/// path of a program and plain words gets none.
-std::vector<std::string> WordsToExecute(const std::string& line) {
-  const auto plain = [](unsigned char c) { return std::isalnum(c) || strchr(" _-+./,:=@%", c); };
-  std::istringstream in(line);
-  const std::vector<std::string> words(std::istream_iterator<std::string>(in), {});
-  const bool direct = std::ranges::all_of(line, plain) && !words.empty() &&
-                      words[0].find('/') != std::string::npos &&
-                      words[0].find('=') == std::string::npos;
-  return direct ? words : std::vector<std::string>{"/bin/sh", "-c", line};
+/// The tree without the file or folder at this path, whose weight is added to `removed`.
+FileTree WithoutPath(const FileTree& tree, const std::filesystem::path& path, uint64_t* removed) {
+  const std::filesystem::path name = *path.begin();
+  const FileTree entry = tree->Find(name);
+  if (!entry) return tree;
+  const auto folder = std::make_shared<TreeNode>(*tree);
+  if (name == path) *removed += entry->Weight();
+  folder->Put(name,
+              name == path ? nullptr : WithoutPath(entry, path.lexically_relative(name), removed));
+  return folder;
 }
 
 /// Programs do not hold their lines back if they print to a terminal.
@@ -56,16 +57,18 @@ struct Terminal {
   ScopedFd ours, theirs;
 };
 
+uint64_t HashOfTraces(const std::set<std::string>& traces) {
+  uint64_t hash = 0;
+  for (const std::string& one : traces) hash = MixedHash(hash, std::hash<std::string>()(one));
+  return hash;
+}
+
 /// Removes a state after its check, and notes how the check has changed it.
 class Sweeper {
  public:
   explicit Sweeper(timespec laid_at) : laid_at_(laid_at) {}
 
-  uint64_t Traces() const {
-    uint64_t hash = 0;
-    for (const std::string& one : traces_) hash = MixedHash(hash, std::hash<std::string>()(one));
-    return hash;
-  }
+  uint64_t Traces() const { return HashOfTraces(traces_); }
 
   void Remove(int parent, const std::string& name, const TreeNode* laid) {
     struct stat now = {};
@@ -151,14 +154,9 @@ Bench::Bench(const BenchOptions& options)
   using enum RecordedCommand::Role;
   for (const auto role : {kSetup, kRun, kCheck}) {
     const std::string& line = LineOf(role, options.test);
-    shell_lines_[role] = WithPath(WithPath(line, "{data}", data_), "{lines}", lines_);
-    shown_lines_[role] = Shorten(WithoutSecrets(Redact(line)), kLongestShownLine);
-    children_[role] = {WordsToExecute(shell_lines_[role]),
-                       variables,
-                       options.test.folder,
-                       nothing_.get(),
-                       to_bench_.get(),
-                       to_bench_.get()};
+    commands_.emplace_back(WithPath(WithPath(line, "{data}", data_), "{lines}", lines_), variables,
+                           options.test.folder);
+    shown_lines_.push_back(Shorten(WithoutSecrets(Redact(line)), kLongestShownLine));
   }
 }
 
@@ -173,17 +171,9 @@ void Bench::TakeOutput() {
 Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& enough) {
   constexpr int kTickMs = 20;
   Outcome outcome = {{.role = role, .line = shown_lines_[role]}};
-  ChildOptions& child = children_[role];
-  child.out = output;
   const auto began = std::chrono::steady_clock::now();
-  std::optional<ChildProcess> process;
-  try {
-    process.emplace(child);
-  } catch (const std::system_error&) {
-    child.argv = {"/bin/sh", "-c", shell_lines_[role]};  // It runs a script, or says what is wrong.
-    process.emplace(child);
-  }
-  const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process->pid(), 0)), "pid"));
+  const pid_t process = commands_[role].Start(nothing_.get(), output, to_bench_.get());
+  const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process, 0)), "pidfd_open"));
   said_.clear();
   for (pollfd waits[] = {{exit.get(), POLLIN, 0}, {from_commands_.get(), POLLIN, 0}};;) {
     if (poll(waits, std::size(waits), kTickMs) < 0) continue;
@@ -191,10 +181,12 @@ Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& 
     outcome.took = std::chrono::steady_clock::now() - began;
     if (waits[0].revents != 0 || (outcome.command.stopped = enough(outcome.took))) break;
   }
+  kill(-process, SIGKILL);
+  kill(process, SIGKILL);  // It may have left its group.
   siginfo_t ending = {};
-  waitid(P_PID, process->pid(), &ending, WEXITED | WNOHANG | WNOWAIT);
+  while (waitid(P_PID, process, &ending, WEXITED) < 0 && errno == EINTR) {
+  }
   (ending.si_code == CLD_EXITED ? outcome.command.code : outcome.command.signal) = ending.si_status;
-  process->End();
   outcome.left_processes = place_.KillStrays();
   TakeOutput();
   if (outcome.command.Succeeded()) return outcome;
@@ -224,7 +216,7 @@ void Bench::Lay(const FileTree& state, std::string_view lines) {
 
 FileTree Bench::Read() {
   try {
-    return present_ = ReadTree(data_, kLargestDirectory);
+    return present_ = ReadTree(data_, kLargestDirectory, present_);
   } catch (const std::length_error&) {
     throw std::runtime_error("{data} holds more than 1 GiB, which Cleave would keep in memory");
   }
@@ -238,12 +230,45 @@ Bench::Outcome Bench::SetUp(const Enough& enough) {
   return Run(RecordedCommand::kSetup, to_bench_.get(), enough);
 }
 
+uint64_t Bench::RemoveChanges(const std::optional<StateWatch::Changes>& changes) {
+  std::set<std::string> traces;
+  std::filesystem::path last;
+  uint64_t removed = changes ? 0 : present_->Weight();
+  for (const auto& [path, events] : changes.value_or(StateWatch::Changes())) {
+    const uint32_t changed = events & ~(IN_CLOSE_WRITE | IN_ATTRIB);
+    if (changed != 0) traces.insert(std::to_string(changed) + MaskedPath(path));
+    // Its folder is gone, or has become a link that must not be followed.
+    if (!last.empty() && std::ranges::mismatch(last, path).in1 == last.end()) continue;
+    // The check may have changed a file through a name that it has given it.
+    const FileTree before = std::exchange(present_, WithoutPath(present_, path, &removed));
+    struct stat now = {};
+    if (lstat((data_ / path).c_str(), &now) == 0 && S_ISREG(now.st_mode) && now.st_nlink > 1 &&
+        !before->HasLinks()) {
+      removed += before->Weight();
+    }
+    std::filesystem::remove_all(data_ / (last = path));
+  }
+  checks_on_disk_ = removed > kLargestCopiedState;
+  if (checks_on_disk_) Clear();
+  return HashOfTraces(traces);
+}
+
 Bench::Outcome Bench::Check(const FileTree& state, std::string_view lines, const Enough& enough) {
-  if (state->Weight() > kLargestCopiedState) {
+  const bool large = state->Weight() > kLargestCopiedState;
+  if (large && !checks_on_disk_) {
+    Lay(state, lines);
+    if (!watch_) watch_.emplace(data_);
+    checks_on_disk_ = !watch_->Begin();
+  }
+  if (large && checks_on_disk_) {
     return Record(RecordedCommand::kCheck, state, lines, enough, {.most_calls = SIZE_MAX});
   }
-  Lay(state, lines);
+  if (!large) Lay(state, lines);
   Outcome outcome = Run(RecordedCommand::kCheck, to_bench_.get(), enough);
+  if (large) {
+    outcome.traces = RemoveChanges(watch_->End());
+    return outcome;
+  }
   Sweeper sweeper(options_.began);
   sweeper.Remove(AT_FDCWD, data_, state.get());
   present_ = nullptr;

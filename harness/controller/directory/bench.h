@@ -1,14 +1,16 @@
 // Runs the user's commands on directories that it lays out, one at a time. Each thread has its own.
 //
-// A small state is written into memory and removed again. A large one stays, and the check runs on
-// the recording disk, whose log tells what it has changed. So only differences are ever written.
+// A small state is written into memory and removed again. A large one stays, and only the files
+// that the check has opened for writing are removed. If those are large too, the check runs on the
+// recording disk, whose log tells which pages it has changed.
 #pragma once
 
 #include <chrono>
 
-#include "harness/base/child_process.h"
 #include "harness/cluster/states/recording.h"
 #include "harness/controller/directory/private_place.h"
+#include "harness/controller/directory/quick_command.h"
+#include "harness/controller/directory/state_watch.h"
 #include "harness/record/recorded_command.h"
 
 namespace cleave {
@@ -66,14 +68,18 @@ class Bench {
   void Lay(const FileTree& state, std::string_view lines);
   Outcome Run(RecordedCommand::Role role, int output, const Enough& enough);
   void TakeOutput();
+  /// Removes the names that a check has changed. Returns their traces.
+  uint64_t RemoveChanges(const std::optional<StateWatch::Changes>& changes);
 
   const BenchOptions& options_;
   const std::filesystem::path data_, lines_;
   const PrivatePlace place_;
   ScopedFd nothing_, from_commands_, to_bench_;
-  std::array<ChildOptions, 3> children_;  // by role
-  std::array<std::string, 3> shell_lines_, shown_lines_;
+  std::vector<QuickCommand> commands_;  // by role
+  std::vector<std::string> shown_lines_;
   std::string said_;
+  std::optional<StateWatch> watch_;
+  bool checks_on_disk_ = false;
   FileTree present_;  // null: there is no directory
 };
 

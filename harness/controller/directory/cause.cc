@@ -139,6 +139,14 @@ bool Crash::OnExt4() const {
          CrashPoint(*recording, CrashRules::kExt4, point).Leave(loss)->Hash() == State()->Hash();
 }
 
+bool Crash::EndsWithinPage() const {
+  const CrashPoint there(*recording, rules, point);
+  return std::ranges::any_of(loss, [&](const LostPart& part) {
+    const off_t end = part.bytes.begin;
+    return end % kDiskPage != 0 && end > there.SizeBefore(part.call);
+  });
+}
+
 Cause FindCause(Crash crash, const StateFails& fails) {
   return CauseFinder(std::move(crash), fails).Find();
 }

@@ -19,6 +19,8 @@ struct Crash {
   std::string_view Lines() const { return earlier ? earlier->Lines() : recording->LinesAt(point); }
   /// Whether the rules of ext4 allow its state.
   bool OnExt4() const;
+  /// Whether a file ends within an append, at another place than the end of a page.
+  bool EndsWithinPage() const;
 };
 
 struct Cause {

@@ -326,6 +326,9 @@ CrashFinding DescribeCause(const Cause& cause) {
                   : finding.on_ext4 ? "This can happen on ext4."
                                     : "This cannot happen on ext4 with its usual options, but it "
                                       "can on a file system that keeps only what was synced.";
+  if (finding.on_ext4 && cause.crash.EndsWithinPage()) {
+    finding.where = "This can happen on ext4 if the append crosses the end of a page.";
+  }
   return finding;
 }
 

@@ -1,6 +1,8 @@
 // See crash_search.h.
 #include "harness/controller/directory/crash_search.h"
 
+#include <fcntl.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 
 #include <algorithm>
@@ -24,6 +26,8 @@ void PrepareForCommands() {
     std::signal(signal, [](int) { search_was_interrupted = true; });
   }
   prctl(PR_SET_CHILD_SUBREAPER, 1);
+  // No command may ask the user's terminal for anything.
+  ioctl(ScopedFd(open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC)).get(), TIOCNOTTY);
 }
 
 /// Each command has --recovery-time, unless more is known of it.

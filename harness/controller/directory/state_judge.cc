@@ -19,7 +19,8 @@ uint64_t KeyOfState(const FileTree& state, std::string_view lines) {
 
 /// A reader follows the earliest example best.
 auto RankOfExample(const FailedState& failed) {
-  return std::tuple(!failed.finding.on_ext4, failed.lines.size(), failed.point);
+  return std::tuple(!failed.finding.on_ext4, failed.ends_within_page, failed.lines.size(),
+                    failed.point);
 }
 
 }  // namespace
@@ -127,7 +128,7 @@ bool StateJudge::Explain(Bench& bench, const Crash& crash) {
     return asked.answer.kind == Answer::kFailed;
   });
   FailedState failed = {DescribeCause(cause), cause.crash.State(), std::string(cause.crash.Lines()),
-                        cause.crash.point};
+                        cause.crash.point, cause.crash.EndsWithinPage()};
   if (cut) {
     failed.finding = DescribeCrash(cause.crash);
     failed.finding.name = kCheckFailed;

@@ -20,6 +20,7 @@ struct FailedState {
   FileTree state;
   std::string lines;
   size_t point = 0;
+  bool ends_within_page = false;
 };
 
 class StateJudge {

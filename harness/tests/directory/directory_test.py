@@ -112,6 +112,21 @@ class Causes(Case):
         self.assertGreater(self.states()["states"], states * 0.8)
         self.assertIn("The recovery does not survive", self.ledger(1, "log-rewrites", *large))
 
+    def test_no_check_sees_what_an_earlier_one_did_to_a_large_directory(self):
+        (self.folder / "yours").mkdir()
+        (self.folder / "yours/f").write_text("yours")
+        setup = "cd {data}; mkdir -p d/e; echo 0 > d/e/f; yes | head -c 6000000 > large"
+        whole = ("cd {data}; grep -qx 0 d/e/f && test ! -L d/e -a ! -e new -a -w d/e/f && "
+                 "test $(head -c 1 large) = y && test $(stat -c %a d) != 701 || exit 1; ")
+        for harm in ["echo 1 > d/e/f; mkdir -p new/deep", "chmod 701 d", "mv d new",
+                     f"rm -r d/e; ln -s {self.folder}/yours d/e", "ln d/e/f new; echo 1 > new",
+                     "printf n 1<> large", "rm -r {data}/*"]:
+            with self.subTest(harm):
+                # Cleave crashes the check on its disk, and would find that the harm is not atomic.
+                check = whole + f"test $(stat -fc %T .) != tmpfs || {{ {harm}; }}"
+                self.directory(0, SAVES, check, "--setup", setup, "--concurrency", "1")
+        self.assertEqual((self.folder / "yours/f").read_text(), "yours")
+
     def test_links_modes_and_the_path_are_in_each_state(self):
         setup = "cd {data}; echo 0 > a; ln a b; echo $PWD > home; chmod 751 a"
         line = "cd {data} && echo 1 >> a && ln -s $PWD/a s && mkfifo p && sync && echo saved"
@@ -148,6 +163,7 @@ class Verdicts(Case):
         for words in (["--nodes", "3"], ["--nemesis", "partition"], ["--time-limit", "0"]):
             self.directory(254, SAVES, KEPT, *words)
         self.cleave(254, "test", "directory", "--run", SAVES)
+        self.cleave(254, "explore", "directory", "--run", SAVES, "--check", KEPT)
 
     def test_a_change_past_the_disk_is_refused(self):
         line = SAVES + "; mkdir below && mount --bind {data}/.. below && echo 2 > below/data/g"

@@ -10,6 +10,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/plan/running/connect_plan.h"
 #include "harness/plan/running/remote_look.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/record/test_record.h"
@@ -140,6 +141,8 @@ void CheckSuiteRows(Suite* suite) {
       }
       const Plan plan = PlanOfRequest(test.request);
       const TestOptions& options = plan.options;
+      if (test.explore > 0 && TestsDirectory(options))
+        throw UsageError("`cleave test directory` tries every crash by itself, so use that");
       if (options.on_failure == "hold")
         throw UsageError("nobody attends these runs; use `cleave replay RUN --on-failure hold`");
       auto& of_target = bugs[plan.target->name + Join(StoresOfStack(*plan.target))];
