@@ -18,13 +18,15 @@ class Restart : public Fault {
     name_ = parameters["nodes"][0].get<std::string>();
     was_running_ = FindNode(context.cluster, name_).Running();
     injected_ = true;
+    context.holds.Hold(FindNode(context.cluster, name_), this);
     co_await FindNode(context.cluster, name_).Stop(std::chrono::seconds(5));
   }
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
     if (name_.empty()) co_return;  // healed without having been injected
     Node& node = FindNode(context.cluster, name_);
-    if (!node.Running()) co_await context.target.Start(node);
+    context.holds.Release(node, this);
+    co_await context.holds.Start(context.target, node);
   }
   asio::awaitable<Evidence> Observe(FaultContext& context) override {
     const bool running = !name_.empty() && FindNode(context.cluster, name_).Running();

@@ -5,6 +5,9 @@
 
 namespace cleave {
 
+/// In the evidence of a healing: the nodes that start only when another fault ends.
+inline constexpr char kLeftToOtherFault[] = "held-by-other-fault";
+
 /// The names of the shapes of partitions, each also with "-one-way".
 std::vector<std::string> PartitionShapes();
 /// delay, loss, duplicate, reorder, corrupt, rate, reset or flap.

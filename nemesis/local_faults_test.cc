@@ -299,6 +299,16 @@ TEST_F(LocalFaults, EachDiskHasItsOwnErrorsAndTheSeedRepeatsThem) {
   EXPECT_EQ(errors(0), first);
 }
 
+TEST_F(LocalFaults, ANodeWithoutPowerStaysDownWhenItsDiskHeals) {
+  if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
+  Make({.nodes = 3, .run_directory = directory_, .disks = true});
+  for (const char* f : {"start-disk-slow", "start-power-loss"}) Do(f, R"({"nodes":["n3"]})");
+  EXPECT_EQ(Evidence("stop-disk-slow")["healed"], true);
+  EXPECT_FALSE(node(2).Running());
+  EXPECT_EQ(Evidence("stop-power-loss")["gone"], true);
+  EXPECT_TRUE(node(2).Running());
+}
+
 TEST_F(LocalFaults, EveryTroubleOfADiskIsFeltAndHeals) {
   if (!WhyNoFuse().empty()) GTEST_SKIP() << WhyNoFuse();
   Make({.nodes = 3, .run_directory = directory_, .disks = true});

@@ -55,8 +55,13 @@ class RecordingNode : public NamedNode {
         {{now, OffsetAt(clock, now) + clock_error}, {later, OffsetAt(clock, later) + clock_error}},
         unaffected};
   }
+  LostData LosePower(const PowerLoss&) override { return {.destroyed = Json::object()}; }
+  void TroubleDisk(const DiskTrouble& trouble) override { troubles.insert(trouble.kind); }
+  void HealDisk(DiskTrouble::Kind kind) override { troubles.erase(kind); }
+  uint64_t DiskTroubles(DiskTrouble::Kind) const override { return 0; }
 
   std::vector<ProcessState> processes;
+  std::set<DiskTrouble::Kind> troubles;
   double processor_share = 1;
   ProcessorUse processor;  // what is measured
   ClockShift clock;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/run/cluster.h"
+#include "harness/run/faults/server_holds.h"
 #include "harness/run/generator.h"
 #include "harness/run/target.h"
 
@@ -23,6 +24,7 @@ class CommandGuard;
 class NodeClients;
 struct LeaderStormStage;
 class StoreView;
+struct StrikeStage;
 
 inline constexpr char kProxyRole[] = "proxy";
 
@@ -59,6 +61,9 @@ struct FaultContext {
   std::function<asio::awaitable<void>(std::vector<Node*>)> before_restart = nullptr;
   LeaderStormStage* leader_storm = nullptr;  // only in a run with a fault that kSendsRequests
   ClientClocks* client_clocks = nullptr;     // only in a run that skews them
+  StrikeStage* strikes = nullptr;            // only in a run with a fault that kStrikesRequests
+  /// Healing starts servers only through this.
+  ServerHolds holds = {};
 
   asio::awaitable<std::optional<std::string>> Leader() const {
     return ask_for_leader ? ask_for_leader() : target.Leader();
@@ -116,6 +121,7 @@ enum FaultTrait : unsigned {
   kHasFallback = 1 << 18,        // it does less if the machine lacks FaultInfo::also_needs
   kFreezesMembers = 1 << 19,     // in a run with it, the target cannot change its members
   kSendsRequests = 1 << 20,      // it takes the place of the clients, and lasts for the whole run
+  kStrikesRequests = 1 << 21,    // it follows the clients' requests, and lasts for the whole run
 };
 
 /// Which exits of a server a fault excuses: see docs/reference/runs.md.

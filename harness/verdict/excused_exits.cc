@@ -24,7 +24,7 @@ bool EndedBySignal(const Json& exit, int signal) {
 
 bool NamesErrorOfFault(const Json& exit, const CrashName& name, const ExitSigns& signs) {
   // An error that the server has logged and survived does not explain a later panic.
-  std::string words = TextAt(exit, "log");
+  std::string words = TextAt(exit, "whole-log", TextAt(exit, "log"));
   if (!name.message.empty() && name.last_line.empty()) {
     words = name.message + "\n" + words.substr(std::min(words.find(name.message), words.size()));
   }

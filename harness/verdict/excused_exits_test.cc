@@ -40,5 +40,13 @@ TEST(ExcusedExits, AreQuotedUnlessTheyNameAnErrorOfTheirFault) {
   }
 }
 
+TEST(ExcusedExits, AreJudgedOnTheWholeLine) {
+  const std::string quote = "panic: write /" + std::string(286, 'x');
+  Json exit = {{"cause", "fault"}, {"fault", "disk-full"}, {"code", 2}, {"log", quote}};
+  EXPECT_NE(WarningOfExcusedExit(exit), "");
+  exit["whole-log"] = quote + "/wal: no space left on device";
+  EXPECT_EQ(WarningOfExcusedExit(exit), "");
+}
+
 }  // namespace
 }  // namespace cleave

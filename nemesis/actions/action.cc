@@ -99,7 +99,7 @@ class ActionFault : public Fault {
       work_->Record("wipe", node, {.succeeded = true});
       co_await context.target.Replace(node);
     } else if (action.then == StoreAction::kStart && !node.Running()) {
-      co_await context.target.Start(node);
+      co_await context.holds.Start(context.target, node);
     }
     ended_ = true;
   }

@@ -46,9 +46,7 @@ class CommandFault : public Fault {
     if (!injected_) co_return;
     co_await Require(context, "heal");
     // The command may have killed a server that only Cleave can start.
-    for (Node* node : struck_) {
-      if (!node->Running()) co_await context.target.Start(*node);
-    }
+    for (Node* node : struck_) co_await context.holds.Start(context.target, *node);
     bool healed = true;
     if (proves_anything_) healed = co_await AwaitProof(context, false);
     evidence_["healed"] = healed;

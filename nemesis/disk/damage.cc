@@ -85,16 +85,14 @@ class Damage : public KillFirst {
       co_await KillFirst::Heal(context);
     } catch (const std::exception&) {  // the damage may be the reason
     }
-    const auto end = std::chrono::steady_clock::now() + kLongestStart;
+    const auto began = std::chrono::steady_clock::now();
     for (const auto& [name, damage] : struck().items()) {
       Node& node = FindNode(context.cluster, name);
-      co_await AwaitJudgement(context, node, end);
-      const bool accepted = node.Running();
-      if (accepted && Differs(damage)) lasting_.insert(name);
-      if (accepted) continue;
-      if (!refused_.contains(name)) refused_[name] = node.ExitDescription();
-      co_await UndoDamageOn(node, file_);
-      co_await context.target.Start(node);
+      const Trial trial = {&node, file_, Differs(damage), context.holds.Held(node), began};
+      const ServerHolds::Preparation judge = [this, &context, trial] {
+        return UndoIfRefused(context, trial);
+      };
+      co_await context.holds.Start(context.target, node, judge);
     }
     co_await KillFirst::Heal(context);  // now every server can start
   }
@@ -112,6 +110,29 @@ class Damage : public KillFirst {
   }
 
  private:
+  /// A server's first start on a damaged file.
+  struct Trial {
+    Node* node;
+    std::string file;
+    bool differs;
+    bool postponed;  // by another fault, so the server has not been started yet
+    std::chrono::steady_clock::time_point began;
+  };
+
+  asio::awaitable<void> UndoIfRefused(FaultContext& context, Trial trial) {
+    Node& node = *trial.node;
+    if (trial.postponed) trial.began = std::chrono::steady_clock::now();
+    try {
+      if (trial.postponed && !node.Running()) co_await context.target.Start(node);
+    } catch (const std::exception&) {  // the damage may be the reason
+    }
+    co_await AwaitJudgement(context, node, trial.began + kLongestStart);
+    if (node.Running() && trial.differs) lasting_.insert(node.name());
+    if (node.Running()) co_return;
+    if (!refused_.contains(node.name())) refused_[node.name()] = node.ExitDescription();
+    co_await UndoDamageOn(node, trial.file);
+  }
+
   /// A server goes on with the file if it answers. Another fault may keep it from that, so it is
   /// enough if it has opened its ports again, and does not end soon after.
   asio::awaitable<void> AwaitJudgement(FaultContext& context, Node& node,

@@ -72,9 +72,7 @@ class DiskFault : public Fault {
     if (!parameters.value("restart", false)) co_return;
     // A server that has reserved its space may need no more for hours, but a start makes new files.
     for (const auto& [name, before] : before_) {
-      Node& node = FindNode(context.cluster, name);
-      co_await context.target.Stop(node, kGrace);
-      co_await context.target.Start(node);
+      co_await context.holds.Restart(context.target, FindNode(context.cluster, name), kGrace);
     }
   }
 
@@ -87,12 +85,13 @@ class DiskFault : public Fault {
     // Some servers refuse to work after a failed write until somebody starts them again.
     const bool full = kind_ == DiskTrouble::kFull;
     const bool failed = !keeps_running_ && (full || kind_ == DiskTrouble::kErrors);
-    if (failed && context.before_restart) co_await context.before_restart(nodes);
-    if (failed && full && std::ranges::any_of(nodes, &Node::Running))
-      co_await Sleep(kTimeWithSpace);
+    std::vector<Node*> due = nodes;
+    std::erase_if(due, [&context](const Node* node) { return context.holds.Held(*node); });
+    if (failed && context.before_restart && !due.empty()) co_await context.before_restart(due);
+    if (failed && full && std::ranges::any_of(due, &Node::Running)) co_await Sleep(kTimeWithSpace);
     for (Node* node : nodes) {
-      if (failed) co_await context.target.Stop(*node, kGrace);
-      if (!node->Running()) co_await context.target.Start(*node);
+      if (failed) co_await context.holds.Restart(context.target, *node, kGrace);
+      if (!failed) co_await context.holds.Start(context.target, *node);
     }
   }
 
@@ -105,7 +104,11 @@ class DiskFault : public Fault {
       const uint64_t struck = node.DiskTroubles(kind_) - before;
       evidence[names_.counted][name] = struck;
       sum += struck;
-      if (!node.Running()) ended[name] = node.ExitDescription();
+      if (!injected_ && context.holds.Owed(node)) {
+        evidence[kLeftToOtherFault].push_back(name);
+      } else if (!node.Running()) {
+        ended[name] = node.ExitDescription();
+      }
       // The disk also lists the failed reads that the kernel has hidden from the server.
       if (!injected_ || (struck == 0 && kind_ != DiskTrouble::kErrors)) continue;
       const Json calls = co_await StruckCallsOn(node, kind_);

@@ -118,7 +118,7 @@ asio::awaitable<void> PointHunt::AwaitRecovery(Node& node) {
   Target& target = setup_.context.target;
   for (int starts = 1; !ending_ && Age() < kLongestRecovery;) {
     if (!node.Running()) {
-      if (!GaveUp(node) || ++starts > kStartsAfterStrike) co_return;
+      if (setup_.context.holds.Held(node) || !GaveUp(node) || ++starts > kStartsAfterStrike) co_return;
       co_await target.Start(node);
     }
     if (co_await target.Ready(node)) co_return;
@@ -182,7 +182,7 @@ asio::awaitable<void> PointHunt::SetTrap(Json trap) {
     const std::function<bool()> set = [this] { return ambush_->Settled(); };
     if (!co_await Wait(kLongestRecovery, set)) co_return;
   }
-  if (restarts && !victim_->Running()) co_await setup_.context.target.Start(*victim_);
+  if (restarts) co_await setup_.context.holds.Start(setup_.context.target, *victim_);
 }
 
 asio::awaitable<void> PointHunt::Strike() {
@@ -244,11 +244,10 @@ asio::awaitable<void> PointHunt::Crash(Node& node) {
   }
   co_await SettleCluster(setup_.context.cluster);
   if (!node.Running()) co_return;  // another fault was faster, and will start it again
-  ended_server_ = true;
-  const std::unique_ptr<Fault> crash = power ? MakePowerLoss() : MakeKill();
-  co_await crash->Inject(setup_.context, parameters);
+  crash_ = power ? MakePowerLoss() : MakeKill();
+  co_await crash_->Inject(setup_.context, parameters);
   co_await SettleCluster(setup_.context.cluster);
-  evidence_.update(co_await crash->Observe(setup_.context));
+  evidence_.update(co_await crash_->Observe(setup_.context));
 }
 
 asio::awaitable<void> PointHunt::End() {
@@ -271,11 +270,12 @@ asio::awaitable<void> PointHunt::End() {
     if (setup_.context.before_restart) co_await setup_.context.before_restart(victims);
     if (!victim_->Running()) evidence_["ended"] = victim_->ExitDescription();
     // Some servers refuse to work after a failed write until somebody starts them again.
-    co_await target.Stop(*victim_, kGrace);
-    ended_server_ = true;
+    co_await setup_.context.holds.Restart(target, *victim_, kGrace);
     failed_file_ = false;
   }
-  if (ended_server_ && !victim_->Running()) co_await target.Start(*victim_);
+  if (crash_) co_await crash_->Heal(setup_.context);
+  crash_.reset();
+  if (ended_server_) co_await setup_.context.holds.Start(target, *victim_);
   ended_server_ = false;
 }
 

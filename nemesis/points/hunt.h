@@ -65,6 +65,7 @@ class PointHunt {
   Node* victim_ = nullptr;
   Evidence evidence_ = Evidence::object();
   int64_t start_time_ = 0;  // of the last recovery, in milliseconds
+  std::unique_ptr<Fault> crash_;  // holds the victim until the hunt ends
   bool own_disks_ = true, ended_server_ = false, failed_file_ = false;
   bool trap_set_ = false;
   bool running_ = true, ending_ = false, abandoned_ = false;

@@ -41,6 +41,7 @@ class Kill : public Fault {
     for (const Node* node : chosen) {
       killed_[node->name()] = Pids(*node);
       down_.insert(node->name());
+      context.holds.Hold(*node, this);
     }
     if (!gently_) {
       if (chosen.size() > 1) co_await StopAll(context.cluster, chosen);
@@ -61,10 +62,13 @@ class Kill : public Fault {
 
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
+    for (const std::string& name : down_) {
+      context.holds.Release(FindNode(context.cluster, name), this);
+    }
     if (StartTogether(context.cluster)) {
       const std::vector<std::string> all(down_.begin(), down_.end());
       const std::function<asio::awaitable<void>(Node&)> revive = [this, &context](Node& node) {
-        return Revive(context.target, node);
+        return Revive(context, node);
       };
       co_return co_await ForNamedNodes(context.cluster, all, revive);
     }
@@ -78,7 +82,7 @@ class Kill : public Fault {
     for (const std::string& name : names) {
       Node& node = FindNode(context.cluster, name);
       try {
-        co_await Revive(context.target, node);
+        co_await Revive(context, node);
       } catch (...) {
         if (!first_error) first_error = std::current_exception();
       }
@@ -87,7 +91,7 @@ class Kill : public Fault {
   }
 
   asio::awaitable<Evidence> Observe(FaultContext& context) override {
-    co_return injected_ ? Killed(context.cluster) : Restarted(context.cluster);
+    co_return injected_ ? Killed(context.cluster) : Restarted(context);
   }
 
  private:
@@ -99,9 +103,9 @@ class Kill : public Fault {
     });
   }
 
-  asio::awaitable<void> Revive(Target& target, Node& node) {
+  asio::awaitable<void> Revive(FaultContext& context, Node& node) {
     if (stopped_.contains(node.name())) node.Resume();
-    if (!node.Running()) co_await target.Start(node);
+    co_await context.holds.Start(context.target, node);
     down_.erase(node.name());  // if the server ends again, that is its own doing
   }
 
@@ -148,18 +152,20 @@ class Kill : public Fault {
     return evidence;
   }
 
-  Evidence Restarted(const Cluster& cluster) const {
+  Evidence Restarted(const FaultContext& context) const {
+    Evidence evidence;
     Json running = Json::object(), down = Json::object(), stopped = Json::array();
     for (const auto& [name, before] : killed_) {
-      const Node& node = FindNode(cluster, name);
-      if (node.Running()) {
+      const Node& node = FindNode(context.cluster, name);
+      if (context.holds.Owed(node)) {
+        evidence[kLeftToOtherFault].push_back(name);
+      } else if (node.Running()) {
         running[name] = Pids(node);
         if (HasStoppedProcess(node)) stopped.push_back(name);
       } else {
         down[name] = node.ExitDescription();
       }
     }
-    Evidence evidence;
     evidence["running"] = running;
     if (!down.empty()) evidence["down"] = down;
     if (!stopped.empty()) evidence["stopped"] = stopped;

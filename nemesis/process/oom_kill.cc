@@ -36,6 +36,10 @@ class OomKill : public Fault {
     }
     const std::function<bool()> dead = [&] { return !Dies(context.cluster); };
     co_await PollCluster(context.cluster, dead, kDeathTime);
+    for (const auto& [name, victim] : victims_) {
+      const Node& node = FindNode(context.cluster, name);
+      if (!node.Running()) context.holds.Hold(node, this);
+    }
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {
@@ -44,8 +48,9 @@ class OomKill : public Fault {
     std::exception_ptr first_error;
     for (const auto& [name, victim] : victims_) {
       Node& node = FindNode(context.cluster, name);
+      context.holds.Release(node, this);
       try {
-        if (!node.Running()) co_await context.target.Start(node);
+        co_await context.holds.Start(context.target, node);
       } catch (...) {
         ++unstarted_;
         if (!first_error) first_error = std::current_exception();
@@ -60,7 +65,8 @@ class OomKill : public Fault {
     for (const auto& [name, victim] : victims_) {
       const Node& node = FindNode(context.cluster, name);
       if (node.Running()) running.push_back(name);
-      if (!node.Running()) ended[name] = node.ExitDescription();
+      if (!node.Running() && (injected_ || !context.holds.Owed(node)))
+        ended[name] = node.ExitDescription();
       if (!victim) already_down.push_back(name);
       if (!victim) continue;
       killed[name] = {{"pid", victim->pid},

@@ -27,6 +27,7 @@ class Pause : public Fault {
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       Node& node = *context.cluster.nodes()[index];
       paused_.push_back(node.name());
+      context.holds.Hold(node, this);
       node.Pause();
     }
     co_await WaitUntil(context.cluster, true);
@@ -34,8 +35,15 @@ class Pause : public Fault {
 
   asio::awaitable<void> Heal(FaultContext& context) override {
     injected_ = false;
-    for (const std::string& name : paused_) FindNode(context.cluster, name).Resume();
+    for (const std::string& name : paused_) {
+      Node& node = FindNode(context.cluster, name);
+      context.holds.Release(node, this);
+      node.Resume();
+    }
     co_await WaitUntil(context.cluster, false);
+    for (const std::string& name : paused_) {
+      co_await context.holds.StartIfOwed(context.target, FindNode(context.cluster, name));
+    }
   }
 
   asio::awaitable<Evidence> Observe(FaultContext& context) override {

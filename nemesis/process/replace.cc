@@ -30,15 +30,25 @@ class Replace : public KillFirst {
   }
 
   asio::awaitable<void> Heal(FaultContext& context) override {
-    while (!lost_.empty()) {
-      Node& node = FindNode(context.cluster, *lost_.begin());
-      if (!node.Running()) co_await context.target.Replace(node);
-      empty_.insert(lost_.extract(lost_.begin()));
+    // The kill still holds the nodes, so its healing does this in place of a plain start.
+    const std::set<std::string> lost = lost_;
+    for (const std::string& name : lost) {
+      Node& node = FindNode(context.cluster, name);
+      const ServerHolds::Preparation join = [this, &context, &node] {
+        return Rejoin(context.target, node);
+      };
+      co_await context.holds.Start(context.target, node, join);
     }
     co_await KillFirst::Heal(context);
   }
 
  private:
+  asio::awaitable<void> Rejoin(Target& target, Node& node) {
+    if (!node.Running()) co_await target.Replace(node);
+    lost_.erase(node.name());
+    empty_.insert(node.name());
+  }
+
   asio::awaitable<Json> Strike(Node& node, const Json&) override {
     lost_.insert(node.name());
     const int64_t files = co_await WipeOn(node);

@@ -54,7 +54,7 @@ class Upgrade : public Fault {
       Node& node = *context.cluster.nodes()[index];
       before_[node.name()] = ServerCommand(node);
       upgraded_.insert(node.name());
-      co_await Restart(context.target, node, true);
+      co_await Restart(context, node, true);
     }
   }
 
@@ -66,7 +66,7 @@ class Upgrade : public Fault {
     std::exception_ptr first_error;
     for (const std::string& name : nodes) {
       try {
-        co_await Restart(context.target, FindNode(context.cluster, name), for_good_);
+        co_await Restart(context, FindNode(context.cluster, name), for_good_);
       } catch (...) {
         if (!first_error) first_error = std::current_exception();
       }
@@ -76,11 +76,13 @@ class Upgrade : public Fault {
 
   asio::awaitable<Evidence> Observe(FaultContext& context) override {
     Json changed = Json::object(), unchanged = Json::array(), down = Json::object();
-    Json already_down = Json::array();
+    Json already_down = Json::array(), postponed = Json::array();
     for (const auto& [name, before] : before_) {
       const Node& node = FindNode(context.cluster, name);
       const std::string now = ServerCommand(node);
-      if (before.empty()) {
+      if (context.holds.Owed(node)) {
+        postponed.push_back(name);
+      } else if (before.empty()) {
         already_down.push_back(name);
       } else if (now.empty()) {
         down[name] = node.ExitDescription();
@@ -102,23 +104,24 @@ class Upgrade : public Fault {
       if (!changed.empty()) evidence["still-changed"] = changed;
       evidence["healed"] = upgraded_.empty() && stopped_.empty() && changed.empty();
     }
+    if (!postponed.empty()) evidence[kLeftToOtherFault] = postponed;
     if (!down.empty()) evidence["down"] = down;
     if (!already_down.empty()) evidence["already-down"] = already_down;
     co_return evidence;
   }
 
  private:
-  /// A node that another fault keeps down gets the options at its next start.
-  asio::awaitable<void> Restart(Target& target, Node& node, bool upgraded) {
+  /// A node that another fault keeps down or paused gets the options at its next start.
+  asio::awaitable<void> Restart(FaultContext& context, Node& node, bool upgraded) {
+    Target& target = context.target;
     const bool served = co_await target.Ready(node);
     target.SetUpgraded(node, upgraded);
     if (!upgraded) upgraded_.erase(node.name());
     if (!node.Running() && !stopped_.contains(node.name())) co_return;
     stopped_.insert(node.name());
-    co_await target.Stop(node, kGrace);
-    co_await target.Start(node);
+    co_await context.holds.Restart(target, node, kGrace);
     stopped_.erase(node.name());
-    if (!served) co_return;  // it cannot serve now, e.g. because it is cut off
+    if (!served || context.holds.Owed(node)) co_return;  // it cannot serve now, e.g. because it is cut off
     const bool serves = co_await AwaitReady(target, node, kUpgradePatience);
     if (!serves) throw FaultError(DescribeNode(node));
   }

@@ -346,6 +346,12 @@ void CrashWatch::Record(const Node& node, const char* cause, const std::string& 
   for (const std::string& frame : FramesOfReport(ReportOfCrash(log, begin))) {
     event["frames"].push_back(Redact(frame));
   }
+  if (!fault.empty() && event.contains("log")) {
+    // The error that shows whether the fault is the cause may stand at the end of a long line.
+    const std::string whole =
+        line ? QuoteLogFrom(log, begin, kWholeLines) : QuoteLastWords(log, begin, kWholeLines);
+    if (event["log"] != whole) event["whole-log"] = whole;
+  }
   if (ending == ExitKind::kMemoryError) event["memory-error"] = true;
   if (nemesis_ != nullptr) event["active"] = nemesis_->Active();
   record_(std::move(event));

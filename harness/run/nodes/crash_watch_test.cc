@@ -121,6 +121,14 @@ TEST_F(CrashWatchTest, AFaultExplainsTheServerThatItStruckAndNotTheNext) {
   EXPECT_EQ(Cause({.signal = SIGABRT}), "crash");
 }
 
+TEST_F(CrashWatchTest, AnExcusedExitKeepsTheEndOfALongLine) {
+  excuses_ = {{"disk-full", ExitKind::kAborted}};
+  const std::string line = "panic: write /" + std::string(900, 'x') + ": no space left on device";
+  EXPECT_EQ(Cause({.code = 2}, false, line + "\n"), "fault");
+  EXPECT_EQ(events_.back().value("log", ""), line.substr(0, 300));
+  EXPECT_EQ(events_.back().value("whole-log", ""), line);
+}
+
 TEST_F(CrashWatchTest, ABadDiskExcusesAnOrderlyExitButNoMemoryError) {
   excuses_ = {{"disk-full", ExitKind::kAborted}};
   EXPECT_EQ(Cause({.code = 2}, false, "panic: no space left on device\n"), "fault");

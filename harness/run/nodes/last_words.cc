@@ -10,7 +10,7 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kQuotedLines = 30, kQuotedColumns = 300, kLinesOfCause = 5;
+constexpr size_t kQuotedLines = 30, kLinesOfCause = 5;
 
 /// Only a program that is ending prints these.
 constexpr std::string_view kSignsOfCause[] = {
@@ -28,8 +28,8 @@ std::vector<std::string> LogLinesFrom(const std::filesystem::path& log, uint64_t
   return lines;
 }
 
-std::string QuoteLogLines(std::vector<std::string> lines) {
-  for (std::string& line : lines) line = Redact(WithoutColours(line)).substr(0, kQuotedColumns);
+std::string QuoteLogLines(std::vector<std::string> lines, size_t columns) {
+  for (std::string& line : lines) line = Redact(WithoutColours(line)).substr(0, columns);
   return Join(lines, "\n");
 }
 
@@ -120,11 +120,11 @@ std::vector<std::string> LastWords(const std::filesystem::path& log, uint64_t be
   return LogLinesFrom(log, std::max(begin, size - std::min(size, bytes)), SIZE_MAX);
 }
 
-std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from) {
-  return QuoteLogLines(LogLinesFrom(log, BeginningOfFirstPanic(log, from), kQuotedLines));
+std::string QuoteLogFrom(const std::filesystem::path& log, uint64_t from, size_t columns) {
+  return QuoteLogLines(LogLinesFrom(log, BeginningOfFirstPanic(log, from), kQuotedLines), columns);
 }
 
-std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin) {
+std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin, size_t columns) {
   std::vector<std::string> lines = LastWords(log, begin, kLongestDump);
   if (lines.size() > kQuotedLines) lines = WithShortStacks(lines, PlaceOfCause(lines));
   const size_t cause = PlaceOfCause(lines);
@@ -135,7 +135,7 @@ std::string QuoteLastWords(const std::filesystem::path& log, uint64_t begin) {
   }
   const size_t last = std::min(lines.size(), kQuotedLines - quote.size());
   quote.insert(quote.end(), lines.end() - static_cast<ptrdiff_t>(last), lines.end());
-  return QuoteLogLines(std::move(quote));
+  return QuoteLogLines(std::move(quote), columns);
 }
 
 std::vector<std::string> ReportOfCrash(const std::filesystem::path& log, uint64_t begin) {
