@@ -86,7 +86,9 @@ void RunEffort::Add(const RunEffort& other) {
 }
 
 std::string RunEffort::Words() const {
-  std::string text = CountOf(leader_changes, "leader change") + ", " + CountOf(restarts, "restart");
+  std::string text = CountOf(restarts, "restart");
+  // A store may have no leader.
+  if (leader_changes > 0) text = CountOf(leader_changes, "leader change") + ", " + text;
   if (read_back > 0) text += ", " + CountOf(read_back, "write") + " read back";
   if (nodes_read == 0) return text;
   // The final reads of a counter or a bank show no single write.

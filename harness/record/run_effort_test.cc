@@ -46,7 +46,7 @@ TEST(EffortOfRuns, DoesNotAddUpTheNodesOfOneStore) {
   RunEffort all;
   for (const uint64_t read : {3, 2, 0, 3})
     all.Add({.read_back = read, .nodes = 3, .nodes_read = read});
-  EXPECT_EQ(all.Words(), "0 leader changes, 0 restarts, 8 writes read back on 2 of 3 nodes");
+  EXPECT_EQ(all.Words(), "0 restarts, 8 writes read back on 2 of 3 nodes");
 }
 
 }  // namespace

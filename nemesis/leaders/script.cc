@@ -368,7 +368,7 @@ void LeaderScript::Mark(StormStep::Kind kind, const NodeGroup& nodes, const std:
 }
 
 void LeaderScript::MarkLeader(bool guessed) {
-  if (context_.target.Traits().leader.none) return;
+  if (context_.view->LacksLeader()) return;
   if (std::exchange(marked_leader_, leader_) == leader_) return;
   Mark(guessed ? StormStep::kGuessedLeader : StormStep::kLeader, {leader_},
        NodeAt(leader_).name() + (guessed ? " seemed to lead (a guess)." : " was seen to lead."));

@@ -70,6 +70,12 @@ class SequenceGuide : public StepGuide {
 
   void Pace(ScheduledFault* step, int64_t since, int64_t now) override {
     Cue& cue = step->after.value();
+    const bool awaits_leader = cue.paced == Cue::kFailover || cue.paced == Cue::kElection;
+    if (awaits_leader && stage_.lacks_leader && stage_.lacks_leader()) {
+      // The fault still lasts long enough for requests to meet it.
+      cue.paced = Cue::kBeats;
+      cue.beats = 1;
+    }
     if (cue.paced == Cue::kBeats) {
       cue.delay = pace_.Hold(cue.beats, now);
       elected_ = false;

@@ -30,6 +30,7 @@ struct SequenceStage {
   bool leader_only = false;                    // followers refuse all requests
   int64_t time_to_settle = 0;                  // nanoseconds; see MembershipRules
   bool guesses_leader = false;                 // so only a write shows that there is a new one
+  std::function<bool()> lacks_leader = nullptr;  // so no failover will come; may be empty
 
   /// The replica group in which a sequence plays.
   struct Turn {

@@ -115,6 +115,18 @@ class Sequences : public testing::Test {
   std::vector<std::string> played_;
 };
 
+TEST_F(Sequences, WaitForNoFailoverOfAStoreWithoutALeader) {
+  options_.sequences = {"isolate-leader"};
+  options_.rounds = 1;
+  names_leader_ = writes_ = false;
+  for (const bool lacks : {false, true}) {
+    stage_.lacks_leader = [lacks] { return lacks; };
+    Play();
+    const double seconds = strikes_.at(1).at - strikes_.at(0).at;
+    EXPECT_EQ(seconds < 3, lacks) << seconds;
+  }
+}
+
 TEST_F(Sequences, PlayWithinTheGroupWhoseTurnItIs) {
   options_.nodes = 6;
   options_.sequences = {"isolate-leader"};

@@ -7,6 +7,7 @@
 #include "harness/plan/running/remote_plan.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/clients/answers.h"
+#include "harness/run/live/store_view.h"
 #include "nemesis/actions/moves.h"
 #include "nemesis/calm.h"
 #include "nemesis/choice.h"
@@ -106,7 +107,9 @@ void SetUpFirstWrite(const LiveRun& run) {
   // A built-in client that follows the leader says nothing about its own node.
   const size_t nodes = setup.target.ClientsFollowLeader() ? 1 : NodesWithClients(setup).size();
   const auto first = std::make_shared<FirstWrite>(setup.options.recovery_time, nodes);
-  setup.parts.push_back(GatePart(first, [first] { return first->FaultsMayBegin(); }));
+  setup.parts.push_back(GatePart(first, [first, &setup] {
+    return first->FaultsMayBegin() && !setup.view->Listens();
+  }));
 }
 
 void SetUpStorms(const LiveRun& run) {

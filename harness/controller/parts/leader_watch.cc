@@ -55,7 +55,7 @@ void SetUpLeaderWatch(const LiveRun& run) {
     return step.after && step.after->AwaitsFailover();
   });
   const bool guesses = MayGuessLeader(setup->options, setup->target.Traits().leader);
-  setup->view = std::make_shared<StoreView>(setup->cluster, setup->target, guesses);
+  setup->view = std::make_shared<StoreView>(setup->cluster, setup->target, guesses, setup->roles);
   setup->view->groups().BeginTurnsAt(setup->options.seed);
   run.nemesis.context().view = setup->view.get();
   const auto watch = std::make_shared<LeaderWatch>(

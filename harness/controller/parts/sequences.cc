@@ -149,6 +149,7 @@ void SetUpSequences(const LiveRun& run) {
     return SequenceStage::Turn{next.name, members, groups.within()};
   };
   stage.shape = [&context] { return ShapeOfStore(context); };
+  stage.lacks_leader = [&context] { return context.view->LacksLeader(); };
   stage.knows_snapshots = info.knows_snapshots;
   stage.running = [setup](const std::string& node) {
     return FindNode(setup->cluster, node).Running();

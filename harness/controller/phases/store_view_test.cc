@@ -8,12 +8,6 @@
 namespace cleave {
 namespace {
 
-TEST(StoreView, OnlyANodeThatSendsClearlyMoreIsTheLoudest) {
-  EXPECT_EQ(LoudestNode({50, 95, 48}), 1u);
-  EXPECT_EQ(LoudestNode({50, 55, 0}), std::nullopt);
-  EXPECT_EQ(LoudestNode({0, 0, 0}), std::nullopt);
-}
-
 class StoreViewTest : public TestTest {
  protected:
   StoreViewTest() {

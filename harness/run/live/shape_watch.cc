@@ -8,17 +8,6 @@
 
 namespace cleave {
 
-std::optional<size_t> LoudestNode(const std::vector<uint64_t>& packets) {
-  // The leader of three nodes sends about twice as many packets as a follower.
-  constexpr double kClearLead = 1.3;
-  const size_t loudest = std::ranges::max_element(packets) - packets.begin();
-  for (size_t node = 0; node < packets.size(); ++node) {
-    const double needed = kClearLead * static_cast<double>(packets[node]);
-    if (node != loudest && static_cast<double>(packets[loudest]) <= needed) return std::nullopt;
-  }
-  return loudest;
-}
-
 ShapeWatch::ShapeWatch(Cluster& cluster, Target& target)
     : cluster_(cluster), target_(target), leaderless_(target.Traits().leader.none) {
   NodeSet nodes;
@@ -57,39 +46,20 @@ void ShapeWatch::Learn() {
   if (!groups.empty()) shape_ = {std::move(groups), StoreShape::kLearnt};
 }
 
-std::vector<uint64_t> ShapeWatch::PacketsWithin(const ReplicaGroup& group,
-                                                const std::map<Link, LinkTraffic>& traffic) const {
-  const auto nodes = cluster_.nodes();
-  std::vector<uint64_t> sent(group.members.size());
-  for (const auto& [link, packets] : traffic) {
-    if (std::max(link.first, link.second) >= std::ssize(nodes)) continue;
-    const auto from = group.members.find(nodes[link.first]->name());
-    const bool to_member = group.members.contains(nodes[link.second]->name());
-    if (from == group.members.end() || !to_member) continue;
-    sent[std::distance(group.members.begin(), from)] += packets.passed;
-  }
-  return sent;
-}
-
-/// A short sample would show only who has happened to speak last, so it is left to grow.
 void ShapeWatch::GuessLeaders() {
-  constexpr std::chrono::milliseconds kShortestSample{200};
-  constexpr uint64_t kFewestPackets = 20;
-  const auto now = std::chrono::steady_clock::now();
-  const std::map<Link, LinkTraffic> traffic = cluster_.network().Traffic();
+  const LeaderGuess::Traffic traffic = cluster_.network().Traffic();
+  const auto nodes = cluster_.nodes();
   for (ReplicaGroup& group : shape_.groups) {
     Guess& guess = guesses_[group.name];
-    const std::vector<uint64_t> sent = PacketsWithin(group, traffic);
-    guess.sent.resize(sent.size());
-    std::vector<uint64_t> fresh = sent;
-    for (size_t i = 0; i < sent.size(); ++i) fresh[i] -= std::min(sent[i], guess.sent[i]);
-    if (now >= guess.counted_at + kShortestSample && std::ranges::max(fresh) >= kFewestPackets) {
-      guess.sent = sent;
-      guess.counted_at = now;
-      if (const std::optional<size_t> loudest = LoudestNode(fresh)) {
-        guess.leader = *std::next(group.members.begin(), static_cast<ptrdiff_t>(*loudest));
+    if (std::exchange(guess.members, group.members) != group.members) {
+      std::map<int, std::string> peers;
+      for (int node = 0; node < std::ssize(nodes); ++node) {
+        if (group.members.contains(nodes[node]->name())) peers[node] = group.name;
       }
+      guess.traffic = LeaderGuess(std::move(peers));
     }
+    if (guess.traffic.Due()) guess.traffic.Sample(traffic);
+    if (const auto leader = guess.traffic.leader()) guess.leader = nodes[*leader]->name();
     group.guessed = group.members.contains(guess.leader);
     group.leader = group.guessed ? guess.leader : "";
   }

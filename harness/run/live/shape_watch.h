@@ -1,18 +1,16 @@
 // The run's one knowledge of the store's shape, and whose turn it is to be attacked.
 //
 // The groups are those that the target declares. Otherwise they are learnt from the disks, if the
-// run has disks of its own. In a group whose leader nobody names, the member that sends the others
-// the most packets is guessed to lead.
+// run has disks of its own. In a group whose leader nobody names, the packets between the members
+// may show one.
 #pragma once
 
 #include "harness/history/store_shape.h"
+#include "harness/run/live/leader_guess.h"
 #include "harness/run/nodes/disk_groups.h"
 #include "harness/run/target.h"
 
 namespace cleave {
-
-/// The index of the node that has sent clearly more than any other; nothing if none has.
-std::optional<size_t> LoudestNode(const std::vector<uint64_t>& packets);
 
 class ShapeWatch {
  public:
@@ -41,14 +39,12 @@ class ShapeWatch {
 
   struct Guess {
     std::string leader;
-    std::vector<uint64_t> sent;  // by each member to the others, until `counted_at`
-    std::chrono::steady_clock::time_point counted_at;
+    LeaderGuess traffic;
+    NodeSet members;
   };
 
   void Learn();
   void GuessLeaders();
-  std::vector<uint64_t> PacketsWithin(const ReplicaGroup& group,
-                                      const std::map<Link, LinkTraffic>& traffic) const;
 
   Cluster& cluster_;
   Target& target_;

@@ -9,12 +9,19 @@
 
 namespace cleave {
 
-StoreView::StoreView(Cluster& cluster, Target& target, bool may_guess)
+StoreView::StoreView(Cluster& cluster, Target& target, bool may_guess,
+                     const std::vector<NodeRole>& roles)
     : cluster_(cluster),
       target_(target),
       may_guess_(may_guess),
-      survey_(target.Traits().leader.serves_alone),
-      sent_(cluster.nodes().size()) {}
+      survey_(target.Traits().leader.serves_alone) {
+  std::map<int, std::string> peers;
+  for (int node = 0; node < std::ssize(cluster.nodes()); ++node) {
+    peers[node] = node < std::ssize(roles) ? roles[node].name : "";
+  }
+  traffic_ = LeaderGuess(std::move(peers));
+  if (may_guess && target.Traits().leader.Declared()) traffic_.Believe();
+}
 
 void StoreView::Take(const Event& event, const Node& asked) {
   survey_.Take(event, asked);
@@ -25,6 +32,12 @@ void StoreView::Take(const Event& event, const Node& asked) {
   }
   const auto write = writing_.extract(event.process);
   if (event.type != EventType::kOk) return;
+  // The first election makes all nodes talk to each other.
+  if (may_guess_ && !first_served_) {
+    first_served_ = std::chrono::steady_clock::now();
+    traffic_.Restart(cluster_.network().Traffic());
+  }
+  if (Listens()) CountPackets();
   // A deposed leader may still answer an old request.
   if (write && write.mapped() > written_at_) {
     written_at_ = write.mapped();
@@ -39,7 +52,9 @@ void StoreView::Take(const Event& event, const Node& asked) {
 
 Node* StoreView::Latest() const {
   if (named_ != nullptr || !may_guess_) return named_;
-  return survey_.OnlyLeaderServes() ? writer_ : loudest_;
+  if (survey_.OnlyLeaderServes()) return writer_;
+  const std::optional<int> loudest = traffic_.leader();
+  return loudest ? cluster_.nodes()[*loudest].get() : nullptr;
 }
 
 StoreView::Leader StoreView::leader() const {
@@ -55,7 +70,7 @@ asio::awaitable<StoreView::Leader> StoreView::AskLeader() {
   if (question > answered_) named_ = NodeNamed(name.value_or(""));
   answered_ = std::max(answered_, question);
   ever_named_ = ever_named_ || name.has_value();
-  if (may_guess_ && !survey_.OnlyLeaderServes()) CountPackets();
+  if (first_served_ && !survey_.OnlyLeaderServes()) CountPackets();
   co_return leader();
 }
 
@@ -69,26 +84,41 @@ asio::awaitable<StoreView::Leader> StoreView::AskLeaderAtRest() {
     co_return Leader();
   }
   co_await Sleep(50ms);  // TCP still acknowledges the last requests.
-  sent_ = PacketsSent();
-  loudest_ = nullptr;
-  const auto began = counted_at_ = std::chrono::steady_clock::now();
-  const int64_t last_sample = samples_ + kMostSamples;
+  traffic_.Restart(cluster_.network().Traffic());
+  const auto began = std::chrono::steady_clock::now();
+  auto counted_at = began;
   // A node that reconnects or catches up is loud for a moment, so two samples must agree.
-  for (const int64_t before = steady_samples_; steady_samples_ == before; CountPackets()) {
+  for (int64_t samples = 0; !traffic_.steady();) {
     co_await Sleep(50ms);
     const auto now = std::chrono::steady_clock::now();
-    const bool silent = now > counted_at_ + kLongestSilence && PacketsSent() == sent_;
-    if (silent || samples_ >= last_sample || now > began + kLongestListening) co_return Leader();
+    const bool silent =
+        now > counted_at + kLongestSilence && traffic_.Silent(cluster_.network().Traffic());
+    if (silent || samples >= kMostSamples || now > began + kLongestListening) co_return Leader();
+    if (!CountPackets()) continue;
+    ++samples;
+    counted_at = now;
   }
+  traffic_.Believe();
   co_return leader();
 }
 
 bool StoreView::HasLeader() const {
   const ReplicaProbe* const probe = target_.replica_probe();
   if (probe != nullptr && probe->Leaderless()) return false;
-  // Many samples are taken during faults, when no leader shows.
   return ever_named_ || target_.Traits().leader.elected || survey_.OnlyLeaderServes() ||
-         3 * steady_samples_ > samples_;
+         traffic_.shown();
+}
+
+bool StoreView::LacksLeader() const {
+  if (target_.Traits().leader.none) return true;
+  const auto led = [](const ReplicaGroup& group) { return !group.leader.empty(); };
+  return !HasLeader() && traffic_.refuted() && std::ranges::none_of(groups_.shape().groups, led);
+}
+
+bool StoreView::Listens() const {
+  constexpr std::chrono::milliseconds kLongestWait{500};
+  return first_served_ && !survey_.closed() && !survey_.OnlyLeaderServes() && !traffic_.shown() &&
+         !traffic_.refuted() && std::chrono::steady_clock::now() < *first_served_ + kLongestWait;
 }
 
 StoreView::Serving StoreView::serving() const {
@@ -108,29 +138,8 @@ Node* StoreView::NodeNamed(const std::string& name) const {
   return node == nodes.end() ? nullptr : node->get();
 }
 
-std::vector<uint64_t> StoreView::PacketsSent() const {
-  std::vector<uint64_t> sent(sent_.size());
-  for (const auto& [link, traffic] : cluster_.network().Traffic()) {
-    if (std::max(link.first, link.second) < std::ssize(sent)) sent[link.first] += traffic.passed;
-  }
-  return sent;
-}
-
-/// A short sample would show only who has happened to speak last, so it is left to grow.
-void StoreView::CountPackets() {
-  constexpr std::chrono::milliseconds kShortestSample{100};
-  constexpr uint64_t kFewestPackets = 20;
-  const auto now = std::chrono::steady_clock::now();
-  if (now < counted_at_ + kShortestSample) return;
-  std::vector<uint64_t> sent = PacketsSent(), fresh(sent.size());
-  for (size_t i = 0; i < sent.size(); ++i) fresh[i] = sent[i] - std::min(sent[i], sent_[i]);
-  if (std::ranges::max(fresh) < kFewestPackets) return;
-  sent_ = std::move(sent);
-  counted_at_ = now;
-  const std::optional<size_t> loudest = LoudestNode(fresh);
-  Node* const node = loudest ? cluster_.nodes()[*loudest].get() : nullptr;
-  ++samples_;
-  steady_samples_ += std::exchange(loudest_, node) == node && node != nullptr;
+bool StoreView::CountPackets() {
+  return traffic_.Due() && traffic_.Sample(cluster_.network().Traffic());
 }
 
 }  // namespace cleave

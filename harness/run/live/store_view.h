@@ -2,8 +2,8 @@
 // question for the leader goes through it.
 //
 // If the store does not name its leader, the view may guess. If only one node serves, the guess is
-// the node that has acknowledged the newest write. Otherwise it is the node that sends the most
-// packets, because a leader talks to all others. A guess aims faults, and never proves an anomaly.
+// the node that has acknowledged the newest write. Otherwise the packets may show a leader: see
+// leader_guess.h. A guess aims faults, and never proves an anomaly.
 #pragma once
 
 #include <unordered_map>
@@ -23,7 +23,8 @@ class StoreView {
   enum class Serving : uint8_t { kUnknown, kAll, kLeaderOnly };
 
   /// `cluster` has only the store's nodes. It and `target` must outlive the view.
-  StoreView(Cluster& cluster, Target& target, bool may_guess = false);
+  StoreView(Cluster& cluster, Target& target, bool may_guess = false,
+            const std::vector<NodeRole>& roles = {});
 
   /// Takes each event of a client in the main phase.
   void Take(const Event& event, const Node& asked);
@@ -38,6 +39,10 @@ class StoreView {
   asio::awaitable<Leader> AskLeaderAtRest();
   /// Whether the store has declared, named or shown a leader.
   bool HasLeader() const;
+  /// Whether it has declared or shown that it has none. Until it has worked, both are false.
+  bool LacksLeader() const;
+  /// Whether faults should wait a moment, because the unharmed store is about to show which it is.
+  bool Listens() const;
   bool guesses() const { return may_guess_; }
 
   /// If the store has replica groups, only these know its leaders.
@@ -51,22 +56,20 @@ class StoreView {
  private:
   Node* Latest() const;
   Node* NodeNamed(const std::string& name) const;
-  std::vector<uint64_t> PacketsSent() const;
-  void CountPackets();
+  bool CountPackets();
 
   Cluster& cluster_;
   Target& target_;
   const bool may_guess_;
   ServiceSurvey survey_;
   ShapeWatch groups_{cluster_, target_};
-  Node *named_ = nullptr, *writer_ = nullptr, *loudest_ = nullptr;
+  Node *named_ = nullptr, *writer_ = nullptr;
   bool ever_named_ = false;
   int64_t asked_ = 0, answered_ = 0;              // numbers of the latest questions
   std::unordered_map<int32_t, int64_t> writing_;  // when each process has invoked its open write
   int64_t written_at_ = -1;                       // when the write of `writer_` was invoked
-  std::vector<uint64_t> sent_;                    // packets of each node until `counted_at_`
-  std::chrono::steady_clock::time_point counted_at_;
-  int64_t samples_ = 0, steady_samples_ = 0;  // steady: the same node was loudest before
+  LeaderGuess traffic_;
+  std::optional<std::chrono::steady_clock::time_point> first_served_;
   const Node* served_under_ = nullptr;       // the leader at the last ok operation
   int64_t served_at_ = -1, longest_gap_ = 0;  // between ok operations, since that leader's first
   std::vector<int64_t> elections_;

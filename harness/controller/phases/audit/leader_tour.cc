@@ -43,6 +43,7 @@ class TourOfLeaders {
   }
 
   asio::awaitable<bool> Applies() const {
+    if (tour_.setup.target.Traits().leader.none) co_return false;
     if (grouped_ || followers_refuse_) co_return true;
     if (view_.HasLeader() || !CanHandOver()) co_return view_.HasLeader();
     // The faults may have hidden the leader for most of the run.
@@ -163,8 +164,10 @@ class TourOfLeaders {
     if (target.ClientsFollowLeader() || target.Traits().client_chooses_node) return false;
     if (grouped_) return false;  // A node may answer for another group.
     const auto answered = [this](const Node* node) { return AnswersThrough(node) > 0; };
-    return view_.serving() == StoreView::Serving::kLeaderOnly ||
-           std::ranges::count_if(nodes_, answered) == 1;
+    if (view_.serving() != StoreView::Serving::kUnknown || view_.LacksLeader()) {
+      return view_.serving() == StoreView::Serving::kLeaderOnly;
+    }
+    return std::ranges::count_if(nodes_, answered) == 1;
   }
   std::vector<Node*> Present() const {
     std::vector<Node*> nodes = nodes_;
