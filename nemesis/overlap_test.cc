@@ -19,7 +19,8 @@ std::vector<Overlapping> FaultsOnOneNode() {
     if (row.package == "points" || row.package == "clients" || row.name == "command") continue;
     if (row.name == "storm" || row.name == "delete-pod") continue;
     const bool links = row.strikes == Strikes::kLinks || row.strikes == Strikes::kPackets;
-    std::string parameters = links ? R"({"groups": [["n1"], ["n2", "n3"]]})" : R"({"nodes": ["n1"]})";
+    std::string parameters =
+        links ? R"({"groups": [["n1"], ["n2", "n3"]]})" : R"({"nodes": ["n1"]})";
     if (row.name == "damage") parameters = R"({"nodes": ["n1"], "kind": "flip", "file": "log"})";
     faults.emplace_back(row.name, parameters);
   }
@@ -33,6 +34,12 @@ class OverlapOnOneNode {
     node_.data = directory_ / "data";
     node_.logs = directory_.path();
     directory_.Write("data/log", "0123456789");
+    node_.processor.looks = 1;
+    // The server has no child, so that it is what oom-kill kills.
+    harm_.target.refuses = [this](const Node&) {
+      node_.processes.resize(1);
+      return false;
+    };
   }
   bool Start(const Overlapping& fault) {
     return harm_.Do("start-" + fault.first, fault.second).error.empty();

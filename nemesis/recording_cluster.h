@@ -19,6 +19,7 @@ class RecordingNode : public NamedNode {
   using NamedNode::NamedNode;
   asio::awaitable<void> Start(const Program& program) override {
     ++starts;
+    paused_ = false;
     processes = {{next_pid_++, 'S', Join(program.argv, " ")}, {next_pid_++, 'S', "child"}};
     co_return;
   }
@@ -33,11 +34,14 @@ class RecordingNode : public NamedNode {
   }
   void Pause() override {
     for (ProcessState& process : processes) process.state = 'T';
+    paused_ = true;
     if (!pause_error.empty()) throw std::runtime_error(pause_error);
   }
   void Resume() override {
     for (ProcessState& process : processes) process.state = 'S';
+    paused_ = false;
   }
+  bool Paused() const override { return paused_ && !processes.empty(); }
   bool Running() const override { return !processes.empty() || (lingers > 0 && lingers-- > 0); }
   std::string ExitDescription() const override { return Running() ? "" : ended_; }
   std::vector<ProcessState> Processes() const override { return processes; }
@@ -76,6 +80,7 @@ class RecordingNode : public NamedNode {
  private:
   std::string ended_ = "killed by signal 9";
   int next_pid_ = 100;
+  bool paused_ = false;
 };
 
 class RecordingNetwork : public Network {

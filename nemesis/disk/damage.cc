@@ -124,7 +124,8 @@ class Damage : public KillFirst {
     if (trial.postponed) trial.began = std::chrono::steady_clock::now();
     try {
       if (trial.postponed && !node.Running()) co_await context.target.Start(node);
-    } catch (const std::exception&) {  // the damage may be the reason
+    } catch (const std::exception& error) {
+      refused_[node.name()] = error.what();
     }
     co_await AwaitJudgement(context, node, trial.began + kLongestStart);
     if (node.Running() && trial.differs) lasting_.insert(node.name());

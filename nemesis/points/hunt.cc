@@ -118,7 +118,8 @@ asio::awaitable<void> PointHunt::AwaitRecovery(Node& node) {
   Target& target = setup_.context.target;
   for (int starts = 1; !ending_ && Age() < kLongestRecovery;) {
     if (!node.Running()) {
-      if (setup_.context.holds.Held(node) || !GaveUp(node) || ++starts > kStartsAfterStrike) co_return;
+      if (setup_.context.holds.Held(node) || !GaveUp(node) || ++starts > kStartsAfterStrike)
+        co_return;
       co_await target.Start(node);
     }
     if (co_await target.Ready(node)) co_return;

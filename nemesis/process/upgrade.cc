@@ -121,7 +121,8 @@ class Upgrade : public Fault {
     stopped_.insert(node.name());
     co_await context.holds.Restart(target, node, kGrace);
     stopped_.erase(node.name());
-    if (!served || context.holds.Owed(node)) co_return;  // it cannot serve now, e.g. because it is cut off
+    if (!served || context.holds.Owed(node))
+      co_return;  // it cannot serve now, e.g. because it is cut off
     const bool serves = co_await AwaitReady(target, node, kUpgradePatience);
     if (!serves) throw FaultError(DescribeNode(node));
   }

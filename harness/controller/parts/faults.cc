@@ -107,9 +107,8 @@ void SetUpFirstWrite(const LiveRun& run) {
   // A built-in client that follows the leader says nothing about its own node.
   const size_t nodes = setup.target.ClientsFollowLeader() ? 1 : NodesWithClients(setup).size();
   const auto first = std::make_shared<FirstWrite>(setup.options.recovery_time, nodes);
-  setup.parts.push_back(GatePart(first, [first, &setup] {
-    return first->FaultsMayBegin() && !setup.view->Listens();
-  }));
+  setup.parts.push_back(GatePart(
+      first, [first, &setup] { return first->FaultsMayBegin() && !setup.view->Listens(); }));
 }
 
 void SetUpStorms(const LiveRun& run) {

@@ -92,7 +92,8 @@ bool LeaderGuess::Sample(Traffic traffic) {
   const TrafficShape shape = ShapeOfTraffic(pairs);
   if (!among_peers && shape.hub) return false;
   std::optional<int> loudest;
-  if (const auto node = LoudestNode(to_peers); node && among_peers) loudest = static_cast<int>(*node);
+  if (const auto node = LoudestNode(to_peers); node && among_peers)
+    loudest = static_cast<int>(*node);
   const bool steady = shown_ ? loudest && loudest == loudest_ : shape.hub && shape.hub == hub_;
   Restart(std::move(traffic));
   loudest_ = loudest;

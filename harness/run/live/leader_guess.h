@@ -1,8 +1,8 @@
 // Guesses a leader from the packets between nodes, and only if they show that there is one.
 //
 // The evidence is a star: one node talks to several of its peers, and those hardly talk to each
-// other. A node that is merely busier than the others, such as a shard with a hot key, is no leader.
-// Once a store has shown a leader, the guess is the node that sends the most packets.
+// other. A node that is merely busier than the others, such as a shard with a hot key, is no
+// leader. Once a store has shown a leader, the guess is the node that sends the most packets.
 #pragma once
 
 #include "harness/run/cluster.h"
