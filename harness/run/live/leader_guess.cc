@@ -2,6 +2,7 @@
 #include "harness/run/live/leader_guess.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace cleave {
 namespace {
@@ -73,8 +74,8 @@ bool LeaderGuess::Silent(const Traffic& traffic) const {
 
 bool LeaderGuess::Sample(Traffic traffic) {
   constexpr uint64_t kFewestPackets = 20;
-  // A partition can make a star of any store for a while.
-  constexpr int64_t kStarsPerDoubt = 8;
+  // A few requests through one node make a star of any store, and so does a partition.
+  constexpr uint64_t kFewestInStars = 300, kStarsPerDoubt = 8;
   if (roles_.empty()) return false;
   std::vector<uint64_t> to_all(roles_.rbegin()->first + 1), to_peers(to_all.size());
   PacketsOfPairs pairs;
@@ -99,8 +100,8 @@ bool LeaderGuess::Sample(Traffic traffic) {
   loudest_ = loudest;
   hub_ = shape.hub;
   steady_ = steady;
-  if (shape.decided) ++(shape.hub ? stars_ : doubts_);
-  shown_ = shown_ || stars_ > kStarsPerDoubt * doubts_;
+  if (shape.decided) (shape.hub ? stars_ : doubts_) += std::reduce(to_all.begin(), to_all.end());
+  shown_ = shown_ || stars_ >= kFewestInStars + kStarsPerDoubt * doubts_;
   return true;
 }
 

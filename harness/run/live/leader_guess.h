@@ -35,7 +35,7 @@ class LeaderGuess {
   /// Whether the store has shown a leader at any time.
   bool shown() const { return shown_; }
   /// Whether it has shown none, although its nodes were at work.
-  bool refuted() const { return !shown_ && doubts_ > 0; }
+  bool refuted() const { return !shown_ && doubts_ > stars_; }
   /// Whether the last two samples were stars around the same node, or had the same guess.
   bool steady() const { return steady_; }
   /// By the last sample.
@@ -46,7 +46,7 @@ class LeaderGuess {
   Traffic counted_;
   std::chrono::steady_clock::time_point counted_at_;
   std::optional<int> loudest_, hub_;
-  int64_t stars_ = 0, doubts_ = 0;  // samples
+  uint64_t stars_ = 0, doubts_ = 0;  // packets of the samples that were stars, and that were none
   bool shown_ = false, steady_ = false;
 };
 

@@ -79,6 +79,14 @@ TEST(LeaderGuess, NeitherADatabaseNorItsWorkersLead) {
   }
 }
 
+TEST(LeaderGuess, AFewRequestsThroughOneNodeProveNothing) {
+  GuessedStore store({"", "", ""});
+  store.Talk([](int, int b) { return b == 0 ? 20 : 0; });
+  EXPECT_FALSE(store.guess.shown() || store.guess.refuted());
+  store.Talk([](int, int) { return 20; });
+  EXPECT_TRUE(store.guess.refuted());
+}
+
 TEST(LeaderGuess, TwoNodesThatTalkProveNothing) {
   GuessedStore store({"", "", ""});
   store.Talk([](int a, int b) { return a == 1 && b == 0 ? 100 : 0; });

@@ -116,7 +116,7 @@ bool StoreView::LacksLeader() const {
 }
 
 bool StoreView::Listens() const {
-  constexpr std::chrono::milliseconds kLongestWait{500};
+  constexpr std::chrono::milliseconds kLongestWait{700};
   return first_served_ && !survey_.closed() && !survey_.OnlyLeaderServes() && !traffic_.shown() &&
          !traffic_.refuted() && std::chrono::steady_clock::now() < *first_served_ + kLongestWait;
 }

@@ -45,6 +45,7 @@ class TourOfLeaders {
   asio::awaitable<bool> Applies() const {
     if (tour_.setup.target.Traits().leader.none) co_return false;
     if (grouped_ || followers_refuse_) co_return true;
+    if (view_.LacksLeader()) co_return false;
     if (view_.HasLeader() || !CanHandOver()) co_return view_.HasLeader();
     // The faults may have hidden the leader for most of the run.
     const StoreView::Leader leader = co_await view_.AskLeaderAtRest();
