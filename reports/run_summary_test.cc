@@ -23,6 +23,8 @@ TEST(RunSummary, NamesTheWeakestBrokenLevel) {
             "The history is not even serializable.");
   EXPECT_EQ(ConsequenceOfLevels("serializable", "repeatable-read"),
             "The history is not serializable.");
+  EXPECT_EQ(ConsequenceOfLevels("strong-snapshot-isolation", "repeatable-read"),
+            "The history violates strong-snapshot-isolation.");
   EXPECT_EQ(ConsequenceOfLevels("serializable", "read-committed"),
             "The history violates even read-committed.");
   EXPECT_EQ(ConsequenceOfLevels("repeatable-read", "repeatable-read"),

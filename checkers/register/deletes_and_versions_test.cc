@@ -17,6 +17,17 @@ TEST(RegisterDelete, MakesTheKeyAbsent) {
   EXPECT_EQ(VerdictOf("kv-append", "p0: append(a) ok | p0: delete() ok | p0: get()=\"\""), "valid");
 }
 
+TEST(RegisterDelete, AValueThatReturnsIsSaidToHaveComeBack) {
+  const auto came_back = [](const std::string& notation) {
+    const Anomaly anomaly = ResultOf("linearizable", notation).anomalies.at(0);
+    EXPECT_EQ(anomaly.explanation.starts_with("A deleted value came back. A read returned 7"),
+              anomaly.detail.contains("missed"));
+    return anomaly.detail.contains("missed");
+  };
+  EXPECT_TRUE(came_back("p0: w7 ok | p1: delete() ok | p2: r=7"));
+  EXPECT_FALSE(came_back("p0: delete() ok | p1: w7 ok | p2: r=nil"));
+}
+
 TEST(RegisterDelete, AnAnswerThatIsNoCountIsUnknown) {
   EXPECT_EQ(VerdictOf("linearizable", "p0: w5 ok | p0: delete()=5 | p0: r=nil"), "unknown");
   EXPECT_EQ(VerdictOf("linearizable", "p0: w5 ok | p0: delete(4) ok | p0: r=5"), "unknown");

@@ -417,6 +417,24 @@ std::string Possible(const Words& words, const FrontierResult& result) {
   return Alternatives(values);
 }
 
+/// A delete that began when the value of `late` was there, and had returned before `late` began.
+/// Null if there is none, or if that value was written more than once.
+const RegisterOp* DeleteUndoneBy(const History& history, const RegisterKey& key,
+                                 const RegisterEvidence& evidence, const RegisterOp& late) {
+  if (!late.demands() || late.kind == Kind::kDiffer || late.crashed()) return nullptr;
+  const auto makes = [&late](const RegisterOp& op) { return op.changes() && op.b == late.a; };
+  if (std::ranges::count_if(key.ops, makes) != 1) return nullptr;
+  Position there = kNever;
+  for (const RegisterOp& op : evidence.ops) {
+    if (makes(op) || (op.kind == Kind::kRead && op.a == late.a)) there = std::min(there, op.ret);
+  }
+  const auto found = std::ranges::find_if(evidence.ops, [&](const RegisterOp& op) {
+    return history.operations()[op.operation].function == kDelete && op.changes() &&
+           op.b != late.a && there < op.call && op.ret < late.call;
+  });
+  return found == evidence.ops.end() ? nullptr : &*found;
+}
+
 }  // namespace
 
 Anomaly ExplainEvidence(const History& history, const RegisterKey& key,
@@ -438,11 +456,14 @@ Anomaly ExplainEvidence(const History& history, const RegisterKey& key,
   anomaly.name = "non-linearizable";
   const RegisterOp& failed = evidence.ops[evidence.result.failed];
   std::string& text = anomaly.explanation;
-  text = "No order of these " + std::to_string(evidence.ops.size()) + " operations" +
-         words.OfKey() + " explains what they returned.\nWhen " + words.Who(failed) +
-         (failed.kind == Kind::kRead ? " of " + words.Value(failed.a) : "") + " " +
-         Words::Returned(failed) + ", the register could only have been " +
-         Possible(words, evidence.result) + ", whatever the order of the open operations:";
+  const RegisterOp* const undone = DeleteUndoneBy(history, key, evidence, failed);
+  text = undone != nullptr ? "A deleted value came back. " + words.AnsweredAfter(failed, *undone)
+                           : "No order of these " + std::to_string(evidence.ops.size()) +
+                                 " operations" + words.OfKey() + " explains what they returned.\n";
+  text += "When " + words.Who(failed) +
+          (failed.kind == Kind::kRead ? " of " + words.Value(failed.a) : "") + " " +
+          Words::Returned(failed) + ", the register could only have been " +
+          Possible(words, evidence.result) + ", whatever the order of the open operations:";
   const size_t told = evidence.ops.size() > kMostEvidence ? evidence.ops.size() - kMostEvidence : 0;
   for (size_t i = told; i < evidence.ops.size(); ++i) {
     const RegisterOp& op = evidence.ops[i];
@@ -464,6 +485,11 @@ Anomaly ExplainEvidence(const History& history, const RegisterKey& key,
                            " operations are cited: there was no time to find out which matter.)";
   }
   anomaly.detail = RegisterPartialOrders(history, key, anomaly.operations);
+  if (undone == nullptr) return anomaly;
+  anomaly.detail["accused"].push_back(failed.call);
+  const bool ends_with_read = std::ranges::max(anomaly.operations) == failed.operation &&
+                              history.operations()[failed.operation].function == kRead;
+  if (ends_with_read) anomaly.detail["missed"] = undone->call;
   return anomaly;
 }
 

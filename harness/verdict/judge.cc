@@ -32,6 +32,7 @@
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/s3_checks.h"
 #include "harness/verdict/s3_requests.h"
+#include "harness/verdict/transaction_reach.h"
 #include "harness/verdict/untried.h"
 #include "harness/verdict/write_story.h"
 #include "nemesis/package.h"
@@ -350,6 +351,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, judges, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
+    AddReachOfTransactions(run.history, &judgement.results);
     if (IsRunOnBucket(run)) TellInS3Requests(run.history, run.test->options, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);
     judgement.health = HealthOfRun(run.history, samples, run.test->options.value_size);
