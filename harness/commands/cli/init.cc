@@ -254,6 +254,8 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
                        "instead of --write and --read: a URL of postgres, mysql, redis or etcd, "
                        "or your own client program")
           ->type_name("URL|COMMAND"),
+      command->add_option("--cas", readme->cas, "sets {key} to {new} if its value is {old}")
+          ->type_name("COMMAND"),
       command->add_option("--delete", readme->remove, "deletes {key}")->type_name("COMMAND"),
       command->add_option("--status", readme->status, "shows a node's role and term")
           ->type_name("COMMAND"),
@@ -265,7 +267,7 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->type_name("MODEL")};
   for (CLI::Option* option : options)
     option->allow_extra_args(false)->excludes("--workload", "--language");
-  command->get_option("--client")->excludes("--write", "--read", "--delete", "--status");
+  command->get_option("--client")->excludes("--write", "--read", "--cas", "--delete", "--status");
   return options;
 }
 

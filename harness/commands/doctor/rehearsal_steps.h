@@ -29,6 +29,11 @@ struct RehearsedStore {
   void NoteService() const { first_service = first_service.value_or(Clock::now() - began); }
 };
 
+/// Sends a read or a write of one key. To the data types of transactions it goes as a transaction of
+/// one step, and the last element of a list stands for the key's value.
+asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std::string type,
+                                          Op op);
+
 /// Sends each function of the clients to each node, and compares the reads with the writes.
 /// After the restart, it only looks whether the nodes still share their writes.
 asio::awaitable<void> RehearseClients(const RehearsedStore& stage);

@@ -25,6 +25,13 @@ std::string CompletionInWords(const Completion& done) {
   return "ended with " + done.error + (done.text.empty() ? "" : ": " + Shorten(done.text, 200));
 }
 
+bool IsTypeOfTransactions(const std::string& type) { return type == "append" || type == "wr"; }
+
+Op AsTransaction(const std::string& type, const Op& op) {
+  const char* const f = op.f == "read" ? "r" : type == "append" ? "append" : "w";
+  return MakeOp("txn", Json::array({Json::array({f, op.key, op.value})}));
+}
+
 /// The rehearsal of one data type.
 class ClientRehearsal {
  public:
@@ -42,6 +49,7 @@ class ClientRehearsal {
     if (HasKeys()) co_await ReadAbsentKey();
     if (!writes) co_return;
     if (HasKeys() || Accumulates()) co_await ReadWrites();
+    if (HasTransactions()) co_await ReadTransactions();
     if (HasKeys() && Replaces()) co_await Overwrite();
     if (HasKeys() && fits_) co_await AwaitSpread();
     if (HasKeys() && Offers("cas") && fits_) co_await CompareAndSet();
@@ -65,7 +73,12 @@ class ClientRehearsal {
   bool HasKeys() const { return type_.keyed && Offers("write") && Offers("read"); }
   bool Replaces() const { return stage_.plan.target->traits.writes_replace; }
   bool Accumulates() const { return !type_.keyed && Offers("add") && Offers("read"); }
-  bool OfWorkload() const { return !HasKeys() && !Accumulates() && !Offers("generate"); }
+  bool HasTransactions() const {
+    return IsTypeOfTransactions(offer_.interface) && !stage_.store.file().table.empty();
+  }
+  bool OfWorkload() const {
+    return !HasKeys() && !Accumulates() && !HasTransactions() && !Offers("generate");
+  }
 
   void Problem(const std::string& words) {
     fits_ = false;
@@ -115,6 +128,11 @@ class ClientRehearsal {
     const bool counts = Accumulates() && type_.Find("read")->answer == AnswerShape::kNumber;
     if (counts && stage_.plan.target->traits.adds_one) return MakeOp("add", 1);
     if (Accumulates()) return MakeOp("add", value);
+    if (HasTransactions()) {
+      // Both types may use the same keys of the store.
+      const int64_t key = number + (offer_.interface == "append" ? 5000 : 6000);
+      return AsTransaction(offer_.interface, MakeOp("write", value, "k" + std::to_string(key)));
+    }
     return OfWorkload() ? stage_.plan.workload.write_again(value).front() : MakeOp("generate");
   }
 
@@ -269,6 +287,23 @@ class ClientRehearsal {
     for (const auto& write : acknowledged_) co_await RequireEffect(*write.first, write.second);
   }
 
+  /// A path that finds null in every result would make a correct store lose all writes.
+  asio::awaitable<void> ReadTransactions() {
+    Node& node = *acknowledged_.begin()->first;
+    const Json& step = acknowledged_.begin()->second.value.at(0);
+    const Op read = MakeOp("read", nullptr, step.at(1));
+    for (const auto end = RehearsalClock::now() + kLagToAwait;;) {
+      const Completion done = co_await AskAsRegister(clients_, node, offer_.interface, read);
+      if (done.outcome == Outcome::kOk && done.value == step.at(2)) co_return;
+      if (RehearsalClock::now() > end) {
+        co_return Problem(node.name() + " acknowledged a write of " + DumpJson(step.at(2)) +
+                          ", but a read of its key " + CompletionInWords(done) +
+                          R"(. Check "value" and "result")");
+      }
+      co_await Sleep(kBetweenTries);
+    }
+  }
+
   /// The request of some stores only creates a key.
   asio::awaitable<void> Overwrite() {
     for (auto& [node, write] : acknowledged_) write.value = NextWrite().value;
@@ -383,6 +418,17 @@ class ClientRehearsal {
 };
 
 }  // namespace
+
+asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std::string type,
+                                          Op op) {
+  if (!IsTypeOfTransactions(type)) co_return co_await clients.Ask(node, op);
+  const Op transaction = AsTransaction(type, op);
+  Completion done = co_await clients.Ask(node, transaction);
+  if (done.outcome != Outcome::kOk) co_return done;
+  const Json shown = done.value.at(0).at(2);
+  done.value = !shown.is_array() ? shown : shown.empty() ? Json() : shown.back();
+  co_return done;
+}
 
 asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
   const UserDescription& file = stage.store.file();

@@ -23,6 +23,7 @@ struct Draft {
   std::set<std::filesystem::path> inputs = {};  // of the start command; these are no data
   std::set<std::filesystem::path> made = {};    // by its script
   std::set<std::string> words_of_servers = {};
+  std::set<std::string> placeholders = {};  // that only the request at hand has
   bool is_early = false;   // nobody knows yet what the start command builds
   bool has_rules = false;  // the file says what the responses to reads and writes mean
 

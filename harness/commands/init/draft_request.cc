@@ -137,6 +137,7 @@ std::string AroundPlaceholders(const std::string& text, const Draft& draft,
   std::set<std::string> known = {"key",   "value",  "port",        "index",
                                  "nodes", "prefix", kClientNumber, kRequestNumber};
   known.insert(UserPlaceholders().begin(), UserPlaceholders().end());
+  known.insert(draft.placeholders.begin(), draft.placeholders.end());
   re2::StringPiece rest(text);
   std::string changed;
   for (std::string before, braces, name; RE2::Consume(&rest, kBraces, &before, &braces, &name);) {

@@ -1,8 +1,6 @@
 // See init_store.h.
 #include "harness/commands/init/init_store.h"
 
-#include <re2/re2.h>
-
 #include <iostream>
 
 #include "harness/base/bad_usage.h"
@@ -13,6 +11,8 @@
 #include "harness/commands/doctor/rehearsal.h"
 #include "harness/commands/init/data_paths.h"
 #include "harness/commands/init/draft_file.h"
+#include "harness/commands/init/first_draft.h"
+#include "harness/commands/init/learn/cas.h"
 #include "harness/commands/init/learn/deletes.h"
 #include "harness/commands/init/learn/experiment.h"
 #include "harness/commands/init/learn/first_options.h"
@@ -32,93 +32,6 @@
 
 namespace cleave {
 namespace {
-
-void RequireCommands(const ReadmeCommands& commands) {
-  if (commands.starts.empty() == commands.procfile.empty()) {
-    throw UsageError("give either --start or --procfile");
-  }
-  if (!commands.client.empty()) return;
-  if (commands.write.empty() && commands.read.empty()) {
-    throw UsageError(
-        "give --write and --read, or --client with a URL such as redis://localhost:6379");
-  }
-  const auto lacks = [](const std::string& line, const char* name) {
-    return line.find(name) == line.npos;
-  };
-  if (lacks(commands.write, "{key") || lacks(commands.write, "{value")) {
-    throw UsageError(
-        "--write must be a command with {key} and {value}, such as 'curl -X PUT "
-        "localhost:9001/kv/{key} -d {value}'");
-  }
-  if (!commands.remove.empty() && lacks(commands.remove, "{key"))
-    throw UsageError("--delete must be a command with {key}");
-  if (commands.read.empty()) {
-    throw UsageError("--read must be a command such as 'curl localhost:9001/kv/{key}'");
-  }
-}
-
-Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, const StoreLayout& layout,
-                 bool is_early = false) {
-  Draft draft = {std::filesystem::current_path(), commands.ports};
-  draft.is_early = is_early;
-  draft.json = {{"name", name}, {"nodes", commands.ports.size()}, {"localhost", true}};
-  draft.json["ports"]["port"] = commands.ports;
-  draft.comments["localhost"] = "Each node has its own network, and finds the others on localhost.";
-  draft.json["private_files"] = true;
-  draft.comments["private_files"] =
-      "Each node has its own overlay of your files, and changes none.";
-  draft.json["as_user"] = true;
-  if (layout.needs_dot_env) draft.json["env_file"] = ".env";
-  draft.json["data_paths"] = Json::array();
-  draft.comments["data_paths"] = "The servers write here. A run hides what you have there.";
-  DraftStart(layout, &draft);
-  for (const std::string& note : layout.notes) draft.Note(note);
-  if (!layout.inseparable.empty()) {
-    draft.Note("one node listens on the ports " + DumpJson(layout.inseparable) +
-               ". If these are several servers, no partition can cut them apart, and each verdict "
-               "will say so. To test them, give --start a command for each.");
-  }
-  if (!commands.promises.empty()) draft.json["promises"] = commands.promises;
-  draft.json["ready"] = "tcp://{ip}:{port}";
-  draft.json["start_timeout"] = "40s";
-  if (!commands.client.empty()) {
-    DraftClient(commands.client, &draft);
-    draft.has_rules = true;
-    MakePortable(&draft);
-    return draft;
-  }
-  // A read has no value to send, so this one is the store's own word, as in GraphQL.
-  std::string read = commands.read;
-  if (read.find("{{value}}") == read.npos) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
-  Json requests = {{"write", DraftRequest(commands.write, &draft)},
-                   {"read", DraftRequest(read, &draft)}};
-  // Such a read returns all keys. The experiment finds the true path.
-  if (read.find("{key") == read.npos) requests["read"]["value"] = "$.{key}";
-  const auto has_no_address = [](const Json& request) {
-    return request.contains("command") && !RE2::PartialMatch(DumpJson(request), R"(\{(port|ip)\})");
-  };
-  if (layout.nodes.size() > 1 && std::ranges::any_of(requests, has_no_address)) {
-    draft.json["client_chooses_node"] = true;
-  }
-  draft.json["client"]["register"] = requests;
-  draft.comments["write"] =
-      R"(After any other response, the outcome is unknown. "answers" can name definite errors.)";
-  MakePortable(&draft);
-  return draft;
-}
-
-/// Adds the requests of --delete and --status, still without rules.
-void DraftFurtherRequests(const ReadmeCommands& commands, Draft* draft) {
-  if (!commands.remove.empty()) {
-    const Json request = DraftRequest(commands.remove, draft);
-    draft->json["client"]["register"]["delete"] = request;
-  }
-  if (!commands.status.empty()) {
-    const Json request = DraftRequest(commands.status, draft);
-    draft->json["leader"] = request;
-  }
-  MakePortable(draft);
-}
 
 void PrintNotes(Draft* draft) {
   for (const std::string& note : draft->notes) std::cout << Wrapped("note:  " + note + "\n");
@@ -172,7 +85,8 @@ class DraftRehearsals {
     Attempt best = {{}, {}, {}, -1};
     for (const StoreLayout& layout : layouts) {
       Attempt attempt = Survey(layout);
-      if (attempt.seen.login_refused) return Finish(attempt.draft, attempt.seen);
+      if (attempt.seen.login_refused || client_is_broken_)
+        return Finish(attempt.draft, attempt.seen);
       if (attempt.progress == kAllWorks) {
         Refine(&attempt);
         if (SurvivedRestart(attempt.seen)) return Finish(attempt.draft, attempt.seen);
@@ -212,12 +126,25 @@ class DraftRehearsals {
     if (starts_ > 0) std::cout << "Trying another way to start the store.\n";
     std::cout << "The nodes have the ports " << DumpJson(draft.json["ports"]["port"]) << ".\n";
     PrintNotes(&draft);
+    if (const Rehearsal asked = AskClientProgram(&draft); client_is_broken_) {
+      return {layout_, draft, asked, 0};
+    }
     const bool restarts = layout.script && layout.script->keeps_data;
     const Rehearsal seen = restarts ? SurveyKeptData(&draft) : ChooseOrder(&draft);
     PrintNotes(&draft);
     // Another way may do without the user's old data.
     return {layout_, draft, seen,
             std::min(ProgressOf(seen), needs_old_data_ ? kAllWorks - 1 : kAllWorks)};
+  }
+
+  /// Every later trial needs a function that the program has.
+  Rehearsal AskClientProgram(Draft* draft) {
+    if (!draft->json["client"].is_array()) return {};
+    std::cout << "Starting the store, to see what your client offers." << std::endl;
+    Rehearsal seen =
+        Try(*draft, [draft](const RehearsedStore& on) { return LearnOffersOfProgram(on, draft); });
+    client_is_broken_ = seen.started && !seen.Fits();
+    return seen;
   }
 
   /// Each start is a restart then, which an option for the first start may prevent.
@@ -256,7 +183,7 @@ class DraftRehearsals {
     PrintNotes(draft);
     std::cout << "Starting it again, for a dry run of the file." << std::endl;
     Rehearsal last = Try(*draft);
-    if (last.Fits() && !(commands_.remove + commands_.status).empty()) {
+    if (last.Fits() && !(commands_.cas + commands_.remove + commands_.status).empty()) {
       LearnFurtherRequests(draft);
       std::cout << "Starting it again, for a dry run of the whole file." << std::endl;
       last = Try(*draft);
@@ -380,6 +307,12 @@ class DraftRehearsals {
 
   void LearnFurtherRequests(Draft* draft) {
     DraftFurtherRequests(commands_, draft);
+    if (!commands_.cas.empty()) {
+      std::cout << "Starting it again, to see how it compares and sets." << std::endl;
+      Try(*draft, [draft](const RehearsedStore& stage) { return LearnCas(stage, draft); });
+      DropUnlearntCas(draft);
+      PrintNotes(draft);
+    }
     if (!commands_.remove.empty()) {
       std::cout << "Starting it again, to see how it deletes." << std::endl;
       Json& request = draft->json["client"]["register"]["delete"];
@@ -452,6 +385,7 @@ class DraftRehearsals {
   StoreLayout layout_;
   SharedText latest_;
   int starts_ = 0;
+  bool client_is_broken_ = false;  // so no other way to start the store helps
   bool needs_old_data_ = false;  // the script has not started the store without some of it
   bool stores_data_ = false;  // also if the survey could not tell
 };

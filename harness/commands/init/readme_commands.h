@@ -13,8 +13,8 @@ struct ReadmeCommands {
   std::vector<std::string> setup;
   std::string write, read;
   std::string client;                    // a URL or a program, instead of those two
-  std::string remove, status, promises;  // each may be empty
-  std::string compose;                   // instead of all others
+  std::string cas, remove, status, promises;  // each may be empty
+  std::string compose;                        // instead of all others
 };
 
 }  // namespace cleave

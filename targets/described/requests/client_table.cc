@@ -25,6 +25,8 @@ const std::vector<FunctionOfType>& FunctionsOfTypes() {
       {"register", "cas", {"key", "old", "new"}, true},
       {"register", "delete", {"key"}, true},
       {"register", "create", {"key", "new"}, true},
+      {"append", "txn", {"steps"}},
+      {"wr", "txn", {"steps"}},
       {"set", "add", {"value"}},
       {"set", "read", {}, false, Json::array()},
       {"counter", "add", {"value"}, false, nullptr, "value"},
@@ -38,6 +40,7 @@ const std::vector<FunctionOfType>& FunctionsOfTypes() {
 size_t WriterAmong(std::span<const RequestForm> forms, const std::string& function) {
   const auto writes = [&](const RequestForm& form) {
     if (function == "delete") return form.values.empty() || form.method == "DELETE";
+    if (function == "txn") return form.sent.contains("steps");
     return form.sent.contains("value") || form.sent.contains("new");
   };
   return std::ranges::find_if(forms.first(forms.size() - 1), writes) - forms.begin();
@@ -90,6 +93,7 @@ TableFunction ReadTableFunction(const JsonReader& in, const FunctionOfType& know
   if (retries && known.name != "add" && known.name != "enqueue")
     in.Fail("\"" + known.name + R"(" takes no "retry": only "add" and "enqueue" do)");
   if (known.name == "cas") RequireComparison(in, function);
+  if (known.name == "txn") function.steps.emplace(in, known.type);
   if (known.name == "create") {
     const auto& answers = probe.requests()[function.writer].answers;
     if (std::ranges::count(answers, "mismatch", &AnswerRule::means) == 0) {
@@ -110,6 +114,7 @@ void ReadTableOfType(const JsonReader& in, const std::string& type, const ProbeR
     known.push_back(function.name);
     if (!function.optional) required.push_back(function.name);
   }
+  if (known.front() == "txn") known.insert(known.end(), {"steps", "result"});
   in.RequireKeys(known, required);
   std::set<bool> with_prefix;
   for (const FunctionOfType& function : FunctionsOfTypes()) {
@@ -130,7 +135,7 @@ ClientTable ReadClientTable(const JsonReader& file, const ProbeReader& probes) {
   const Json& json = At(file.json(), "client");
   if (!json.is_object() || json.contains("url") || json.contains("definite")) return {};
   const JsonReader types = file.Part("client", json);
-  types.RequireKeys({"register", "set", "counter", "queue", "ids"});
+  types.RequireKeys({"register", "append", "wr", "set", "counter", "queue", "ids"});
   if (json.empty()) types.Fail(R"(it needs the requests of a data type, such as "register")");
   if (file.Find("offers") != nullptr) file.Fail(R"(remove "offers": it follows from "client")");
   ClientTable table;

@@ -6,6 +6,7 @@
 
 #include "harness/run/target.h"
 #include "targets/described/requests/probe.h"
+#include "targets/described/requests/transaction_steps.h"
 
 namespace cleave {
 
@@ -15,6 +16,7 @@ struct TableFunction {
   /// The place of the request that writes. Those before it change nothing.
   size_t writer = 0;
   Json absent;  // what a read returns if the store has no such object
+  std::optional<TransactionSteps> steps = std::nullopt;  // of the function "txn"
 };
 
 using ClientTable = std::vector<TableFunction>;

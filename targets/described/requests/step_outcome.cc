@@ -134,6 +134,7 @@ class StepJudge {
   StepOutcome OfSuccess() const {
     if (form_.taken.empty()) return Next("acknowledged");
     const auto& [key, place] = *form_.taken.begin();
+    if (function_.steps) return OfTransaction(place);
     const bool compares = key == "before";
     const auto shape = compares ? std::nullopt : AnswerShapeOf(function_.type, call_.f);
     Json value = answer_.taken.at(key);
@@ -149,6 +150,15 @@ class StepJudge {
       understood = {Understanding::kAbsent, "the \"default\", because it lacks " + place.Words()};
     }
     return {Succeeded(std::move(value)), understood};
+  }
+
+  StepOutcome OfTransaction(const ResponseValue& place) const {
+    std::optional<Json> steps = function_.steps->Answered(call_.value, answer_.taken.at("value"));
+    if (!steps) {
+      return Misfit("has a \"value\" (" + place.Words() + ") that is not " +
+                    function_.steps->Wanted());
+    }
+    return {Succeeded(std::move(*steps)), {Understanding::kOk, "the results at " + place.Words()}};
   }
 
   StepOutcome Next(const std::string& words) const {

@@ -51,6 +51,7 @@ Json PlaceholdersOfCall(const TableFunction& function, const Invocation& call) {
   for (const std::string& name : function.probe.requests().front().given) {
     if (name == "key") given[name] = call.key;
     if (name == "value") given[name] = call.value;
+    if (name == "steps" && function.steps) given[name] = function.steps->Fill(call.value);
     if (name == "old" || name == "new") given[name] = call.value.at(name == "old" ? 0 : 1);
   }
   return given;

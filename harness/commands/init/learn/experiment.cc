@@ -259,9 +259,10 @@ class ClientExperiment {
 
 asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
                                         const char* function, std::string key, Json value) {
-  NodeClients clients = stage.ClientsFor(stage.store.file().offers.front().interface, kLongestCall);
+  const std::string& type = stage.store.file().offers.front().interface;
+  NodeClients clients = stage.ClientsFor(type, kLongestCall);
   const Op op = MakeOp(function, value, key);
-  co_return co_await clients.Ask(node, op);
+  co_return co_await AskAsRegister(clients, node, type, op);
 }
 
 asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key) {

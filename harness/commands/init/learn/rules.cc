@@ -211,6 +211,29 @@ void AddRulesOfRead(const ResponseEvidence& evidence, const SeenPlace& place, Js
   }
 }
 
+bool AddRulesOfCas(const ResponseEvidence& evidence, Json* cas) {
+  const SeenResponses refusals = BothLists(evidence.never_seen, evidence.absences);
+  const SeenConditions of_success = CommonConditions(evidence.stored, refusals, {});
+  const int status_of_success = evidence.stored.front().response().status;
+  SetExpectation(evidence.stored.front(),
+                 AgainstRefusals(WithStatus(refusals, status_of_success), of_success), cas);
+  for (const SeenResponses* kind : {&evidence.never_seen, &evidence.absences}) {
+    if (kind->empty()) continue;
+    const int status = kind->front().response().status;
+    if (WithStatus(*kind, status).size() < kind->size()) return false;
+    const SeenResponses rivals = WithStatus(evidence.stored, status);
+    const SeenConditions candidates = CommonConditions(*kind, rivals, {});
+    // A store may have one status for all errors, so the signs of this one always count.
+    SeenConditions chosen = OwnSigns(candidates);
+    KeepOut(rivals, candidates, &chosen);
+    const Json rule = RuleOfConditions(kind->front(), chosen);
+    const auto fits = [&chosen](const SeenResponse& seen) { return AllHold(chosen, seen); };
+    if (rule.empty() || std::ranges::any_of(rivals, fits)) return false;
+    AddAnswer(rule, "mismatch", cas);
+  }
+  return true;
+}
+
 void AddRulesOfWrite(const ResponseEvidence& evidence, const SeenPlace& place, Json* write) {
   SeenResponses stored = evidence.stored, refusals = evidence.never_seen;
   for (const SeenResponse& arrived : evidence.arrived) {
