@@ -158,7 +158,9 @@ void Nemesis::TellActions() const {
 
 void Nemesis::State::Select(const Json& requested) {
   const FaultInfo* const last = std::exchange(row, &SelectedRow(*info, requested));
-  const auto own = [](const FaultInfo* one) { return one->separate || one->Has(kSendsRequests); };
+  const auto own = [](const FaultInfo* one) {
+    return one->separate || one->Has(kSendsRequests | kStrikesRequests);
+  };
   if (row != last && (own(row) || own(last))) fault = row->make();
 }
 

@@ -141,7 +141,8 @@ class Package : public Generator {
       return op;
     }
     op.value = stream.shape.parameters;
-    if (SelectedRow(*stream.row, op.value).Has(kSendsRequests)) stream.due = INT64_MAX / 2;
+    if (SelectedRow(*stream.row, op.value).Has(kSendsRequests | kStrikesRequests))
+      stream.due = INT64_MAX / 2;
     stream.recovered = INT64_MAX;
     stream.missing = stream.shape.nodes;
     if (stream.action == nullptr) return op;
@@ -388,8 +389,9 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
       stream.due =
           now + interval / 10 + static_cast<int64_t>(stream.random.Unit() * 0.4 * interval);
       stream.ChooseShape();
-      // Such a storm comes first, and holds the others back until it has measured the store.
-      if (SelectedRow(*stream.row, stream.shape.parameters).Has(kSendsRequests)) stream.due = now;
+      // Such a storm comes first, because it must measure the store.
+      if (SelectedRow(*stream.row, stream.shape.parameters).Has(kSendsRequests | kStrikesRequests))
+        stream.due = now;
       if (StrikesAtPoints(*stream.row) && !stream.row->Has(kInBackground)) stream.points = points;
     }
     return std::make_shared<Package>(interval, most, std::move(started), actions);

@@ -15,6 +15,7 @@
 #include "nemesis/leaders/leader_storm.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/storm/storm.h"
+#include "nemesis/strikes/strike_storm.h"
 
 namespace cleave {
 
@@ -91,7 +92,8 @@ FaultInfo StormRow() {
       .make = MakeStorm,
       .strikes = Strikes::kPackets,
       .needs = kPacketSockets,
-      .only_named = {kMembersStorm, kKillStorm, kPowerStorm, kLeadersStorm, kSnapshotsStorm},
+      .only_named = {kMembersStorm, kKillStorm, kPowerStorm, kLeadersStorm, kSnapshotsStorm,
+                     kStrikesStorm},
       .only_by_name = true,
       .traits = kForcesElections | kNeedsLocalCluster | kNeedsAllMembers};
   AddSelectorRow(&row, kMembersStorm).traits |= kChangesMembers;
@@ -104,6 +106,9 @@ FaultInfo StormRow() {
     scripted.traits |= kEndsServers | kKillsServers | kSendsRequests;
     scripted.make = NewLeaderStorm;
   }
+  FaultInfo& strikes = AddSelectorRow(&row, kStrikesStorm);
+  strikes.traits |= kEndsServers | kKillsServers | kStrikesRequests;
+  strikes.make = MakeStrikeStorm;
   return row;
 }
 

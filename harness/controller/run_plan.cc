@@ -80,7 +80,7 @@ TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
 
 std::vector<std::string> FaultsWithIngredients(const Plan& plan) {
   std::vector<std::string> faults = FaultsToEquip(plan);
-  std::ranges::move(EquipLeaderStorm(plan).faults, std::back_inserter(faults));
+  std::ranges::move(EquipStorm(plan).faults, std::back_inserter(faults));
   return faults;
 }
 

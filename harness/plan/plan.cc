@@ -247,7 +247,9 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
     if (!operation || !operation->starts) continue;
     // FaultsToProve excuses the word of such a selector, but never the fault's plain name.
     const FaultInfo& row = *ResolveFault(*operation, fault.value);
-    faults.insert(MayMiss(row, fault.value) || row.Has(kSendsRequests) ? row.Word() : row.name);
+    faults.insert(MayMiss(row, fault.value) || row.Has(kSendsRequests | kStrikesRequests)
+                      ? row.Word()
+                      : row.name);
   }
   options->nemesis.assign(faults.begin(), faults.end());
   return schedule;

@@ -34,11 +34,13 @@ bool HasAvoidedClock(const Plan& plan) {
 
 void RequireLeaderStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
-  const auto storm = std::ranges::find_if(
-      options.nemesis, [](const std::string& word) { return AnyFaultHas({word}, kSendsRequests); });
+  const auto storm = std::ranges::find_if(options.nemesis, [](const std::string& word) {
+    return AnyFaultHas({word}, kSendsRequests | kStrikesRequests);
+  });
   if (storm == options.nemesis.end()) {
     if (options.storm_without.empty()) return;
-    throw UsageError("--storm-without needs --nemesis storm:leaders or storm:snapshots");
+    throw UsageError(
+        "--storm-without needs --nemesis storm:leaders, storm:snapshots or storm:strikes");
   }
   const std::vector<std::string> known(kStormIngredients.begin(), kStormIngredients.end());
   for (const std::string& word : options.storm_without) {
@@ -55,6 +57,7 @@ void RequireLeaderStorm(const Plan& plan) {
     throw UsageError(*storm + " lasts for the whole run, so " + other +
                      " would never start with --nemesis-overlap none");
   }
+  if (!AnyFaultHas({*storm}, kSendsRequests)) return;
   if (!plan.workload.write_once) {
     throw UsageError(*storm + " sends its own requests, so it needs --workload register, and a " +
                      "store that promises more than eventual consistency");
@@ -83,12 +86,16 @@ std::set<std::string> AvoidedInStorm(const std::vector<std::string>& avoid) {
   return avoided;
 }
 
-StormEquipment EquipLeaderStorm(const Plan& plan) {
+StormEquipment EquipStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
   StormEquipment equipment;
-  if (!AnyFaultHas(options.nemesis, kSendsRequests)) return equipment;
+  if (!AnyFaultHas(options.nemesis, kSendsRequests | kStrikesRequests)) return equipment;
   std::set<std::string>& without = equipment.without = AvoidedInStorm(plan.target->avoid);
   without.insert(options.storm_without.begin(), options.storm_without.end());
+  // A storm strikes any node, so it spares what any store of an application must be spared.
+  for (const StackRole& role : plan.target->stack) {
+    if (role.store) without.merge(AvoidedInStorm(role.store->avoid));
+  }
   std::vector<std::string> wanted = {"power-loss"};
   if (std::ranges::count(options.nemesis, StormWord(kSnapshotsStorm)) > 0) {
     wanted.insert(wanted.end(), {"crash-point:kill", "error-point"});

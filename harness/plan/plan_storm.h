@@ -1,4 +1,4 @@
-// What a run with storm:leaders or storm:snapshots needs, and what such a storm must leave out.
+// What a storm of leaders, snapshots or strikes needs, and what it must leave out.
 #pragma once
 
 #include <set>
@@ -22,6 +22,6 @@ struct StormEquipment {
   std::vector<std::string> lacking;  // a warning for each ingredient that the machine denies
 };
 /// Empty if the run has no such storm. The first call may probe the machine.
-StormEquipment EquipLeaderStorm(const Plan& plan);
+StormEquipment EquipStorm(const Plan& plan);
 
 }  // namespace cleave

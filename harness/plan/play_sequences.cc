@@ -32,8 +32,11 @@ void RequireBackground(const std::string& word) {
 }  // namespace
 
 bool IsLeaderless(const TargetInfo& target, const TestOptions& options) {
-  if (target.traits.leader.none) return true;
   // Files that say nothing keep the sequences that test convergence.
+  return target.traits.leader.none || PromisesOnlyConvergence(target, options);
+}
+
+bool PromisesOnlyConvergence(const TargetInfo& target, const TestOptions& options) {
   if (!options.consistency.empty()) return OnlyConverges(options.consistency);
   const WorkloadInfo* const workload = FindWorkload(options.workload);
   const std::string type = workload == nullptr ? "" : workload->make({}).interface;

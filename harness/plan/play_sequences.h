@@ -12,6 +12,7 @@ inline constexpr char kTargetDefaults[] = "defaults";
 
 /// Whether the run's store only converges, so that no leader is worth aiming at.
 bool IsLeaderless(const TargetInfo& target, const TestOptions& options);
+bool PromisesOnlyConvergence(const TargetInfo& target, const TestOptions& options);
 
 /// Leaves out of the default faults what the target need not survive.
 void LeaveOutAvoided(const TargetInfo& target, TestOptions* options);

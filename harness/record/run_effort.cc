@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::pair<const char*, uint64_t RunEffort::*> kFiguresOfEffort[] = {
     {"leader-changes", &RunEffort::leader_changes},
+    {"leaders", &RunEffort::leaders},
     {"restarts", &RunEffort::restarts},
     {"writes", &RunEffort::writes},
     {"read-back", &RunEffort::read_back},
@@ -81,6 +82,7 @@ void RunEffort::Add(const RunEffort& other) {
                      (other.nodes_read > 0 && other.nodes - other.nodes_read > nodes - nodes_read);
   const RunEffort least = worse ? other : *this;
   for (const auto& [key, figure] : kFiguresOfEffort) this->*figure += other.*figure;
+  leaders = std::max(leaders - other.leaders, other.leaders);
   nodes = least.nodes;
   nodes_read = least.nodes_read;
 }
@@ -103,6 +105,9 @@ std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
   RunEffort effort = {.leader_changes = course.leaders.ChangesWithGuesses(),
                       .restarts = *course.phases.restarts,
                       .nodes = static_cast<uint64_t>(nodes)};
+  std::set<std::string> leaders = {""};
+  for (const Leaders::Report& report : course.leaders.reports()) leaders.insert(report.node);
+  effort.leaders = leaders.size() - 1;
   CountWritesReadBack(history, FinalReplicasOf(history, nodes), &effort);
   return effort;
 }

@@ -22,6 +22,7 @@ struct RunEffort {
   uint64_t restarts = 0;        // of servers, before the final reads
   uint64_t writes = 0;          // that were acknowledged
   uint64_t read_back = 0;       // those of them that a final read has returned
+  uint64_t leaders = 0;         // nodes that were named or guessed to lead
   uint64_t nodes = 0;
   uint64_t nodes_read = 0;     // that have themselves answered a final read
   uint64_t read_on_fewer = 0;  // writes of `read_back` that only some of these nodes have returned

@@ -22,6 +22,7 @@ uint64_t TurnsInFault(const FaultSpan& span, const ReplicaGroup& group, const st
   if (fault->Has(kSendsRequests)) {
     return CountAt(At(At(span.removed, "evidence"), "rounds-by-group"), group.name);
   }
+  if (fault->Has(kStrikesRequests)) return 1;
   if (fault->Has(kForcesElections)) return TextAt(span.injected, kGroupOfFault) == group.name;
   if (fault->strikes != Strikes::kNodes && fault->strikes != Strikes::kLinks) return 0;
   const NodeSet struck(span.nodes.begin(), span.nodes.end());

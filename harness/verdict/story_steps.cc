@@ -2,6 +2,7 @@
 #include "harness/verdict/story_steps.h"
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "harness/history/verdict_words.h"
@@ -18,6 +19,9 @@ std::map<std::string, size_t> CountStormFaults(std::span<const StormStep> steps)
     if (step.kind == StormStep::kKill) ++counts["kill"];
     if (step.kind == StormStep::kPowerLoss) ++counts["power-loss"];
     if (step.kind == StormStep::kPause) ++counts["pause"];
+    if (step.kind == StormStep::kHold) ++counts["hold"];
+    if (step.kind == StormStep::kAbsence) ++counts["absence"];
+    if (step.kind == StormStep::kLostAnswer) ++counts["answer-lost"];
     if (step.kind != StormStep::kLinks || step.nodes.empty()) continue;
     counts["partition"] += std::exchange(cut_round, step.round) != step.round;
   }
@@ -60,10 +64,13 @@ std::vector<StormStep> FaultsOfStorm(const std::vector<StormStep>& storm, int64_
       continue;
     }
     std::erase_if(steps, [&step](const StormStep& old) {
-      const auto ends_it = old.kind == StormStep::kPause ? StormStep::kResume : StormStep::kLinks;
-      return step.kind == ends_it || step.kind == StormStep::kEnd;
+      if (step.kind == StormStep::kEnd) return true;
+      if (old.kind == StormStep::kPause) return step.kind == StormStep::kResume;
+      if (old.kind == StormStep::kLinks) return step.kind == StormStep::kLinks;
+      return step.kind == StormStep::kRelease && step.round == old.round;
     });
-    const bool lasts = step.kind == StormStep::kLinks || step.kind == StormStep::kPause;
+    const bool lasts = step.kind == StormStep::kLinks || step.kind == StormStep::kPause ||
+                       step.kind == StormStep::kHold || step.kind == StormStep::kAbsence;
     if (lasts && !step.nodes.empty()) steps.push_back(step);
   }
   return steps;
@@ -89,16 +96,29 @@ std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all) {
   return steps;
 }
 
-StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss) {
+StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss,
+                          const std::vector<int64_t>& moments) {
   constexpr size_t kAfterWrite = 7, kBeforeMiss = 2;
   const std::vector<StormStep> all = FaultsOfStorm(storm, write, miss);
-  StormInStory told = {{}, CountStormFaults(all), RoundsOfSteps(all)};
-  for (size_t i = 0; i < all.size(); ++i) {
-    if (i == kAfterWrite && all.size() > kAfterWrite + kBeforeMiss + 1) {
-      told.steps.push_back(GapInStorm(std::span(all).subspan(i, all.size() - kBeforeMiss - i)));
-      i = all.size() - kBeforeMiss;
+  std::set<size_t> kept;
+  for (const int64_t moment : moments) {
+    const auto next = std::ranges::upper_bound(all, moment, {}, &StormStep::time);
+    const auto crash = std::find_if(next, all.end(), [](const StormStep& step) {
+      return step.Crashes() || step.kind == StormStep::kAbsence;
+    });
+    for (const auto place : {next - all.begin() - 1, next - all.begin(), crash - all.begin()}) {
+      kept.insert(place);
     }
-    told.steps.push_back({all[i].time, all[i].nodes, "fault", all[i].Words(), true});
+  }
+  const auto stays = [&](size_t i) {
+    return i < kAfterWrite || i + kBeforeMiss >= all.size() || kept.contains(i);
+  };
+  StormInStory told = {{}, CountStormFaults(all), RoundsOfSteps(all)};
+  for (size_t i = 0, next = 1; i < all.size(); i = next++) {
+    while (!stays(i) && !stays(next)) ++next;
+    told.steps.push_back(next > i + 1
+                             ? GapInStorm(std::span(all).subspan(i, next - i))
+                             : StoryStep{all[i].time, all[i].nodes, "fault", all[i].Words(), true});
   }
   return told;
 }

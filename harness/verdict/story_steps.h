@@ -25,7 +25,10 @@ struct StormInStory {
   std::map<std::string, size_t> faults;  // how many of each, by the names of --nemesis
   std::string rounds;                    // "rounds 5 to 7"; "" if the storm has none
 };
-StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss);
+/// The last step before each of the `moments`, the first after it, and the first crash after it are
+/// never folded.
+StormInStory StormBetween(const std::vector<StormStep>& storm, int64_t write, int64_t miss,
+                          const std::vector<int64_t>& moments = {});
 
 /// A storm of leaders injects nothing until it has found a leader.
 bool IsBeforeFirstRound(const std::vector<StormStep>& storm, int64_t time);

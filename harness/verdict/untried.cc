@@ -77,6 +77,7 @@ std::vector<std::string> UntriedFaults(const TestOptions& options, const History
       std::erase(faults, means);
   }
   for (const StormStep& step : StormSteps(history)) {
+    if (step.kind == StormStep::kHold) std::erase(faults, "hold");
     if (step.kind == StormStep::kKill) std::erase(faults, "kill");
     if (step.kind == StormStep::kPause) std::erase(faults, "pause");
     if (step.kind == StormStep::kPowerLoss) std::erase(faults, "power-loss");

@@ -38,7 +38,8 @@ class WriteStory {
         write_(history_.times()[fate.write]),
         group_(GroupInStory(run, fate)),
         leaders_(LeadersOfGroup(run, group_.name)),
-        storm_(StormBetween(run.storm, write_.call, history_.times()[fate.miss].ret)) {}
+        storm_(StormBetween(run.storm, write_.call, history_.times()[fate.miss].ret,
+                            {write_.ret, LastSignOfWrite(), history_.times()[fate.miss].call})) {}
 
   /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
@@ -422,6 +423,8 @@ class WriteStory {
       const bool first = may_have_taken && kinds.insert(fault.fault).second;
       steps.push_back({fault.asked.time, fault.nodes, "fault", Shorten(Describe(fault), 120),
                        first || Overlaps(fault, read, end)});
+      // The fault that has split a write between its phases need not be the first of its kind.
+      steps.back().stays = Overlaps(fault, write_.call, Acknowledged() ? write_.ret : write_.call);
       if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
       const std::string restart =
           EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";

@@ -62,6 +62,20 @@ TEST(WriteStories, HaveTheRoundOfTheWriteAndCountTheLaterOnes) {
   EXPECT_THAT(story, testing::Not(testing::HasSubstr("Round 1:")));
 }
 
+TEST(WriteStories, NeverFoldTheFaultsAfterTheLastSignOfTheWrite) {
+  for (int seen = 1; seen < 40; ++seen) {
+    std::string notation = "p0@n1: w1 ok\n";
+    for (int round = 1; round <= 50; ++round) {
+      if (round == seen) notation += "p2@n3: r=1\n";
+      notation += StepOfStorm(round, round == seen + 5 ? "power-loss" : "hold", "n1");
+    }
+    const std::string story = StoryOfStaleRead(notation + "p1@n2: r=nil");
+    EXPECT_THAT(story, testing::HasSubstr("Round " + std::to_string(seen) + ": hold"));
+    EXPECT_THAT(story, testing::HasSubstr("Round " + std::to_string(seen + 5) + ": power-loss"));
+    EXPECT_THAT(story, testing::HasSubstr(" holds in rounds "));
+  }
+}
+
 TEST(WriteStories, DoNotBlameAStormBeforeItsFirstRound) {
   const std::string notation = R"(nemesis: invoke start-storm {"nodes":["n1","n2"]}
       nemesis: info start-storm {"nodes":["n1","n2"],"evidence":{"effective":true}}

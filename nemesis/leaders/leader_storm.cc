@@ -86,17 +86,23 @@ class LeaderStorm : public DrawingFault {
 
 }  // namespace
 
-LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
-  LeaderStormPlan plan = {.seed = CountAt(parameters, "seed"),
-                          .snapshots = TextAt(parameters, "shape") == kSnapshotsStorm};
+std::set<std::string> ReadStormWithout(const Json& parameters) {
+  std::set<std::string> without;
   const std::vector<std::string> known(kStormIngredients.begin(), kStormIngredients.end());
   for (const Json& item : At(parameters, "without")) {
     const std::string word = item.is_string() ? item.get<std::string>() : DumpJson(item);
     if (std::ranges::count(known, word) == 0) {
       throw FaultError(UnknownWord("ingredient of a storm", word, known));
     }
-    plan.without.insert(word);
+    without.insert(word);
   }
+  return without;
+}
+
+LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
+  LeaderStormPlan plan = {.seed = CountAt(parameters, "seed"),
+                          .snapshots = TextAt(parameters, "shape") == kSnapshotsStorm};
+  plan.without = ReadStormWithout(parameters);
   const auto flag = [&parameters](const std::string& name) {
     const Json& value = At(parameters, name);
     if (value.is_null() || value.is_boolean()) return value == true;

@@ -6,7 +6,8 @@
 
 namespace cleave {
 
-/// Throws FaultError for wrong parameters.
+/// Both throw FaultError for wrong parameters.
+std::set<std::string> ReadStormWithout(const Json& parameters);
 LeaderStormPlan ReadLeaderStorm(const Json& parameters);
 
 /// Lets the storm with these parameters repeat only the rounds with these numbers.

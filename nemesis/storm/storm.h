@@ -12,10 +12,12 @@ inline constexpr char kPlainStorm[] = "rounds", kChaseStorm[] = "chase",
                       kPowerStorm[] = "power-loss";
 /// These two have a script of their own: see nemesis/leaders.
 inline constexpr char kLeadersStorm[] = "leaders", kSnapshotsStorm[] = "snapshots";
+/// So has this one: see nemesis/strikes.
+inline constexpr char kStrikesStorm[] = "strikes";
 
 inline std::vector<std::string> StormShapes() {
-  return {kPlainStorm, kChaseStorm,   kMembersStorm,  kKillStorm,
-          kPowerStorm, kLeadersStorm, kSnapshotsStorm};
+  return {kPlainStorm, kChaseStorm,   kMembersStorm,   kKillStorm,
+          kPowerStorm, kLeadersStorm, kSnapshotsStorm, kStrikesStorm};
 }
 
 /// As --nemesis has it: "storm:chase".

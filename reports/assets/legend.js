@@ -13,6 +13,7 @@ const fillLegend = () => {
     ['of-info', 'info: the outcome is unknown', run.outcome.includes(2)],
     ['of-leader', 'leader', states.has('leader') || states.has('leader (a guess)')],
     ['of-minority', 'cut off from the majority', ['isolated', 'in a minority', 'cut off'].some(name => states.has(name))],
+    ['of-minority', 'some of its links are held', states.has('links held')],
     ['of-paused', 'paused', states.has('paused')],
     ['of-down', 'down', states.has('down')],
     ...[...faults].map(([kind, names]) => ['of-fault ' + kind, 'during ' + [...names].join(', '), true]),

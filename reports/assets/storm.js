@@ -8,13 +8,17 @@ const stormRounds = page.storm.filter(({step}) => step === 'round' || step === '
 const statesInStorm = node => {
   const states = [];
   let role = '', cut = '', paused = '';
-  for (const {step, nodes, time} of page.storm) {
+  const struck = new Map(); // by round, because holds may overlap
+  for (const {step, nodes, time, round} of page.storm) {
     const own = nodes.includes(node);
     if (step.endsWith('leader')) role = !own ? '' : step === 'leader' ? step : 'leader (a guess)';
     if (step === 'links') [cut, role] = own ? ['cut off', ''] : ['', role];
     if (own && (step === 'pause' || step === 'resume')) paused = step === 'pause' ? 'paused' : '';
     if (step === 'end') role = cut = paused = '';
-    const name = paused || cut || role, last = states.at(-1);
+    if (own && (step === 'hold' || step === 'absence')) struck.set(round, step === 'hold' ? 'links held' : 'down');
+    if (step === 'release') struck.delete(round);
+    if (step === 'end') struck.clear();
+    const name = paused || [...struck.values()].at(-1) || cut || role, last = states.at(-1);
     if (last) last.end = time;
     if (name !== last?.name) states.push({name, start: time, end: time, ofStorm: true});
   }

@@ -29,8 +29,8 @@ struct RehearsedStore {
   void NoteService() const { first_service = first_service.value_or(Clock::now() - began); }
 };
 
-/// Sends a read or a write of one key. To the data types of transactions it goes as a transaction of
-/// one step, and the last element of a list stands for the key's value.
+/// Sends a read or a write of one key. To the data types of transactions it goes as a transaction
+/// of one step, and the last element of a list stands for the key's value.
 asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std::string type,
                                           Op op);
 

@@ -1,6 +1,7 @@
 // See aims.h.
 #include "harness/commands/explore/aims.h"
 
+#include "harness/commands/explore/store_traits.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -29,6 +30,27 @@ std::vector<std::string> SequencesAfterLateSync(const SearchSpace& space,
   std::vector<std::string> names = PreferencesOfSearch().sequences_of_late_sync;
   std::erase_if(names, [&](const std::string& name) { return !space.Has("sequence", name); });
   return names;
+}
+
+bool ShowsNoLeader(const SearchSpace& space, const ChoiceCounts& tonight) {
+  const Leadership& leader = space.base().target->traits.leader;
+  return leader.none ||
+         (!leader.Declared() && tonight.leaderless_runs > 0 && tonight.led_runs == 0);
+}
+
+bool StrikesAreDue(const SearchSpace& space, const ChoiceCounts& tonight, double share) {
+  const Plan& base = space.base();
+  // These have kinds of run of their own, between which the strikes take their turn.
+  if (OnlyConvergesWithoutLeader(base) || !base.options.run.empty() ||
+      !base.target->roles.empty()) {
+    return false;
+  }
+  // Without a storm of leaders, no other run would show a leader sooner than the strikes do.
+  const Leadership& leader = base.target->traits.leader;
+  const bool unknown = leader.told_by == Leadership::kNobody && !leader.Declared() &&
+                       !GetsStorms(base) && space.limits().nodes > 1 && tonight.led_runs == 0;
+  return space.Has("order", kStrikesKind) && (unknown || ShowsNoLeader(space, tonight)) &&
+         ShareOfKind(tonight, kStrikesKind) <= share;
 }
 
 }  // namespace cleave

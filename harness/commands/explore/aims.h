@@ -16,4 +16,9 @@ std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight)
 std::vector<std::string> SequencesAfterLateSync(const SearchSpace& space,
                                                 const ChoiceCounts& tonight);
 
+/// Whether the target says that the store has no leader, or every run that could tell has.
+bool ShowsNoLeader(const SearchSpace& space, const ChoiceCounts& tonight);
+/// Whether such a store has had less than this share of the time in runs of kStrikesKind.
+bool StrikesAreDue(const SearchSpace& space, const ChoiceCounts& tonight, double share);
+
 }  // namespace cleave

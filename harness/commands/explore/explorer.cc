@@ -174,7 +174,7 @@ class Explorer : public RunSearch {
       const TestOptions& chosen = options.options();
       for (const std::string& avoided : AvoidedInStorm(space_.setup().avoid)) {
         const bool has = std::ranges::count(chosen.storm_without, avoided) == 0;
-        if (has && AnyFaultHas(chosen.nemesis, kSendsRequests)) return false;
+        if (has && AnyFaultHas(chosen.nemesis, kSendsRequests | kStrikesRequests)) return false;
       }
       return std::ranges::all_of(options.given(), allowed) && space_.Refusal(options).empty();
     } catch (const UsageError&) {
@@ -199,8 +199,8 @@ class Explorer : public RunSearch {
       bundles.push_back(space_.RareVariant(one.first));
     bundles.push_back(space_.Variant(space_.base().target->storms.variant));
     for (const auto& one : space_.Values("load")) bundles.push_back(SearchSpace::Load(one.first));
-    for (const char* kind : {kLeadersKind, kSnapshotsKind}) {
-      if (space_.Has("order", kind)) bundles.push_back(OptionsOfLeaderStorm(space_, kind));
+    for (const char* kind : {kLeadersKind, kSnapshotsKind, kStrikesKind}) {
+      if (space_.Has("order", kind)) bundles.push_back(OptionsOfStorm(space_, kind));
     }
     for (const TestRequest& options : bundles) {
       for (const auto& [own, text] : options.given()) {
@@ -227,7 +227,7 @@ class Explorer : public RunSearch {
         return true;
       }
       if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
-      if (AnyFaultHas({value}, kSendsRequests))
+      if (AnyFaultHas({value}, kSendsRequests | kStrikesRequests))
         return open("order=" + *RequestedFault(value).shape);
       return value == "none" || open("fault=" + value) || open("shape=" + value) ||
              open("action=" + value);

@@ -31,14 +31,19 @@ const FaultSequence& SequenceNamed(const std::string& name) {
   return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);
 }
 
-TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind,
-                                 const std::vector<std::string>& companions) {
+TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
+                           const std::vector<std::string>& companions) {
   TestRequest options;
-  if (!space.Fixed("workload")) options.Set(&TestOptions::workload, TestOptions().workload);
+  if (RunKindNamed(kind).SendsOwnRequests() && !space.Fixed("workload")) {
+    options.Set(&TestOptions::workload, TestOptions().workload);
+  }
   std::vector<std::string> faults = companions;
   faults.insert(faults.begin(), StormWord(kind));
   options.Add(TestOptionNamed("nemesis"), Join(faults, ","));
-  const std::set<std::string> avoided = AvoidedInStorm(space.setup().avoid);
+  std::set<std::string> avoided = AvoidedInStorm(space.setup().avoid);
+  if (kind == kStrikesKind && IsAvoided(space.setup().avoid, "disk-slow", "one")) {
+    avoided.insert("absence");
+  }
   if (avoided.empty()) return options;
   options.Add(TestOptionNamed("storm-without"),
               Join(std::vector(avoided.begin(), avoided.end()), ","));

@@ -14,9 +14,9 @@ bool NeedsOtherNodes(const std::string& word);
 /// The sequence must exist.
 const FaultSequence& SequenceNamed(const std::string& name);
 
-/// What a run of kLeadersKind or kSnapshotsKind always has.
-TestRequest OptionsOfLeaderStorm(const SearchSpace& space, const std::string& kind,
-                                 const std::vector<std::string>& companions = {});
+/// What a run of kLeadersKind, kSnapshotsKind or kStrikesKind always has.
+TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
+                           const std::vector<std::string>& companions = {});
 
 /// Whether the search may use a move of the target, and the faults that strike it.
 bool CanStrikeMoves(const SearchSpace& space);

@@ -16,16 +16,16 @@ const SearchPreferences& PreferencesOfSearch() {
       // A storm of leaders finds the most bugs of consensus, and its long runs get about
       // half of the time. A store that cannot have it gets plain storms instead. Each sequence has
       // shown bugs of real stores. Crash points come next, because a store has dozens, and each
-      // takes a restart.
-      .kinds = {kLeadersKind,     kAimedWritesKind, kWrittenKind,    kSnapshotsKind,
-                kLeadersKind,     kMixedStormKind,  kStormKind,      kComposedKind,
-                kLeadersKind,     kPointsKind,      kSnapshotsKind,  kWrittenKind,
-                kLeadersKind,     kMaintenanceKind, kStormKind,      kWrittenKind,
-                kLargeValuesKind, kLeadersKind,     kMixedStormKind, kComposedKind,
-                kRequestsKind,    kSnapshotsKind,   kPointsKind,     kWrittenKind,
-                kLeadersKind,     kRandomKind,      kPointsKind,     kMixedStormKind,
-                kCalmKind,        kLeadersKind,     kRecoveryKind,   kLateRequestsKind,
-                kLastReplicaKind},
+      // takes a restart. A store without a leader gets most of its strikes out of turn.
+      .kinds = {kLeadersKind,  kAimedWritesKind,  kWrittenKind,     kSnapshotsKind,
+                kLeadersKind,  kMixedStormKind,   kStormKind,       kComposedKind,
+                kLeadersKind,  kPointsKind,       kSnapshotsKind,   kWrittenKind,
+                kStrikesKind,  kLeadersKind,      kMaintenanceKind, kStormKind,
+                kWrittenKind,  kLargeValuesKind,  kLeadersKind,     kMixedStormKind,
+                kComposedKind, kRequestsKind,     kSnapshotsKind,   kPointsKind,
+                kWrittenKind,  kLeadersKind,      kRandomKind,      kStrikesKind,
+                kPointsKind,   kMixedStormKind,   kCalmKind,        kLeadersKind,
+                kRecoveryKind, kLateRequestsKind, kLastReplicaKind},
       // Six take a few seconds each, and show whether a store keeps its basic promises. They fill
       // the first run, because a short search may have no second. Two reach code that short
       // searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Three strike
@@ -44,6 +44,8 @@ const SearchPreferences& PreferencesOfSearch() {
                 .work_per_overhead = 0.5,
                 .sequences = 6,
                 .composed = 2,
+                .seconds_of_strikes = 20,
+                .share_of_strikes = 0.75,
                 .rounds = 40},
       .late = {.seconds = 10,
                .seconds_at_points = 24,
@@ -51,6 +53,8 @@ const SearchPreferences& PreferencesOfSearch() {
                .work_per_overhead = 3,
                .sequences = 6,
                .composed = 5,
+               .seconds_of_strikes = 40,
+               .share_of_strikes = 0.4,
                .rounds = 100},
       // Restarts, absences and admin operations make nodes need snapshots. The others keep the
       // store from committing, so they are rarer. The first run has the likely ones.
@@ -111,6 +115,17 @@ const RunKind& RunKindNamed(const std::string& name) {
        .clients = {20},
        .timeouts = {"2s"},
        .companions = {{"pause:short"}, {}}},
+      // A fault inside a request does harm only if a rival wants the same key, through another
+      // node. The clients are patient, because the store's own timeouts must come first.
+      {.name = kStrikesKind,
+       .workloads = {kContended, kContended, kContended, kAnyModel},
+       .thresholds = {kVaried},
+       .nodes = {3, 3, 3, 5},
+       .rates = {1000, 300},
+       .clients = {20},
+       .timeouts = {"2s"},
+       .keys = {3, 6},
+       .keys_of_transactions = {12, 6, 24}},
       // A follower needs a snapshot only if the log grows while it is away.
       {.name = kMixedStormKind,
        .workloads = {kKeepsWrites},

@@ -26,20 +26,35 @@ inline constexpr char kRolesKind[] = "roles";
 /// Each plays the sequence of its name, on a store with logs.
 inline constexpr char kLastReplicaKind[] = "last-replica", kLateRequestsKind[] = "late-requests";
 /// Each is also the selector of its storm.
-inline constexpr char kLeadersKind[] = "leaders", kSnapshotsKind[] = "snapshots";
+inline constexpr char kLeadersKind[] = "leaders", kSnapshotsKind[] = "snapshots",
+                      kStrikesKind[] = "strikes";
 inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
                       kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
 
+/// Refused operations count too, so a key needs so many to outlast the absence of a node.
+inline constexpr char kOpsOfLastingKey[] = "200";
 inline constexpr char kSequenceOfRecovery[] = "torn-writes";
 
 /// A run with one of these choices comes between the listed kinds, and takes no turn of theirs. It
 /// has a fault of --survives, or it follows a run that has covered kSignOfLateSync.
 inline constexpr char kAimAtNamedFault[] = "aim=named", kAimAtLateSync[] = "aim=late-sync";
+/// So does a run of kStrikesKind that a store without a leader gets for its share of the time.
+inline constexpr char kAimAtRequests[] = "aim=requests";
+/// A run has named or guessed a leader, or its nodes have worked without showing one.
+inline constexpr char kSignOfLeader[] = "sign=leader", kSignOfNoLeader[] = "sign=no-leader";
 /// A write was acknowledged before a majority had synced it.
 inline constexpr char kSignOfLateSync[] = "sign=late-sync";
 
 /// The workloads that suit a run: see WorkloadTraits.
-enum class WorkloadClass { kKeepsWrites, kTransactions, kQuick, kIsolation, kAnyModel, kApi };
+enum class WorkloadClass {
+  kKeepsWrites,
+  kTransactions,
+  kQuick,
+  kIsolation,
+  kContended,
+  kAnyModel,
+  kApi
+};
 /// The small ones are those of --small-thresholds.
 enum class Thresholds { kSmall, kVaried };
 
@@ -55,6 +70,8 @@ struct RunKind {
   double slow_disk = 0;             // the chance that a run has this fault too
   std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
   InTurn<int> value_sizes = {};        // bytes; empty: the workload's own values
+  /// Of a workload with keys, for operations on one key, and for transactions on several.
+  InTurn<int> keys = {}, keys_of_transactions = {};
   std::string workload = "register";   // the preferred one, if `workloads` is empty
   std::string patience = {};           // a timeout that takes the place of `timeouts`
   /// The faults beside the first storms of this kind. Later storms draw theirs.
@@ -74,6 +91,8 @@ struct RunLength {
   double most_seconds;                // of faults that may end at any time, on a quick store
   double work_per_overhead;           // Starting, stopping and judging are the overhead.
   size_t sequences, composed;         // in one run, at least
+  double seconds_of_strikes;
+  double share_of_strikes;            // of the time, on a store without a leader
   int rounds;                         // of a storm of leaders
 };
 

@@ -54,11 +54,13 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   std::set<std::string> covered, signs;
   const std::optional<RunEffort>& effort = judgement.effort;
   // A storm that has found a violation has done its work, whoever was seen to lead.
-  const bool no_election =
-      effort && effort->leader_changes == 0 && judgement.verdict != Verdict::kInvalid;
+  const bool no_election = effort && effort->leaders > 0 && effort->leader_changes == 0 &&
+                           judgement.verdict != Verdict::kInvalid;
+  bool struck_requests = false;
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") != true) continue;
     const FaultInfo* const row = FindFault(TextAt(fault, "fault"));
+    struck_requests = struck_requests || TextAt(fault, "fault") == kStorm;
     if (no_election && row != nullptr && row->Has(kForcesElections)) continue;
     covered.insert("fault=" + TextAt(fault, "fault"));
     if (At(fault, "action") == true) covered.insert("action=" + TextAt(fault, "fault"));
@@ -78,10 +80,13 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     const std::string fault = RequestedFault(value).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
   }
+  if (!struck_requests) covered.erase(std::string("order=") + kStrikesKind);
   for (const Json& unseen : ListAt(judgement.DataOf("snapshots"), "unseen")) {
     if (unseen == StormWord(kSnapshotsStorm)) covered.erase(std::string("order=") + kSnapshotsKind);
     if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
   }
+  if (effort && effort->nodes > 1)
+    covered.insert(effort->leaders > 0 ? kSignOfLeader : kSignOfNoLeader);
   if (judgement.DataOf("durability").contains("warning")) covered.insert(kSignOfLateSync);
   if (CountAt(At(results, "counts"), "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 

@@ -27,7 +27,8 @@ TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
     const TemporaryDirectory directory;
     directory.Write("results.json", R"({"counts": {"ok": 1}, "checkers": [
         {"checker": "availability", "data": {"faults": [{"fault": "storm", "effective": true}]}}],
-        "effort": {"leader-changes": )" + std::to_string(changes) + "}}");
+        "effort": {"leaders": 1, "leader-changes": )" +
+                                        std::to_string(changes) + "}}");
     ExploredRun run = {.chosen = {"order=storms", "shape=storm:chase"}};
     ObserveRun(directory.path(), &run);
     EXPECT_EQ(std::ssize(run.covered), 3 * changes);

@@ -15,9 +15,7 @@
 #include "harness/run/target.h"
 #include "harness/run/workload_error.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
-#include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/storm/storm.h"
 #include "targets/releases/releases.h"
@@ -27,8 +25,6 @@
 
 namespace cleave {
 namespace {
-
-constexpr char kNeedNotSurvive[] = "the store need not survive it";
 
 std::vector<std::string> Both(std::vector<std::string> first,
                               const std::vector<std::string>& second) {
@@ -55,8 +51,8 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("concurrency", {"5", "10", "20"});
   AddOption("op-timeout", {"500ms", "2s", "10s"});
   // Races between clients need keys that are contended, or that are just being made.
-  AddOption("key-count", {"0", "3"});
-  AddOption("ops-per-key", {"0", "8"});
+  AddOption("key-count", {"0", "3", "6", "12", "24"});
+  AddOption("ops-per-key", {"0", "8", kOpsOfLastingKey});
   AddWorkloads();
   AddRequests();
   for (const auto& [workload, variants] : base_.target->workload_variants) {
@@ -340,6 +336,9 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
     if (why_not.empty()) why_not = Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
   }
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
+  if (fault.name == kStorm && shapes.empty() && SurvivesOne(kStorm) && !GetsStorms(base_)) {
+    why_not = R"(a target without "storm" gets only the storm of strikes)";
+  }
   const double declared = PreferencesOfSearch().declared_weight;
   const bool named = fault.only_by_name || shapes.size() > usual_shapes;
   Add("fault", fault.name, named ? declared : 1, why_not);
@@ -366,19 +365,21 @@ void SearchSpace::AddAction(const StoreAction& action) {
   if (why_not.empty()) limits_.faults.push_back(action.name);
 }
 
+bool SearchSpace::SurvivesOne(const std::string& fault) const {
+  return !IsAvoided(limits_.avoid, fault) && !IsAvoided(limits_.avoid, fault, "one") &&
+         !setup_.impossible.contains(fault);
+}
+
 /// A storm brings only what the store must survive one by one.
 std::vector<std::string> SearchSpace::SurvivedStorms() const {
-  const auto survived = [this](const std::string& fault) {
-    return !IsAvoided(limits_.avoid, fault) && !IsAvoided(limits_.avoid, fault, "one") &&
-           !setup_.impossible.contains(fault);
-  };
+  const auto survived = std::bind_front(&SearchSpace::SurvivesOne, this);
   const TargetInfo::Storms& storms = base_.target->storms;
   if (!GetsStorms(base_) || !survived("partition") || !survived("hold")) return {};
   std::vector<std::string> words;
   for (const std::string& shape : StormShapes()) {
     const std::string word = StormWord(shape);
     const FaultInfo& row = *ResolveFault(word);
-    if (row.Has(kSendsRequests)) continue;  // It is a kind of run.
+    if (row.Has(kSendsRequests | kStrikesRequests)) continue;  // It is a kind of run.
     if (row.Has(kChangesMembers) && !(storms.changes_members && survived("membership"))) continue;
     if (row.Has(kKillsServers) && !(survived("kill") && survived(shape))) continue;
     words.push_back(word);
@@ -390,7 +391,7 @@ void SearchSpace::AddFaults() {
   std::vector<std::string> survives =
       ExpandPackages(Both(base_.target->survives, setup_.survives), limits_.nodes);
   std::erase(survives, kTargetDefaults);
-  if (base_.target->replaces_nodes && LacksLeaderToAimAt(base_)) {
+  if (base_.target->replaces_nodes && OnlyConvergesWithoutLeader(base_)) {
     survives.emplace_back("replace");  // A sequence needs it.
   }
   constexpr int kEnoughForEveryShape = 5;
@@ -409,92 +410,6 @@ void SearchSpace::AddFaults() {
   fixed_.insert("nemesis");
   limits_.faults = base_.options.nemesis;
   for (const std::string& word : limits_.faults) Add("fault", RequestedFault(word).fault, 1);
-}
-
-void SearchSpace::AddOrders() {
-  const bool given = Fixed("nemesis") && !base_.options.sequences.empty();
-  if (Fixed("schedule") || given) return;
-  if (Values("fault").empty()) {
-    AddKind(kRequestsKind, Has("workload", kApiWorkload));
-    return AddKind(kCalmKind, base_.target->steps.empty());
-  }
-  AddKind(kRandomKind, true);
-  AddKind(kOneFaultKind, !base_.options.run.empty() && !Fixed("nemesis"));
-  AddOption("nemesis-overlap", {"none", "minority"});
-  // Faults that overlap freely can add up to one that the store need not survive.
-  const bool careful = std::ranges::any_of(limits_.faults, [this](const std::string& word) {
-    const std::string fault = RequestedFault(word).fault;
-    return IsAvoided(limits_.avoid, fault, "all") || !limits_.roles.empty() ||
-           (Fixed("nemesis") && !MixesFreely(*ResolveFault(word)));
-  });
-  if (!careful) AddOption("nemesis-overlap", {"any"});
-  if (!Fixed("nemesis-interval") && limits_.roles.empty()) {
-    for (const char* rhythm : {"fast", "usual", "slow"}) Add("rhythm", rhythm, 1);
-  }
-  std::string why_not;
-  for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
-    if (Fixed(option)) why_not = "--" + option + " asks for random faults";
-  }
-  if (!limits_.roles.empty()) return AddKindsOfStack(why_not);
-  const bool leaderless = LacksLeaderToAimAt(base_);
-  const char* const group = leaderless ? kLeaderlessSequences : "all";
-  if (why_not.empty() && Fixed("nemesis")) why_not = Refusal("sequences", group);
-  for (const FaultSequence& sequence : FaultSequences()) {
-    if (sequence.leaderless != leaderless || sequence.by_name) continue;
-    if (sequence.on != FaultSequence::kAllNodes) continue;
-    Add("sequence", sequence.name, 1,
-        !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
-        : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
-        : IsAvoided(limits_.avoid, sequence.name)                 ? kNeedNotSurvive
-                                                  : "it needs a fault that is left out");
-  }
-  AddKind(kWrittenKind, !Values("sequence").empty());
-  if (!Fixed("nemesis") && why_not.empty()) AddLargeValues();
-  AddKind(kMovesKind, why_not.empty() && CanStrikeMoves(*this));
-  AddKind(kAimedWritesKind, leaderless && why_not.empty() && !SequenceOfAimedWrites(*this).empty());
-  if (leaderless) return;  // The other kinds of run aim at leaders and their logs.
-  for (const char* kind : KindsOfLogs(*this)) AddKind(kind, why_not.empty());
-  AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
-  if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
-}
-
-void SearchSpace::AddKind(const char* name, bool possible) {
-  if (possible) Add("order", name, 1);
-}
-
-/// Other targets can name sizes that suit them in their variants.
-void SearchSpace::AddLargeValues() {
-  if (!HasTableOfRequests(*base_.target) || base_.options.running || Fixed("rate")) return;
-  for (const int size : RunKindNamed(kLargeValuesKind).value_sizes) {
-    AddOption("value-size", {std::to_string(size)});
-  }
-  const bool has_workload = Fixed("workload") || Has("workload", base_.options.workload);
-  AddKind(kLargeValuesKind, has_workload && !Values("value-size").empty());
-}
-
-void SearchSpace::AddFocusedKinds() {
-  const bool storms = Has("fault", kStorm);
-  for (const char* kind : {kLeadersKind, kSnapshotsKind}) {
-    AddKind(kind, storms && !IsAvoided(limits_.avoid, kStorm, kind) &&
-                      (Fixed("workload") || Has("workload", TestOptions().workload)) &&
-                      Refusal(OptionsOfLeaderStorm(*this, kind)).empty());
-  }
-  AddKind(kStormKind, storms && !Has("order", kLeadersKind));
-  AddKind(kMixedStormKind, storms);
-  if (const std::string& variant = base_.target->storms.variant; storms && !variant.empty()) {
-    const std::string why_not = Refusal(Variant(variant));
-    if (!why_not.empty()) throw UsageError("the variant in \"storm\" is wrong: " + why_not);
-  }
-  AddKind(kPointsKind, std::ranges::any_of(Values("fault"), [](const auto& fault) {
-            return StrikesAtPoints(*FindFault(fault.first));
-          }));
-  AddKind(kMaintenanceKind, std::ranges::any_of(FaultSequences(), [this](const auto& one) {
-            return !one.by_name && FaultsFor(one, limits_).contains(kAnyAction);
-          }));
-  AddKind(kRecoveryKind, Has("sequence", kSequenceOfRecovery) &&
-                             (base_.target->single_node || limits_.nodes == 1));
-  AddKind(kCalmKind, true);
-  AddKind(kRequestsKind, Has("workload", kApiWorkload) || base_.options.workload == kApiWorkload);
 }
 
 }  // namespace cleave

@@ -36,6 +36,9 @@ struct ExploreSetup {
 /// A value of "tuning" is SETTING=VALUE, or SETTING with this for a run that does not set it.
 inline constexpr char kUnsetSetting[] = "=default";
 
+/// Why a value is left out.
+inline constexpr char kNeedNotSurvive[] = "the store need not survive it";
+
 /// Values, each with its share of the runs.
 using Weighted = std::vector<std::pair<std::string, double>>;
 
@@ -90,12 +93,14 @@ class SearchSpace {
   std::string WhyImpossibleHere(const std::string& word) const;
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
   void AddAction(const StoreAction& action);
+  bool SurvivesOne(const std::string& fault) const;
   std::vector<std::string> SurvivedStorms() const;
   void AddFaults();
   void AddOrders();
   void AddKind(const char* name, bool possible);
   void AddFocusedKinds();
   void AddLargeValues();
+  void AddStrikes();
   /// These two are for an application and its stores: see space_stack.cc.
   std::vector<std::string> ShapesOnRoles(const FaultInfo& fault) const;
   void AddKindsOfStack(std::string why_no_sequences);

@@ -6,11 +6,12 @@
 
 namespace cleave {
 
-/// A store with a leader may promise little too, as when its followers serve reads.
-inline bool LacksLeaderToAimAt(const Plan& plan) {
+/// Such a store gets its own sequences, and few other kinds of run. A store with a leader may
+/// promise little too, as when its followers serve reads.
+inline bool OnlyConvergesWithoutLeader(const Plan& plan) {
   const TargetInfo& target = *plan.target;
   if (target.storms.in_search || target.traits.leader.Declared()) return false;
-  return IsLeaderless(target, plan.options);
+  return PromisesOnlyConvergence(target, plan.options);
 }
 
 /// Whether the target's file has requests that write registers, as `init` makes them.
@@ -22,7 +23,7 @@ inline bool HasTableOfRequests(const TargetInfo& target) {
 inline bool GetsStorms(const Plan& plan) {
   const TargetInfo& target = *plan.target;
   if (target.storms.in_search || target.traits.leader.serves_alone == true) return true;
-  return HasTableOfRequests(target) && !LacksLeaderToAimAt(plan);
+  return HasTableOfRequests(target) && !OnlyConvergesWithoutLeader(plan);
 }
 
 }  // namespace cleave

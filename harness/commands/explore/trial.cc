@@ -29,6 +29,7 @@ bool SuitsClass(const WorkloadTraits& workload, WorkloadClass wanted) {
     case WorkloadClass::kTransactions: return workload.keeps_writes && workload.keyed;
     case WorkloadClass::kQuick: return workload.quick;
     case WorkloadClass::kIsolation: return workload.needs_no_faults;
+    case WorkloadClass::kContended: return workload.quick && workload.keyed;
     case WorkloadClass::kAnyModel: return true;
     case WorkloadClass::kApi: return false;
   }
@@ -77,7 +78,13 @@ class Trial {
       Set("recovery-time", std::to_string(kConvergenceTime / kSecond) + "s");
     }
     if (workload.keyed && kind.name == kCalmKind) {
-      for (const char* option : {"key-count", "ops-per-key"}) Set(option, Pick(option));
+      Set("key-count", turns_.PickListed(space_, "key-count", {"0", "3"}));
+      Set("ops-per-key", turns_.PickListed(space_, "ops-per-key", {"0", "8"}));
+    }
+    if (workload.keyed && !kind.keys.empty()) {
+      const bool one_key = ChosenWorkload() == TestOptions().workload;
+      PickOption("key-count", InDecimal(one_key ? kind.keys : kind.keys_of_transactions), faults);
+      if (!one_key) PickOption("ops-per-key", {kOpsOfLastingKey}, faults);
     }
     if (!kind.value_sizes.empty()) PickOption("value-size", InDecimal(kind.value_sizes), faults);
     PickSettings();
@@ -186,7 +193,8 @@ class Trial {
   /// It comes before the faults, because its timers set their pace.
   std::string PickVariant() {
     const std::string& shortest = space_.base().target->storms.variant;
-    if (turns_.kind().IsStorm() && !shortest.empty()) return shortest;
+    const bool storm = turns_.kind().IsStorm() || turns_.kind().name == kStrikesKind;
+    if (storm && !shortest.empty()) return shortest;
     const Weighted& counts = space_.Values("nodes");
     const auto fits = [&](const std::string& one) {
       if (counts.empty()) return space_.VariantFits(one, Nodes());
@@ -248,8 +256,13 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
     if (space.Has("order", kind) && HasMainDataType(space, kind)) kinds.emplace_back(kind);
   }
   const bool logs_first = turns.tonight().all.begun < std::ssize(kinds);
-  if (space.Has("order", kMovesKind) && MovesAreBehind(turns.tonight()) && !logs_first) {
+  if (space.Has("order", kMovesKind) && ShareOfKind(turns.tonight(), kMovesKind) <= 0.5 &&
+      !logs_first) {
     return pick(kMovesKind);
+  }
+  if (StrikesAreDue(space, turns.tonight(), turns.Length().share_of_strikes) && !logs_first) {
+    turns.Aim(kAimAtRequests);
+    return pick(kStrikesKind);
   }
   bool isolation = TraitsOfWorkload(space.base().options.workload).needs_no_faults;
   for (const auto& one : space.Values("workload")) {
@@ -266,9 +279,10 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
     if (isolation && space.Has("order", kind)) kinds.emplace_back(kCalmKind);
   }
   // These runs are long, and a store may have no elections, or no snapshots within reach.
-  return turns.PickListed(space, "order", kinds, [&turns](const std::string& kind) {
+  return turns.PickListed(space, "order", kinds, [&](const std::string& kind) {
     const ChoiceCounts::Count& count = turns.tonight().Of("order=" + kind);
-    return !RunKindNamed(kind).SendsOwnRequests() || count.missed <= count.ended;
+    return !RunKindNamed(kind).SendsOwnRequests() ||
+           (count.missed <= count.ended && !ShowsNoLeader(space, turns.tonight()));
   });
 }
 

@@ -22,7 +22,6 @@
 namespace cleave {
 namespace {
 
-constexpr double kFirstBeat = 0.4, kShortestBeat = 0.2, kBeatOfRoles = 0.5;  // s: see sequences.h
 constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 
@@ -36,20 +35,12 @@ class FaultChooser {
   TrialFaults Choose() {
     const std::string& kind = turns_.kind().name;
     if (turns_.kind().SendsOwnRequests()) return ChooseLeaderStorm();
+    if (kind == kStrikesKind) return ChooseStrikes();
     const bool calm = kind == kCalmKind || kind == kRequestsKind;
     const bool paced = !calm && !turns_.kind().IsStorm();
     const std::string rhythm =
         paced ? turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms) : "";
-    beat_ = trial_.failover > 0 ? std::max(kShortestBeat, trial_.failover) : kFirstBeat;
-    // Without failovers, only the target can say how long its nodes take to notice a fault.
-    const double own_beat = static_cast<double>(space_.base().target->nemesis_interval) / 1e9 / 10;
-    if (space_.base().target->traits.leader.none) beat_ = std::max(beat_, own_beat);
-    beat_ *= rhythm == "slow" ? 4 : rhythm == "fast" ? 0.5 : 1;
-    // Without a leader, a fault must last until conflicts have piled up.
-    if (OnlyConverges(space_.base().options.consistency))
-      beat_ = std::max(beat_, kind == kWrittenKind ? kFirstBeat : 1);
-    // The failover of one store says nothing about the pace of an application.
-    if (!space_.base().target->stack.empty()) beat_ = std::max(kBeatOfRoles, own_beat);
+    beat_ = BeatOfTrial(trial_, rhythm);
     run_.seconds = trial_.seconds;
     if (kind == kWrittenKind) AddWritten();
     if (kind == kRolesKind) AddTurnsOfRoles();
@@ -215,11 +206,19 @@ class FaultChooser {
   TrialFaults ChooseLeaderStorm() {
     constexpr double kMostSecondsOfRound = 30;
     AddCompanions();
-    run_.options = OptionsOfLeaderStorm(space_, turns_.kind().name, faults_);
+    run_.options = OptionsOfStorm(space_, turns_.kind().name, faults_);
     if (!space_.Fixed("time-limit")) Set("rounds", std::to_string(turns_.Length().rounds));
     ShortenRecovery();
     SetInterval(0.5);
     run_.seconds = kMostSecondsOfRound * turns_.Length().rounds;
+    return run_;
+  }
+
+  TrialFaults ChooseStrikes() {
+    run_.options = OptionsOfStorm(space_, kStrikesKind);
+    // A store that only converges gets the time for that instead.
+    if (!OnlyConverges(space_.base().options.consistency)) ShortenRecovery();
+    run_.seconds = std::max(trial_.seconds, turns_.Length().seconds_of_strikes);
     return run_;
   }
 

@@ -21,4 +21,8 @@ struct TrialSoFar {
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial);
 
+/// Seconds: see sequences.h. A run has the first one until a failover has been measured.
+inline constexpr double kFirstBeat = 0.4;
+double BeatOfTrial(const TrialSoFar& trial, const std::string& rhythm);
+
 }  // namespace cleave

@@ -36,16 +36,17 @@ bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight) {
                              [&tonight](const auto& one) { return !tonight.Tried(one.first); });
 }
 
-bool MovesAreBehind(const ChoiceCounts& tonight) {
+double ShareOfKind(const ChoiceCounts& tonight, const std::string& kind) {
   constexpr double kSecondsOfOpenRun = 30;
-  double lead = 0;
+  double own = 0, all = 0;
   for (const auto& [choice, count] : tonight.choices) {
     if (!choice.starts_with("order=")) continue;
     const int open = count.begun - count.ended - count.missed;
     const double seconds = count.seconds + kSecondsOfOpenRun * open;
-    lead += choice == std::string("order=") + kMovesKind ? seconds : -seconds;
+    all += seconds;
+    if (choice == "order=" + kind) own = seconds;
   }
-  return lead <= 0;
+  return all > 0 ? own / all : 0;
 }
 
 void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs) {
@@ -76,6 +77,8 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
     count.failed += run.first.judgement.verdict == Verdict::kInvalid && !choice.ends_with("=none");
   }
   counts->late_syncs += std::ranges::count(run.explored.covered, kSignOfLateSync) > 0;
+  counts->led_runs += std::ranges::count(run.explored.covered, kSignOfLeader) > 0;
+  counts->leaderless_runs += std::ranges::count(run.explored.covered, kSignOfNoLeader) > 0;
   if (run.first.p50 < 0) return;
   // One slow run alone is not enough, because some workloads wait by design.
   counts->strain = 0.6 * counts->strain + (WasSlow(run) ? 0.4 : 0);
@@ -136,7 +139,8 @@ std::string ChoiceTurns::PickListed(const SearchSpace& space, const std::string&
   });
   // Runs with moves or an aim come between the listed kinds, and take no turn of theirs.
   const int listed_runs = tonight_.all.begun - CountIn(tonight_.all.by_kind, kMovesKind) -
-                          tonight_.Of(kAimAtNamedFault).begun - tonight_.Of(kAimAtLateSync).begun;
+                          tonight_.Of(kAimAtNamedFault).begun - tonight_.Of(kAimAtLateSync).begun -
+                          tonight_.Of(kAimAtRequests).begun;
   const size_t run = dimension == "order" ? listed_runs : RunsOfKind();
   // Each search has the same first kind. Then it goes on where the earlier ones have stopped.
   if (dimension == "order" && listed.size() > 1) {

@@ -29,6 +29,7 @@ struct ChoiceCounts {
   std::map<std::string, Count> choices;
   double strain = 0;  // the share of recent runs in which the store answered slowly
   int late_syncs = 0;  // runs that have covered kSignOfLateSync
+  int led_runs = 0, leaderless_runs = 0;  // the same for kSignOfLeader and kSignOfNoLeader
 };
 
 /// With -1 for `runs`, a run that could not begin gives its turns back.
@@ -37,8 +38,8 @@ void CountTrial(const ExploredRun& run, ChoiceCounts* counts, int runs = 1);
 void CountOutcome(const NightRun& run, ChoiceCounts* counts);
 
 bool HasUntriedSequence(const SearchSpace& space, const ChoiceCounts& tonight);
-/// Whether runs that strike moves have had at most half of the time.
-bool MovesAreBehind(const ChoiceCounts& tonight);
+/// The part of the time that the runs of this kind have had; 0 before the first run.
+double ShareOfKind(const ChoiceCounts& tonight, const std::string& kind);
 
 class ChoiceTurns {
  public:

@@ -7,6 +7,7 @@
 #include "harness/base/write_file.h"
 #include "harness/commands/shrink/size.h"
 #include "harness/commands/shrink/storm_candidates.h"
+#include "harness/commands/shrink/strike_candidates.h"
 #include "harness/commands/shrink/terminal_lines.h"
 #include "harness/commands/shrink/test_words.h"
 #include "harness/commands/suite/results/digest.h"
@@ -36,6 +37,7 @@ bool IsConfirmed(const ShrinkOutcome& outcome) {
 bool IsSmaller(const Scenario& result, const Scenario& original) {
   return FaultCount(result) < FaultCount(original) ||
          StalledLines(result).size() < StalledLines(original).size() ||
+         CountOfStrikes(result) < CountOfStrikes(original) ||
          (HasStorm(original) && !HasStorm(result)) ||
          result.schedule.nodes < original.schedule.nodes || result.clients < original.clients ||
          result.least_load || result.ops < original.ops || result.time < original.time * 9 / 10;

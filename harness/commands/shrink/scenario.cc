@@ -6,6 +6,7 @@
 #include "harness/commands/shrink/by_role.h"
 #include "harness/commands/shrink/round_words.h"
 #include "harness/commands/shrink/storm_candidates.h"
+#include "harness/commands/shrink/strike_candidates.h"
 #include "harness/commands/suite/results/digest.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/nemesis.h"
@@ -197,7 +198,10 @@ std::vector<std::string> StepsInWords(const Scenario& scenario, const StoreShape
   for (const auto& [name, role] : schedule.names) names.push_back(Join({name, role}, " is a "));
   if (!names.empty()) steps.push_back("at first: " + Join(names));
   for (const ScheduledFault& fault : schedule.faults) {
-    steps.push_back(WhenInWords(fault) + ": " + WhatInWords(fault));
+    std::vector<std::string> lines = {WhatInWords(fault)};
+    if (StartsStrikes(fault)) lines = StrikesInWords(fault.value, schedule.nodes);
+    lines[0].insert(0, WhenInWords(fault) + ": ");
+    std::ranges::move(lines, std::back_inserter(steps));
     const int members = StartsLeaderStorm(fault) ? MembersInStorm(schedule, shape) : 0;
     if (members > 0)
       std::ranges::move(RoundsInWords(fault.value, members), std::back_inserter(steps));

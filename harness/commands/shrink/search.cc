@@ -5,6 +5,7 @@
 #include "harness/commands/shrink/edits.h"
 #include "harness/commands/shrink/size.h"
 #include "harness/commands/shrink/storm_candidates.h"
+#include "harness/commands/shrink/strike_candidates.h"
 
 namespace cleave {
 namespace {
@@ -21,9 +22,9 @@ struct ShrinkPass {
   bool major;
 };
 constexpr ShrinkPass kShrinkPasses[] = {
-    {FewerLines, true}, {FewerFaults, true}, {WithoutStorms, true}, {FoldedFaults, true},
-    {LeastLoad, true},  {FewerNodes, false}, {FewerRounds, false},  {PlainerStorms, false},
-    {LessTime, false},  {LessLoad, false},   {PlainerRoles, false},
+    {FewerLines, true},     {FewerStrikes, true}, {FewerFaults, true}, {WithoutStorms, true},
+    {FoldedFaults, true},   {LeastLoad, true},    {FewerNodes, false}, {FewerRounds, false},
+    {PlainerStorms, false}, {LessTime, false},    {LessLoad, false},   {PlainerRoles, false},
 };
 
 Scenarios Joined(Scenarios first, const Scenarios& second) {
@@ -93,7 +94,8 @@ class ShrinkSearch {
   /// per second. Confirm makes the winner reliable, by repeating it.
   bool ShortenStorm(const Scenario& scenario) {
     const Scenarios candidates =
-        NoLarger(Joined(LastRounds(original_, scenario), Handovers(original_, scenario)));
+        NoLarger(Joined(Joined(LastStrikes(original_, scenario), LastRounds(original_, scenario)),
+                        Handovers(original_, scenario)));
     const std::optional<Scenario> fastest = contest_.Fastest(candidates, EndOfAmplifying());
     if (!fastest) return false;
     return (steps_.empty() || TimeOf(*fastest) < TimeOf(best())) && Take(fastest);

@@ -4,6 +4,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
 #include "harness/commands/shrink/edits.h"
+#include "harness/commands/shrink/strike_candidates.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/leaders/leader_storm.h"
 #include "nemesis/points/log_stall_fault.h"
@@ -41,9 +42,9 @@ std::vector<std::string> SuspectLines(const Original& original, const Scenario& 
 }
 
 /// A storm that has played no round cannot have caused the failure. Faults in its place could only
-/// find another one.
+/// find another one. Strikes have their own proposals.
 bool HasPlayedStorm(const Original& original, const Scenario& scenario) {
-  return HasStorm(scenario) && !original.rounds.empty();
+  return HasStorm(scenario) && !original.rounds.empty() && CountOfStrikes(scenario) == 0;
 }
 
 /// Lets a storm of leaders repeat the rounds that it played from `begin` to `end`. Returns the time
@@ -250,7 +251,7 @@ Scenarios PlainerStorms(const Original&, const Scenario& scenario) {
   plain.change = "storms without extras";
   bool changed = false;
   for (ScheduledFault& fault : plain.schedule.faults) {
-    if (!StartsStorm(fault) || StartsLeaderStorm(fault)) continue;
+    if (!StartsStorm(fault) || StartsLeaderStorm(fault) || StartsStrikes(fault)) continue;
     changed = changed || TextAt(fault.value, "shape", kPlainStorm) != kPlainStorm;
     fault.value["shape"] = kPlainStorm;
   }

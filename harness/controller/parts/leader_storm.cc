@@ -175,7 +175,7 @@ class LeaderStormPart : public RunPart {
 
 void SetUpLeaderStorm(const LiveRun& run) {
   if (!AnyFaultHas(run.plan.options.nemesis, kSendsRequests)) return;
-  run.setup.parts.push_back(std::make_shared<LeaderStormPart>(run, EquipLeaderStorm(run.plan)));
+  run.setup.parts.push_back(std::make_shared<LeaderStormPart>(run, EquipStorm(run.plan)));
 }
 
 }  // namespace cleave

@@ -50,8 +50,8 @@ void SetUpMissingFaults(const LiveRun& run) {
   // These take power losses as one of their means, and otherwise only kill.
   const auto does_less = [](const std::string& word) {
     const FaultInfo* const row = ResolveFault(word);
-    return row != nullptr &&
-           (row->Has(kSendsRequests) || (row->Has(kHasFallback) && !row->also_needs.empty()));
+    return row != nullptr && (row->Has(kSendsRequests | kStrikesRequests) ||
+                              (row->Has(kHasFallback) && !row->also_needs.empty()));
   };
   const FaultInfo& power = *FindFault("power-loss");
   if (IsLocal(options) && std::ranges::any_of(options.nemesis, does_less) &&

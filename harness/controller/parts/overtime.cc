@@ -74,7 +74,8 @@ void SetUpOvertime(const LiveRun& run) {
     return std::nullopt;
   };
   // A search chooses the length of its first storms before it knows the store's timers.
-  const bool in_search = plan.search_ends && !AnyFaultHas(options.nemesis, kSendsRequests);
+  const bool in_search =
+      plan.search_ends && !AnyFaultHas(options.nemesis, kSendsRequests | kStrikesRequests);
   stage.least_time = [&nemesis, in_search](const std::string& f) {
     constexpr int64_t kTimeoutsOfStorm = 10;
     const bool counts = in_search && FindFault(f)->Has(kForcesElections);

@@ -35,7 +35,7 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
-SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles;
+SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles, SetUpStrikeStorm;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -54,7 +54,7 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpOvertime,     // needs the final faults and the final workload
     SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch, SetUpStorms,
     SetUpResponses,   SetUpRepair,        SetUpClientClocks, SetUpStandstillWatch,
-    SetUpTestFiles,   SetUpOwnSpeed,      SetUpSupervisor,
+    SetUpTestFiles,   SetUpOwnSpeed,      SetUpSupervisor,   SetUpStrikeStorm,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

@@ -11,7 +11,8 @@ namespace cleave {
 namespace {
 
 constexpr std::array<std::string_view, StormStep::kEnd + 1> kNamesOfStormSteps = {
-    "round", "links", "kill", "power-loss", "pause", "resume", "leader", "guessed-leader", "end"};
+    "round",          "links", "kill",    "power-loss", "pause",       "resume", "leader",
+    "guessed-leader", "hold",  "absence", "release",    "lost-answer", "end"};
 
 StormStep CrashInStorm(const Json& value) {
   const bool power = At(value, "power") == true;

@@ -13,6 +13,7 @@ inline constexpr char kStormStepEvent[] = "storm-step", kStormCrashEvent[] = "st
 
 struct StormStep {
   /// The nodes of kLinks are cut off until the next such step. A crashed server restarts at once.
+  /// kHold and kAbsence may overlap, and last until the kRelease of their round.
   enum Kind : uint8_t {
     kRound,
     kLinks,
@@ -22,6 +23,10 @@ struct StormStep {
     kResume,
     kLeader,
     kGuessedLeader,
+    kHold,
+    kAbsence,
+    kRelease,
+    kLostAnswer,
     kEnd
   };
 

@@ -89,7 +89,8 @@ const std::vector<TestOption>& TestOptionTable() {
        "end the main phase when each sequence has run this many times, or after this many rounds "
        "of storm:leaders or storm:snapshots"},
       {"Faults", "storm-without", &O::storm_without, "", kOfNemesis | kEachRun, 99,
-       "ingredients that these two storms leave out: kill, power-loss, pause, tail, …"},
+       "ingredients that storm:leaders, snapshots or strikes leave out: kill, power-loss, pause, "
+       "tail, …"},
       {"Faults", "failovers", &O::failovers, "", kOfNemesis | kEachRun, 90,
        "cause this many failovers: by a crash, isolation, a switchover and a freeze, with and "
        "without lagging replicas; --nemesis chooses among kill, pause and partition (defaults "

@@ -1,4 +1,5 @@
-// Tests how a search uses the storms of leaders, and how it continues an earlier search.
+// Tests how a search uses its storms, and how it continues an earlier search.
+#include "harness/commands/explore/kinds.h"
 #include "harness/tests/whole_runs/exploring_test.h"
 
 namespace cleave {
@@ -54,6 +55,38 @@ TEST_F(Exploring, ALateSyncIsFollowedOnceByPowerLossesOnSlowDisks) {
       search->Learn(&run);
     }
     setup_.avoid = {"storm"};
+  }
+}
+
+TEST_F(Exploring, AStoreThatShowsNoLeaderGetsMostlyStrikesAndNoMoreStormsOfLeaders) {
+  top_.Write("kv.json", kFileOfInit);
+  for (const std::string sign : {kSignOfNoLeader, kSignOfLeader}) {
+    std::filesystem::remove(top_ / "memory.json");
+    const auto search = Search(top_ / "kv.json");
+    std::map<std::string, int> kinds;
+    for (uint64_t seed = 0; seed < 20; ++seed) {
+      NightRun run;
+      run.explored = search->Next(seed, 1000).value();
+      run.explored.covered = {sign};
+      run.first.seconds = 10;
+      ++kinds[ValueChosen(run.explored, "order=")];
+      search->Learn(&run);
+    }
+    EXPECT_EQ(kinds[kStrikesKind], sign == kSignOfNoLeader ? 15 : 1);
+    EXPECT_EQ(kinds[kLeadersKind] == 1, sign == kSignOfNoLeader);
+  }
+}
+
+TEST_F(Exploring, TheFaultsOfAStoreWithoutALeaderFollowFromItsPromise) {
+  for (const std::string promise : {"linearizable", "eventual"}) {
+    top_.Write(promise + ".json",
+               R"({"leader": false, "promises": ")" + promise + "\"," + (kFileOfInit + 1));
+    const std::string words = Trials(top_ / (promise + ".json"), 60);
+    EXPECT_THAT(words, testing::AllOf(HasSubstr("storm:strikes"),
+                                      testing::Not(HasSubstr("storm:leaders"))));
+    for (const char* text : {"blackout", "composed", "crash-point", "storm:kill"}) {
+      EXPECT_EQ(words.find(text) != words.npos, promise == "linearizable") << text;
+    }
   }
 }
 

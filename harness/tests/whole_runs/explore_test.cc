@@ -78,17 +78,12 @@ TEST_F(Exploring, AnApplicationGetsTheTurnsOfItsRolesForEachWorkloadAndNoFaultWi
   }
   EXPECT_THAT(runs[0] + runs[1], HasSubstr("--workload set"));
   EXPECT_THAT(runs[0] + runs[1], HasSubstr("--workload counter"));
-  for (const char* text : {"clock-of-role", "pause-store", ":app:one", ":db:one"})
+  for (const char* text : {"clock-of-role", "pause-store", ":app:one", ":db:one", "storm:strikes"})
     EXPECT_THAT(words, HasSubstr(text));
-  for (const char* text : {"blackout", "--nodes", ":majority", ":leader", "storm"})
+  for (const char* text : {"blackout", "--nodes", ":majority", ":leader", "storm:chase"})
     EXPECT_THAT(words, Not(HasSubstr(text)));
   EXPECT_THAT(Trials("raft", 30), Not(HasSubstr("crash-instance")));
 }
-
-constexpr char kFileOfInit[] = R"({"name": "kv", "nodes": 3, "ports": {"port": 1},
-    "start": ["true"], "ready": "tcp://{ip}:{port}", "client": {"register": {
-      "read": {"url": "http://{ip}:{port}/{key}"},
-      "write": {"url": "http://{ip}:{port}/{key}", "body": "{value}"}}}})";
 
 TEST_F(Exploring, WithoutTheStormOfLeadersAChaseLastsForSeveralFailovers) {
   top_.Write("kv.json", kFileOfInit);
@@ -251,7 +246,8 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
     EXPECT_THAT(words, Not(testing::ContainsRegex("--(nodes [45]|burst|ballast|rate 3000)")));
     if (kind == kLastReplicaKind) continue;  // It is long, and so comes last.
     if (kind == kWrittenKind || RunKindNamed(kind).SendsOwnRequests()) continue;  // by --rounds
-    EXPECT_LE(ParseTestWords(run.words).options().time_limit, 15 * kSecond) << words;
+    const int64_t seconds = kind == kStrikesKind ? 20 : 15;
+    EXPECT_LE(ParseTestWords(run.words).options().time_limit, seconds * kSecond) << words;
   }
   for (const auto& [item, why_not] : search->Describe().space) {
     EXPECT_TRUE(!item.starts_with("order=") || kinds.contains(item)) << item;
@@ -276,7 +272,7 @@ TEST_F(Exploring, HalfOfTheStormsAndSomeOtherRunsHaveStallsAtLogLines) {
   setup_.avoid = {"storm:leaders", "storm:snapshots"};
   int storms = 0, stalled_storms = 0, others = 0;
   for (const std::string& run : Alternatives(Trials("hashicorp-raft", 50), '\n')) {
-    const bool storm = run.find("storm:") != run.npos;
+    const bool storm = run.find("storm:") != run.npos && run.find(":strikes") == run.npos;
     storms += storm;
     (storm ? stalled_storms : others) += run.find(",stall-point:log") != run.npos;
   }

@@ -12,6 +12,11 @@
 
 namespace cleave {
 
+inline constexpr char kFileOfInit[] = R"({"name": "kv", "nodes": 3, "ports": {"port": 1},
+    "start": ["true"], "ready": "tcp://{ip}:{port}", "client": {"register": {
+      "read": {"url": "http://{ip}:{port}/{key}"},
+      "write": {"url": "http://{ip}:{port}/{key}", "body": "{value}"}}}})";
+
 class Exploring : public testing::Test {
  protected:
   std::shared_ptr<RunSearch> Search(const std::string& words) {

@@ -1,0 +1,268 @@
+// See request_strike.h. The names in these tables are stored in users' schedules.
+#include "nemesis/strikes/request_strike.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "harness/base/json_reader.h"
+#include "harness/base/random.h"
+#include "harness/base/words.h"
+#include "harness/history/verdict_words.h"
+#include "harness/run/generator.h"
+
+namespace cleave {
+namespace {
+
+using enum RequestStrike::Kind;
+
+const std::vector<std::string>& NamesOfStrikes() {
+  static const std::vector<std::string> names = {
+      "hold-link",   "hold-inbound", "hold-all", "hold-pair", "hold-outbound", "isolate",
+      "lose-answer", "stall",        "crash",    "crash-all", "absence"};
+  return names;
+}
+
+const std::vector<std::string>& NamesOfDeaths() {
+  static const std::vector<std::string> names = {"kill", "power-loss", "torn-power-loss"};
+  return names;
+}
+
+std::string NameOfStruckNode(int node) { return "n" + std::to_string(node + 1); }
+
+struct StrikeTurn {
+  RequestStrike::Kind kind;
+  bool overlaps = false;
+};
+
+/// One fault leaves a quorum, which hides most mistakes. So some come while a link is held, and
+/// some hold all links, so that the requests of several nodes time out together.
+constexpr StrikeTurn kStrikeTurns[] = {
+    {kHoldPair, true}, {kCrash},          {kHoldInbound},    {kHoldAll},      {kLoseAnswer},
+    {kHoldOutbound},   {kHoldLink, true}, {kHoldLink},       {kHoldAll},      {kCrash},
+    {kAbsence},        {kStall},          {kHoldPair, true}, {kHoldOutbound}, {kHoldAll},
+    {kIsolate},        {kLoseAnswer},     {kHoldPair, true}, {kCrash},        {kHoldAll},
+    {kCrashAll}};
+
+/// Shares of the longest timeout, after which the store gives a request up. A fault should outlast
+/// an inner timeout, such as that of a retry or of a lock, but mostly not the request. Such
+/// timeouts need not show, and 0 stands for just outlasting one that has.
+constexpr std::array kSharesOfTimeout = {0.0, 0.4, 0.12, 0.0, 0.7, 0.35, 0.0, 0.5, 1.15, 0.0, 0.25};
+constexpr int kMostMessagesOfRequest = 8;
+
+std::vector<StrikeTurn> TurnsOn(const StrikeGround& ground) {
+  std::vector<StrikeTurn> turns;
+  for (const StrikeTurn& turn : kStrikeTurns) {
+    const bool alone = turn.kind == kStall || turn.kind == kCrash;
+    if (!RequestStrike{.kind = turn.kind}.DoesWithout(ground.without)) continue;
+    if (alone || !ground.pairs.empty()) turns.push_back(turn);
+  }
+  if (turns.empty()) turns.push_back({kHoldAll});
+  return turns;
+}
+
+int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint64_t place,
+                       Random& random) {
+  // What expires or is collected while a node is away outlasts several requests.
+  constexpr double kFewestTimeoutsAway = 2.5, kMostTimeoutsAway = 4, kLongestAbsence = 15'000;
+  const auto longest = static_cast<double>(ground.timeouts_ms.back());
+  if (turn.kind == kAbsence) {
+    const double times = std::lerp(kFewestTimeoutsAway, kMostTimeoutsAway, random.Unit());
+    return std::llround(std::min(times * longest, kLongestAbsence));
+  }
+  if (turn.kind == kLoseAnswer || turn.kind == kCrashAll) return 0;
+  constexpr double kJustLonger = 1.4, kShareOfHiddenTimeout = 0.4, kShareOfFirstFault = 0.5;
+  double length = kSharesOfTimeout[place % kSharesOfTimeout.size()] * longest;
+  if (const size_t inner = ground.timeouts_ms.size() - 1; length == 0 && inner > 0) {
+    length = kJustLonger * static_cast<double>(ground.timeouts_ms[random.Below(inner)]);
+  } else if (length == 0) {
+    length = kShareOfHiddenTimeout * longest;
+  }
+  // The request that a crash has met should mostly be open still when its link opens again.
+  if (turn.kind == kCrash) length /= 2;
+  if (turn.overlaps) length = std::max(length, kShareOfFirstFault * longest);
+  return std::max<int64_t>(1, std::llround(length * (0.85 + 0.3 * random.Unit())));
+}
+
+size_t ReadNameOfStrike(const JsonReader& in, const std::string& key,
+                        const std::vector<std::string>& names) {
+  const std::string word = in.Text(key, names[0]);
+  const auto found = std::ranges::find(names, word);
+  if (found == names.end()) in.Fail(UnknownWord(key, word, names));
+  return found - names.begin();
+}
+
+RequestStrike ReadStrike(const JsonReader& in, int nodes) {
+  constexpr int kMostMessages = 1000, kLongest = 600'000;
+  in.RequireKeys(
+      {"round", "strike", "between", "message", "ms", "delay-ms", "overlaps", "death", "seed"},
+      {"strike", "between"});
+  const auto number = [&in](const char* key, int most, int least) {
+    return in.Find(key) == nullptr ? least : in.Number(key, *in.Find(key), most, least);
+  };
+  std::vector<std::string> names(nodes);
+  for (int node = 0; node < nodes; ++node) names[node] = NameOfStruckNode(node);
+  std::vector<int> pair;
+  for (const std::string& name : in.Texts("between")) {
+    pair.push_back(static_cast<int>(std::ranges::find(names, name) - names.begin()));
+    if (pair.back() == nodes) in.Fail(UnknownWord("node", name, names));
+  }
+  if (pair.size() != 2) in.Fail(R"("between" must name two nodes)");
+  return {
+      .number = number("round", INT32_MAX, 0),
+      .kind = static_cast<RequestStrike::Kind>(ReadNameOfStrike(in, "strike", NamesOfStrikes())),
+      .pair = {pair[0], pair[1]},
+      .message = number("message", kMostMessages, 0),
+      .ms = number("ms", kLongest, 0),
+      .delay_ms = number("delay-ms", kLongest, 0),
+      .overlaps = in.Flag("overlaps"),
+      .death = static_cast<RequestStrike::Death>(ReadNameOfStrike(in, "death", NamesOfDeaths())),
+      .seed = static_cast<uint64_t>(number("seed", INT32_MAX, 0))};
+}
+
+}  // namespace
+
+std::set<Link> RequestStrike::Links(int nodes) const {
+  const int from = sender(), to = receiver();
+  const auto closes = [&](int a, int b) {
+    switch (kind) {
+      case kHoldLink: return a == from && b == to;
+      case kHoldInbound: return b == to;
+      case kHoldPair: return (a == from && b == to) || (a == to && b == from);
+      case kHoldOutbound: return a == from;
+      case kIsolate: return a == from || b == from;
+      case kHoldAll:
+      case kCrashAll: return true;
+      case kLoseAnswer: return false;
+      // The node must do no further step until the signal has reached it.
+      case kStall:
+      case kCrash:
+      case kAbsence: return b == from;
+    }
+    return false;
+  };
+  std::set<Link> links;
+  for (int a = 0; a < nodes; ++a) {
+    for (int b = 0; b < nodes; ++b) {
+      if (a != b && closes(a, b)) links.emplace(a, b);
+    }
+  }
+  return links;
+}
+
+bool RequestStrike::DoesWithout(const std::set<std::string>& ingredients) const {
+  if (kind == kLoseAnswer) return !ingredients.contains("reset");
+  if (kind == kStall) return !ingredients.contains("pause");
+  if (kind == kAbsence && ingredients.contains("absence")) return false;
+  return !Crashes() || !ingredients.contains("kill");
+}
+
+std::string RequestStrike::When() const {
+  if (message == 0) return "Right after a write was acknowledged";
+  if (pair.first == pair.second) return "During a request";
+  return "At message " + std::to_string(message) + " after a request, from " +
+         NameOfStruckNode(sender()) + " to " + NameOfStruckNode(receiver());
+}
+
+std::string RequestStrike::What() const {
+  const std::string from = NameOfStruckNode(sender()), to = NameOfStruckNode(receiver());
+  const std::string time = " for " + Duration(ms * kMillisecond);
+  const std::string died = death == kKill ? " was killed" : " lost power";
+  switch (kind) {
+    case kHoldLink: return "the link from " + from + " to " + to + " was held" + time;
+    case kHoldInbound: return "all links to " + to + " were held" + time;
+    case kHoldAll: return "all links were held" + time;
+    case kHoldPair: return "the links between " + from + " and " + to + " were held" + time;
+    case kHoldOutbound: return "all links from " + from + " were held" + time;
+    case kIsolate: return "all links of " + from + " were held" + time;
+    case kLoseAnswer: return "the answer of " + to + " was lost";
+    case kStall: return from + " was paused" + time;
+    case kCrashAll: return "every node" + died + ", and restarted";
+    case kAbsence: return from + died + ", and stayed down" + time;
+    case kCrash: break;
+  }
+  if (from == to || ms == 0) return from + died + ", and restarted";
+  return from + died + " and restarted, and its links with " + to + " were held" + time;
+}
+
+RequestStrike DrawStrike(const StrikeGround& ground, int64_t number) {
+  // Slow links stretch a request, but must stay far below each timeout.
+  constexpr int64_t kDelaysPerTimeout = 100, kLongestDelay = 10;
+  Random first = Random::For(ground.seed, "turns");
+  Random random = Random::For(ground.seed, "strike " + std::to_string(number));
+  const std::vector<StrikeTurn> turns = TurnsOn(ground);
+  // A run may end within the first cycle, so it begins anywhere.
+  const uint64_t place = first.Below(turns.size()) + number, cycle = place / turns.size();
+  const StrikeTurn& turn = turns[place % turns.size()];
+  // The offsets shift with each cycle, so that every kind meets every link, message and length.
+  const auto shifted = [&] { return first.Below(1 << 20) + place % turns.size() + cycle; };
+  RequestStrike strike = {.number = number, .kind = turn.kind, .overlaps = turn.overlaps};
+  strike.message = 1 + static_cast<int>(shifted() % kMostMessagesOfRequest);
+  if (turn.kind == kAbsence || turn.kind == kCrashAll) strike.message = 0;
+  const uint64_t link = shifted();
+  if (!ground.pairs.empty()) {
+    // The turn is that of the message's link, whichever node has the request.
+    strike.pair = ground.pairs[link % ground.pairs.size()];
+    if (strike.message % 2 == 0) std::swap(strike.pair.first, strike.pair.second);
+  }
+  strike.ms = LengthOfStrike(ground, turn, shifted(), random);
+  if (!ground.without.contains("delay") && !ground.pairs.empty()) {
+    strike.delay_ms =
+        std::clamp<int64_t>(ground.timeouts_ms[0] / kDelaysPerTimeout, 1, kLongestDelay);
+  }
+  if (strike.Crashes() && !ground.without.contains("power-loss")) {
+    strike.death = random.Chance(0.75) ? RequestStrike::kPowerLoss : RequestStrike::kTornPowerLoss;
+  }
+  strike.seed = random.Below(INT32_MAX);
+  return strike;
+}
+
+std::vector<int64_t> TimeoutsBehind(std::vector<int64_t> waits_ms) {
+  constexpr size_t kMostTimeouts = 3;
+  std::ranges::sort(waits_ms);
+  std::vector<std::pair<ptrdiff_t, int64_t>> clusters;  // how many requests, and their median
+  for (auto first = waits_ms.begin(); first != waits_ms.end();) {
+    const auto end = std::upper_bound(first, waits_ms.end(), *first + *first / 4);
+    clusters.emplace_back(end - first, first[(end - first) / 2]);
+    first = end;
+  }
+  // Quick timeouts end more requests, so the longest one counts however rare it is.
+  if (!clusters.empty()) clusters.back().first = PTRDIFF_MAX;
+  std::ranges::sort(clusters, std::greater());
+  std::vector<int64_t> timeouts;
+  for (const auto& [requests, median] : clusters) {
+    if (requests > 1 && timeouts.size() < kMostTimeouts) timeouts.push_back(median);
+  }
+  std::ranges::sort(timeouts);
+  return timeouts;
+}
+
+Json ToJson(const std::vector<RequestStrike>& strikes) {
+  Json list = Json::array();
+  for (const RequestStrike& strike : strikes) {
+    Json json = {{"round", strike.number}, {"strike", NamesOfStrikes().at(strike.kind)}};
+    json["between"] =
+        Json::array({NameOfStruckNode(strike.pair.first), NameOfStruckNode(strike.pair.second)});
+    json.update({{"message", strike.message}, {"ms", strike.ms}, {"delay-ms", strike.delay_ms}});
+    if (strike.overlaps) json["overlaps"] = true;
+    if (strike.Crashes()) json["death"] = NamesOfDeaths().at(strike.death);
+    json["seed"] = strike.seed;
+    list.push_back(std::move(json));
+  }
+  return list;
+}
+
+std::vector<RequestStrike> ReadRequestStrikes(const Json& json, int nodes) {
+  if (json.is_null()) return {};
+  const JsonReader all(json, "the storm");
+  if (!json.is_array() || json.empty()) all.Fail(R"("drawn" must list one or more strikes)");
+  std::vector<RequestStrike> strikes;
+  for (const Json& one : json) {
+    const int64_t place = std::ssize(strikes) + 1;
+    strikes.push_back(ReadStrike(all.Part("strike " + std::to_string(place), one), nodes));
+    if (strikes.back().number == 0) strikes.back().number = place;
+  }
+  return strikes;
+}
+
+}  // namespace cleave

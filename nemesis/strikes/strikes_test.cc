@@ -1,0 +1,114 @@
+// Tests how strikes are drawn and stored, and at which message the gate begins them.
+#include <gmock/gmock.h>
+
+#include "harness/base/random.h"
+#include "harness/base/suggest.h"
+#include "harness/run/generator.h"
+#include "nemesis/strikes/strike_gate.h"
+
+namespace cleave {
+namespace {
+
+StrikeGround GroundOfThreeNodes(uint64_t seed, std::vector<int64_t> timeouts_ms) {
+  const std::set<Link> links = RequestStrike().Links(3);
+  return {seed, {links.begin(), links.end()}, std::move(timeouts_ms)};
+}
+
+TEST(RequestStrikes, EveryKindMeetsEveryLinkAndEveryMessage) {
+  constexpr size_t kKinds = RequestStrike::kAbsence + 1;
+  for (uint64_t seed = 0; seed < 10; ++seed) {
+    std::set<std::pair<int, Link>> links;
+    std::set<std::pair<int, int>> messages;
+    for (int64_t number = 0; number < 200; ++number) {
+      const RequestStrike strike = DrawStrike(GroundOfThreeNodes(seed, {1000}), number);
+      links.insert({strike.kind, {strike.sender(), strike.receiver()}});
+      messages.insert({strike.kind, strike.message});
+    }
+    EXPECT_EQ(links.size(), 6 * kKinds);
+    EXPECT_EQ(messages.size(), 8 * (kKinds - 2) + 2);  // Two follow an acknowledgement.
+  }
+}
+
+TEST(RequestStrikes, TheirLengthsFollowTheStoresTimeouts) {
+  for (int64_t number = 0; number < 300; ++number) {
+    const RequestStrike quick = DrawStrike(GroundOfThreeNodes(1, {50, 200}), number);
+    const RequestStrike slow = DrawStrike(GroundOfThreeNodes(1, {500, 2000}), number);
+    EXPECT_NEAR(slow.ms, 10 * quick.ms, 10) << slow.What();
+  }
+}
+
+TEST(RequestStrikes, NeedNoIngredientThatIsLeftOut) {
+  StrikeGround ground = GroundOfThreeNodes(1, {1000});
+  ground.without = {"kill", "pause", "reset", "delay"};
+  for (int64_t number = 0; number < 100; ++number) {
+    const RequestStrike strike = DrawStrike(ground, number);
+    EXPECT_TRUE(strike.OnlyHolds() && strike.delay_ms == 0) << strike.What();
+  }
+}
+
+TEST(RequestStrikes, AreReadAsTheyWereWritten) {
+  std::vector<RequestStrike> strikes;
+  for (int n = 1; n < 60; ++n) strikes.push_back(DrawStrike(GroundOfThreeNodes(2, {700}), n));
+  EXPECT_EQ(ToJson(ReadRequestStrikes(ToJson(strikes), 3)), ToJson(strikes));
+  for (const char* wrong : {"[]", R"([{"strike": "hlod", "between": ["n1", "n2"]}])",
+                            R"([{"strike": "stall", "between": ["n1", "n4"]}])",
+                            R"([{"strike": "stall", "between": ["n1", "n2"], "ms": -1}])"}) {
+    EXPECT_THROW(ReadRequestStrikes(ParseJson(wrong), 3), UsageError) << wrong;
+  }
+}
+
+TEST(RequestStrikes, TheTimeoutsAreTheClustersOfTheWaits) {
+  for (Random random(1); random.Chance(0.99);) {
+    const int64_t inner = random.Between(100, 500), outer = inner * random.Between(2, 8);
+    std::vector<int64_t> waits = {outer, inner / 3};
+    for (int i = 0; i < 9; ++i) waits.push_back(inner + random.Between(0, inner / 10));
+    random.Shuffle(waits);
+    EXPECT_THAT(
+        TimeoutsBehind(waits),
+        testing::ElementsAre(testing::AllOf(testing::Ge(inner), testing::Le(inner * 1.1)), outer));
+  }
+}
+
+/// n1 and n2 answer each other, while n3 talks to both. Returns how many of their messages passed.
+int MessagesThatPass(const RequestStrike& strike, int* sprung_at) {
+  StrikeGate gate(3);
+  int passed = 0;
+  gate.Aim(strike, 0, [&] { *sprung_at = passed + 1; });
+  for (int64_t now = 1; passed < 20; ++passed, ++now) {
+    const Link link = passed % 2 == 0 ? Link(0, 1) : Link(1, 0);
+    gate.Admit({2, link.first}, 100, now, now);
+    gate.Admit(link, 1, now, now);  // too short for a message
+    if (gate.Drops(link, now) || !gate.Admit(link, 100, now, now)) break;
+  }
+  return passed;
+}
+
+TEST(StrikeGate, AStrikeBeginsAtItsMessage) {
+  using enum RequestStrike::Kind;
+  for (int message = 1; message <= 8; ++message) {
+    for (const auto& [kind, further] : {std::pair(kHoldLink, -1),
+                                        {kHoldAll, -1},
+                                        {kCrash, 0},
+                                        {kLoseAnswer, 0},
+                                        {kIsolate, 0},
+                                        {kHoldOutbound, 1}}) {
+      const RequestStrike strike = {.kind = kind, .pair = {0, 1}, .message = message, .ms = 5};
+      int sprung_at = 0;
+      EXPECT_EQ(MessagesThatPass(strike, &sprung_at), message + further) << strike.What();
+      EXPECT_EQ(sprung_at, message);
+    }
+  }
+}
+
+TEST(StrikeGate, AHoldEndsOnTimeAndSparesTheOtherLinks) {
+  StrikeGate gate(3);
+  gate.Spring({.kind = RequestStrike::kHoldLink, .pair = {0, 1}, .ms = 5}, 0);
+  EXPECT_TRUE(gate.Admit({1, 0}, 100, 0, 0));
+  EXPECT_EQ(gate.counts().holds, 0);
+  EXPECT_FALSE(gate.Admit({0, 1}, 100, 0, 5 * kMillisecond - 1));
+  EXPECT_TRUE(gate.Admit({0, 1}, 100, 0, 5 * kMillisecond));
+  EXPECT_EQ(gate.counts().holds, 1);
+}
+
+}  // namespace
+}  // namespace cleave
