@@ -108,7 +108,7 @@ FaultInfo StormRow() {
   }
   FaultInfo& strikes = AddSelectorRow(&row, kStrikesStorm);
   strikes.traits |= kEndsServers | kKillsServers | kStrikesRequests;
-  strikes.make = MakeStrikeStorm;
+  strikes.make = NewStrikeStorm;
   return row;
 }
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/transactions/consistency_models.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
@@ -118,10 +117,10 @@ std::string HeadlineOfVerdict(const ReportInput& input, const Judgement& results
 std::string WeakerBrokenLevel(const Json& data, const std::string& promise) {
   std::vector<std::string> levels;
   // A store is not to blame for a level that its promise does not include.
-  const bool in_lattice = FindConsistencyModel(promise) != nullptr;
-  const NameSet included = in_lattice ? ImpliedModels({promise}) : NameSet();
+  const Json& beyond = ListAt(data, "beyond-promise");
   for (const Json& level : ListAt(data, "not")) {
-    if (level.is_string() && (!in_lattice || included.contains(level))) levels.push_back(level);
+    if (level.is_string() && std::count(beyond.begin(), beyond.end(), level) == 0)
+      levels.push_back(level);
   }
   if (std::ranges::count(levels, promise) > 0) return "";
   // Adya's repeatable read is serializability without predicates. Databases mean less by that name.

@@ -9,10 +9,11 @@
 namespace cleave {
 namespace {
 
-std::string ConsequenceOfLevels(const std::string& promise, const std::string& broken) {
+std::string ConsequenceOfLevels(const std::string& promise, const std::string& broken,
+                                const std::string& beyond = "") {
   const Json results = ParseJson(R"({"verdict": "invalid", "promise": ")" + promise + R"(",
       "checkers": [{"checker": "append", "verdict": "invalid", "data": {"not": [")" +
-                                 broken + R"("]},
+                                 broken + R"("], "beyond-promise": [")" + beyond + R"("]},
                     "anomalies": [{"name": "G2-item", "explanation": "A cycle."}]}]})");
   return Summarize({"", ParseNotation("p0: w1 ok"), {}, nullptr, JudgementFromJson(results)})
       .consequence;
@@ -23,7 +24,7 @@ TEST(RunSummary, NamesTheWeakestBrokenLevel) {
             "The history is not even serializable.");
   EXPECT_EQ(ConsequenceOfLevels("serializable", "repeatable-read"),
             "The history is not serializable.");
-  EXPECT_EQ(ConsequenceOfLevels("strong-snapshot-isolation", "repeatable-read"),
+  EXPECT_EQ(ConsequenceOfLevels("strong-snapshot-isolation", "repeatable-read", "repeatable-read"),
             "The history violates strong-snapshot-isolation.");
   EXPECT_EQ(ConsequenceOfLevels("serializable", "read-committed"),
             "The history violates even read-committed.");

@@ -10,6 +10,7 @@
 #include "checkers/nothing_checked.h"
 #include "checkers/promise.h"
 #include "checkers/run/run_checkers.h"
+#include "checkers/transactions/consistency_models.h"
 #include "harness/base/duration.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
@@ -330,6 +331,20 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
   return judges;
 }
 
+/// A check lists every weakest level that it has refuted, also those that the store never promised.
+static void NoteLevelsBeyondPromise(Judgement* judgement) {
+  if (FindConsistencyModel(judgement->promise) == nullptr) return;
+  const NameSet included = ImpliedModels({judgement->promise});
+  for (CheckResult& result : judgement->results) {
+    if (result.verdict != Verdict::kInvalid) continue;
+    const Json refuted = ListAt(result.data, "not");
+    for (const Json& level : refuted) {
+      if (level.is_string() && !included.contains(level.get<std::string>()))
+        result.data["beyond-promise"].push_back(level);
+    }
+  }
+}
+
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (IsRunOnDirectory(run)) return JudgeDirectory(run);
   // A store that never came up gets no verdict: checkers would only find that nothing happened.
@@ -347,6 +362,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     AddChecksOfRun(run, judges, &judgement, &disks);
   }
   if (!MistakeOfWorkload(judgement).empty()) return judgement;
+  NoteLevelsBeyondPromise(&judgement);
   if (run.test) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, judges, &judgement.results);

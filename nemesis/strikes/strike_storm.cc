@@ -70,6 +70,6 @@ class StrikeStorm : public DrawingFault {
 
 }  // namespace
 
-std::unique_ptr<Fault> MakeStrikeStorm() { return std::make_unique<StrikeStorm>(); }
+std::unique_ptr<Fault> NewStrikeStorm() { return std::make_unique<StrikeStorm>(); }
 
 }  // namespace cleave

@@ -21,6 +21,6 @@ struct StrikeStage {
   std::function<void(const Event& event)> listener = nullptr;
 };
 
-std::unique_ptr<Fault> MakeStrikeStorm();
+std::unique_ptr<Fault> NewStrikeStorm();
 
 }  // namespace cleave

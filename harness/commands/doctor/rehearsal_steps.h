@@ -29,6 +29,9 @@ struct RehearsedStore {
   void NoteService() const { first_service = first_service.value_or(Clock::now() - began); }
 };
 
+/// The function of a transaction's steps that write; "" if the data type has no such transactions.
+std::string WritingStepOf(const std::string& type);
+
 /// Sends a read or a write of one key. To the data types of transactions it goes as a transaction
 /// of one step, and the last element of a list stands for the key's value.
 asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std::string type,

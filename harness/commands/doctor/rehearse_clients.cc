@@ -25,10 +25,10 @@ std::string CompletionInWords(const Completion& done) {
   return "ended with " + done.error + (done.text.empty() ? "" : ": " + Shorten(done.text, 200));
 }
 
-bool IsTypeOfTransactions(const std::string& type) { return type == "append" || type == "wr"; }
+bool IsTypeOfTransactions(const std::string& type) { return !WritingStepOf(type).empty(); }
 
 Op AsTransaction(const std::string& type, const Op& op) {
-  const char* const f = op.f == "read" ? "r" : type == "append" ? "append" : "w";
+  const std::string f = op.f == "read" ? "r" : WritingStepOf(type);
   return MakeOp("txn", Json::array({Json::array({f, op.key, op.value})}));
 }
 
@@ -130,7 +130,7 @@ class ClientRehearsal {
     if (Accumulates()) return MakeOp("add", value);
     if (HasTransactions()) {
       // Both types may use the same keys of the store.
-      const int64_t key = number + (offer_.interface == "append" ? 5000 : 6000);
+      const int64_t key = number + (WritingStepOf(offer_.interface) == "w" ? 5000 : 6000);
       return AsTransaction(offer_.interface, MakeOp("write", value, "k" + std::to_string(key)));
     }
     return OfWorkload() ? stage_.plan.workload.write_again(value).front() : MakeOp("generate");
@@ -418,6 +418,12 @@ class ClientRehearsal {
 };
 
 }  // namespace
+
+std::string WritingStepOf(const std::string& type) {
+  const std::vector<TrialCall>& trials = DataTypeNamed(type).trials;
+  if (trials.empty() || trials[0].f != std::string_view("txn")) return "";
+  return ParseJson(trials[0].value).at(0).at(0).get<std::string>();
+}
 
 asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std::string type,
                                           Op op) {

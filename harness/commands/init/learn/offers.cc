@@ -34,11 +34,11 @@ class ProgramTrials {
     co_return done;
   }
 
-  asio::awaitable<Json> FunctionsOfRegisters() {
+  asio::awaitable<Json> FunctionsOfRegisters(std::string type) {
     Json functions = Json::array();
-    for (const TrialCall& trial : DataTypeNamed("register").trials) {
+    for (const TrialCall& trial : DataTypeNamed(type).trials) {
       const Op op = MakeOp(trial.f, ParseJson(trial.value), "k7000");
-      const Completion done = co_await Call("register", op);
+      const Completion done = co_await Call(type, op);
       // A program may take every other function for a write, so the optional ones are the user's.
       if (Refuses(done)) co_return Json();
       functions.push_back(trial.f);
@@ -48,8 +48,9 @@ class ProgramTrials {
   }
 
   /// A store of lists may take a write for an append, so the read must show what was written.
-  asio::awaitable<bool> HasTransactions(std::string type, std::string write, std::string key) {
-    const Json value = type == "append" ? Json::array({1}) : Json(1);
+  asio::awaitable<bool> HasTransactions(std::string type) {
+    const std::string write = WritingStepOf(type), key = write == "w" ? "k7001" : "k7002";
+    const Json value = write == "w" ? Json(1) : Json::array({1});
     const auto of_step = [&key](const std::string& f, const Json& argument) {
       return MakeOp("txn", Json::array({Json::array({f, key, argument})}));
     };
@@ -86,15 +87,17 @@ class ProgramTrials {
 asio::awaitable<void> LearnOffersOfProgram(const RehearsedStore& stage, Draft* draft) {
   ProgramTrials trials(stage);
   Json offers = Json::object();
-  const Json registers = co_await trials.FunctionsOfRegisters();
-  if (!registers.is_null()) offers["register"] = registers;
+  const std::string usual = stage.store.file().offers.front().interface;
+  const Json registers = co_await trials.FunctionsOfRegisters(usual);
+  if (!registers.is_null()) offers[usual] = registers;
   // A program for registers that ignores the function would seem to have transactions too.
   const ConsistencyModel* const level = FindConsistencyModel(TextAt(draft->json, "promises"));
   if (offers.empty() || level != nullptr) {
-    const bool appends = co_await trials.HasTransactions("append", "append", "k7001");
-    const bool writes = co_await trials.HasTransactions("wr", "w", "k7002");
-    if (appends) offers["append"] = Json::array({"txn"});
-    if (writes) offers["wr"] = Json::array({"txn"});
+    for (const DataType& type : DataTypes()) {
+      if (WritingStepOf(type.name).empty()) continue;
+      const bool has = co_await trials.HasTransactions(type.name);
+      if (has) offers[type.name] = Json::array({"txn"});
+    }
   }
   if (!offers.empty()) {
     draft->json["offers"] = offers;
