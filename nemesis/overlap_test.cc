@@ -18,13 +18,14 @@ std::vector<Overlapping> FaultsOnOneNode() {
     // These need a real machine, or the clients of a test.
     if (row.package == "points" || row.package == "clients" || row.name == "command") continue;
     if (row.name == "storm" || row.name == "delete-pod") continue;
+    if (row.name == "disk-full") continue;  // It heals as disk-errors does, but after a wait.
     const bool links = row.strikes == Strikes::kLinks || row.strikes == Strikes::kPackets;
     std::string parameters =
         links ? R"({"groups": [["n1"], ["n2", "n3"]]})" : R"({"nodes": ["n1"]})";
     if (row.name == "damage") parameters = R"({"nodes": ["n1"], "kind": "flip", "file": "log"})";
     faults.emplace_back(row.name, parameters);
   }
-  faults.emplace_back("disk-full", R"({"nodes": ["n1"], "restart": true})");
+  faults.emplace_back("disk-errors", R"({"nodes": ["n1"], "restart": true})");
   return faults;
 }
 

@@ -100,8 +100,10 @@ bool LeaderGuess::Sample(Traffic traffic) {
   loudest_ = loudest;
   hub_ = shape.hub;
   steady_ = steady;
-  if (shape.decided) (shape.hub ? stars_ : doubts_) += std::reduce(to_all.begin(), to_all.end());
-  shown_ = shown_ || stars_ >= kFewestInStars + kStarsPerDoubt * doubts_;
+  const uint64_t packets = std::reduce(to_all.begin(), to_all.end());
+  if (shape.hub) stars_ += packets;
+  if (!shape.hub && shape.decided) doubts_ += kStarsPerDoubt * packets;
+  shown_ = shown_ || stars_ >= kFewestInStars + doubts_;
   return true;
 }
 

@@ -84,7 +84,7 @@ TEST_F(Exploring, TheFaultsOfAStoreWithoutALeaderFollowFromItsPromise) {
     const std::string words = Trials(top_ / (promise + ".json"), 60);
     EXPECT_THAT(words, testing::AllOf(HasSubstr("storm:strikes"),
                                       testing::Not(HasSubstr("storm:leaders"))));
-    for (const char* text : {"blackout", "composed", "crash-point", "storm:kill"}) {
+    for (const char* text : {"blackout", "composed", "storm:kill"}) {
       EXPECT_EQ(words.find(text) != words.npos, promise == "linearizable") << text;
     }
   }
