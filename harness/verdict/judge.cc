@@ -216,9 +216,24 @@ std::string MistakeOfWorkload(const Judgement& judgement) {
   return failed ? judgement.results[0].reason : "";
 }
 
+/// A check lists every weakest level that it has refuted, also those that the store never promised.
+static void NoteLevelsBeyondPromise(Judgement* judgement) {
+  if (FindConsistencyModel(judgement->promise) == nullptr) return;
+  const NameSet included = ImpliedModels({judgement->promise});
+  for (CheckResult& result : judgement->results) {
+    if (result.verdict != Verdict::kInvalid) continue;
+    const Json refuted = ListAt(result.data, "not");
+    for (const Json& level : refuted) {
+      if (level.is_string() && !included.contains(level.get<std::string>()))
+        result.data["beyond-promise"].push_back(level);
+    }
+  }
+}
+
 Judgement Judge(const History& history, const Judges& judges) {
   Judgement judgement;
   judgement.promise = judges.promise;
+  NoteLevelsBeyondPromise(&judgement);
   for (const std::string& name : judges.checkers) {
     const bool first = judgement.results.empty();
     judgement.results.push_back(ResultOfJudge(name, first, history, judges));
@@ -331,20 +346,6 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
   return judges;
 }
 
-/// A check lists every weakest level that it has refuted, also those that the store never promised.
-static void NoteLevelsBeyondPromise(Judgement* judgement) {
-  if (FindConsistencyModel(judgement->promise) == nullptr) return;
-  const NameSet included = ImpliedModels({judgement->promise});
-  for (CheckResult& result : judgement->results) {
-    if (result.verdict != Verdict::kInvalid) continue;
-    const Json refuted = ListAt(result.data, "not");
-    for (const Json& level : refuted) {
-      if (level.is_string() && !included.contains(level.get<std::string>()))
-        result.data["beyond-promise"].push_back(level);
-    }
-  }
-}
-
 Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (IsRunOnDirectory(run)) return JudgeDirectory(run);
   // A store that never came up gets no verdict: checkers would only find that nothing happened.
@@ -362,7 +363,6 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     AddChecksOfRun(run, judges, &judgement, &disks);
   }
   if (!MistakeOfWorkload(judgement).empty()) return judgement;
-  NoteLevelsBeyondPromise(&judgement);
   if (run.test) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, judges, &judgement.results);
