@@ -233,7 +233,6 @@ static void NoteLevelsBeyondPromise(Judgement* judgement) {
 Judgement Judge(const History& history, const Judges& judges) {
   Judgement judgement;
   judgement.promise = judges.promise;
-  NoteLevelsBeyondPromise(&judgement);
   for (const std::string& name : judges.checkers) {
     const bool first = judgement.results.empty();
     judgement.results.push_back(ResultOfJudge(name, first, history, judges));
@@ -244,6 +243,7 @@ Judgement Judge(const History& history, const Judges& judges) {
                                 judgement.results.front().data.contains(kConsumedByGroup));
   }
   judgement.verdict = WorstOf(judgement.results);
+  NoteLevelsBeyondPromise(&judgement);
   return judgement;
 }
 
