@@ -57,8 +57,9 @@ INSTANTIATE_TEST_SUITE_P(Registry, EveryWorkload,
                                            "register-cas"),
                          TestName);
 
-// Those of order.cc run whole in harness/tests/described. Those of mvcc.cc have mvcc_test.cc.
-TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 29u); }
+// jobs and those of order.cc run whole in harness/tests/described. Those of mvcc.cc have
+// mvcc_test.cc.
+TEST(Workloads, AllAreTested) { EXPECT_EQ(Workloads().size(), 30u); }
 
 TEST_P(EveryWorkload, DoesTheSameFromTheSameSeed) {
   EXPECT_EQ(Text(Invocations(Make(GetParam(), 5), 2000)),

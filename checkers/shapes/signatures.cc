@@ -64,6 +64,9 @@ constexpr ValueShape kText{"a string", [](Values values, Op, ValueId v) {
                            }};
 constexpr ValueShape kList{
     "a list", [](Values values, Op, ValueId v) { return v == kNull || values.IsList(v); }};
+constexpr ValueShape kEmptyList{"an empty list", [](Values values, Op, ValueId v) {
+                                  return values.IsList(v) && values.Elements(v).empty();
+                                }};
 constexpr ValueShape kOldAndNew{
     "[old, new], or [key [old new]] if every value begins with its key",
     [](Values values, Op, ValueId v) { return Parts(values, v).size() == 2; }};
@@ -350,7 +353,7 @@ Table MakeTable() {
       {{{"enqueue"}, kAny, kTaken}, {{"dequeue"}, kAny, kAny}, {{"drain"}, kAny, kList}});
   add({"jobs"}, {{{"enqueue"}, kAny, kTaken},
                  {{"dequeue", "acquire", "release"}, kAny, kAny},
-                 {{"drain"}, kAny, kList}});
+                 {{"drain"}, kAny, kEmptyList}});
   add({"fifo-queue", "unordered-queue"}, {{{"enqueue"}, kAny, kTaken}, {{"dequeue"}, kAny, kAny}});
   add({"priority-queue"},
       {{{"enqueue", "insert"}, kWhole, kTaken}, {{"dequeue", "delete-min"}, kAny, kAny}});

@@ -69,6 +69,7 @@ std::map<std::string, std::string> ModelSamples() {
       {"linearizable-ids", ids},
       {"queue", queue + "| p1: drain()=<[]>"},
       {"total-queue", queue + "| p1: drain()=<[]>"},
+      {"jobs", queue + "| p1: drain()=<[]>"},
       {"fifo-queue", queue},
       {"unordered-queue", queue},
       {"priority-queue", queue},

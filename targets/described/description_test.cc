@@ -158,7 +158,7 @@ TEST_F(UserDescriptionTest, AFieldOfTheWrongTypeIsReportedWithTheExpectedAndTheA
       {"ready", "http://localhost:80/"},
       {"ready", "http://{ip}:{port}"},
       {"ready", "udp://{ip}:{port}"},
-      {"ready", true}};
+      {"ready", false}};
   for (const auto& [field, value] : wrong) {
     EXPECT_THAT(Refusal(field, value), AllOf(HasSubstr("mine.json: \"" + field),
                                              HasSubstr(" must be "), HasSubstr(", not ")))
