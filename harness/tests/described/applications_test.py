@@ -78,6 +78,12 @@ class Jobs(Stack):
                          "--sequences", "crash-before-commit", "--rounds", 3)
         self.assertIn("ran more often than it was submitted", said)
 
+    def test_without_a_lease_the_end_waits_for_a_job_that_comes_again(self):
+        stack = workers("repeats-late", promises="exactly-once")
+        del stack["lease"]
+        said = self.says(1, stack, *CALM, "--ops", 4, "--recovery-time", "8s")
+        self.assertIn("Job 0 ran more often than it was submitted", said)
+
     def test_a_pattern_that_matches_nothing_is_an_error_and_no_verdict(self):
         said = self.says(255, workers(effects={"dequeue": "finished ([0-9]+)"}), *CALM, "--ops", 5)
         self.assertIn("no line of a log has matched the effect dequeue", said)

@@ -68,6 +68,8 @@ def work():
             continue
         time.sleep(0.1)
         print("done job", job)
+        if MISTAKE == "repeats-late" and job == 0:
+            threading.Timer(3, print, ["done job 0"]).start()
         ask(f"/done/{job}")
     time.sleep(0.01)
 
