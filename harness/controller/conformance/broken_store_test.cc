@@ -16,6 +16,7 @@
 #include "harness/run/memory_test.h"
 #include "reports/screen/summary.h"
 #include "targets/registry.h"
+#include "workloads/built_in.h"
 #include "workloads/own/own_plan.h"
 #include "workloads/registry.h"
 #include "workloads/types/data_types.h"
@@ -438,6 +439,7 @@ void ExpectConformance(const std::vector<Candidate>& candidates) {
 TEST(BrokenStoreEndToEnd, NoBreakageIsValidAndEveryControlIs) {
   std::vector<Candidate> candidates;
   for (const WorkloadInfo& info : Workloads()) {
+    if (info.name == kJobsWorkload) continue;  // It needs workers: see applications_test.py.
     const Workload workload = info.make({});
     EXPECT_NE(workload.write_again != nullptr, !workload.why_no_writes.empty()) << info.name;
     const WorkloadSource source = FindWorkloadSource(SmallTarget(""), info.name);

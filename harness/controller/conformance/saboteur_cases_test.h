@@ -6,6 +6,7 @@
 #include "harness/base/write_file.h"
 #include "harness/controller/conformance/saboteur_run_test.h"
 #include "targets/registry.h"
+#include "workloads/built_in.h"
 #include "workloads/registry.h"
 
 namespace cleave {
@@ -21,7 +22,10 @@ class SabotagedTests {
       Offer& offer = target->offers.emplace_back(Offer{type.name, {}});
       for (const DataFunction& function : type.functions) offer.functions.push_back(function.name);
     }
-    for (const WorkloadInfo& info : Workloads()) Add(FindWorkloadSource(target, info.name));
+    for (const WorkloadInfo& info : Workloads()) {
+      // Jobs need workers, which the saboteur lacks.
+      if (info.name != kJobsWorkload) Add(FindWorkloadSource(target, info.name));
+    }
     WriteFile(folder / "items.py", kWorkloadFile);
     Add(FindWorkloadSource(target, folder / "items.py"));
   }

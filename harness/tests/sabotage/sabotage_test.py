@@ -111,6 +111,8 @@ WITHOUT_A_ROW = {
     "version", "console", "cleanup",
     # described/transports_test.py spoils the responses to requests, also those of commands.
     "client.register", "client.set", "client.counter", "client.ids",
+    # These take the same way as those.
+    "client.queue", "client.append.txn", "client.wr.txn",
     # Without its effect the replicas differ: see described/leaderless_test.py.
     "repair",
     # These are parts of faults, which have to prove their effect and their healing.
