@@ -198,7 +198,7 @@ TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
 TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   setup_.survives = {"replace"};
   setup_.avoid = {"membership"};  // Its sequences would need further runs.
-  const std::string words = Trials("etcd --set compaction-batch=7", 100);
+  const std::string words = Trials("etcd --set compaction-batch=7", 150);
   EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
   for (const char* text :
        {"count=20 --set catchup", "count=20 --set compact-", "count=500 --set ",
