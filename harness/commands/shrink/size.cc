@@ -3,6 +3,7 @@
 
 #include "harness/commands/shrink/edits.h"
 #include "harness/commands/shrink/storm_candidates.h"
+#include "harness/commands/shrink/strike_candidates.h"
 
 namespace cleave {
 namespace {
@@ -27,7 +28,7 @@ bool IsAlreadySmall(const Original& original) {
   const Scenario& run = original.as_run;
   if (FaultCount(run) == 0) return run.time < kShortestWithout;
   return run.time <= kShortestWithFaults && FaultCount(run) <= kFewFaults &&
-         StalledLines(run).size() <= 1;
+         StalledLines(run).size() <= 1 && CountOfStrikes(run) <= 1;
 }
 
 size_t FaultsOfRun(const Original& original, const Scenario& scenario) {

@@ -67,7 +67,7 @@ class EachStrike(ForwardingCase):
         idle = [{"strike": "hold-all", "ms": 5}] * 4
         hold = {"strike": "hold-link", "message": 1, "ms": 600}
         self.repeat(1, self.transactions("hasty"), [*idle, hold, *idle], "--time-limit", "2m")
-        said = " ".join(self.cleave(0, "shrink", "store/latest", "--budget", "60s").split())
+        said = " ".join(self.cleave(1, "shrink", "store/latest", "--budget", "60s").split())
         self.assertRegex(said, r"storm that repeats [1-3] strikes? .*was held for 600 ms")
 
 
