@@ -11,6 +11,7 @@
 
 #include "harness/base/colours.h"
 #include "harness/controller/parts/parts.h"
+#include "harness/controller/phases/final/last_phase.h"
 #include "harness/plan/plan_stack.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/nodes.h"
@@ -18,6 +19,7 @@
 #include "harness/run/sleep.h"
 #include "harness/run/spawn.h"
 #include "harness/run/workload_error.h"
+#include "targets/described/requests/response_value.h"
 
 namespace cleave {
 namespace {
@@ -68,10 +70,18 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
   }
 
   /// A built-in check would take the lack of lines for the application's failure, or pass it.
-  asio::awaitable<void> BeforeFinalReads(const LastPhase&) override {
+  asio::awaitable<void> BeforeFinalReads(const LastPhase& last) override {
     Look();
+    if (setup_.workload.file || nodes_.empty()) co_return;
+    // In a short run, the first job may still be running.
+    const int64_t end = last.runner.Now() + std::min(last.recovery.limit, 10 * kSecond);
+    while (!std::ranges::all_of(patterns_, &EffectPattern::matched) && last.runner.Now() < end &&
+           !*last.recovery.give_up) {
+      co_await Sleep(std::chrono::milliseconds(20));
+      Look();
+    }
     const auto unmatched = std::ranges::find(patterns_, false, &EffectPattern::matched);
-    if (unmatched == patterns_.end() || setup_.workload.file || nodes_.empty()) co_return;
+    if (unmatched == patterns_.end()) co_return;
     const auto has_no_clients = [this](const auto& one) {
       return std::ranges::count(NodesWithClients(setup_), one.second.node) == 0;
     };

@@ -74,10 +74,10 @@ class Workers : public RunPart {
     drain.f = "drain";
     setup_.record(drain);
     const int64_t began = last.runner.Now(), patience = std::max(last.recovery.limit, 2 * lease_);
-    // A job whose commit was lost comes again only when its lease is over, even an unknown one.
-    const int64_t lease = lease_ > 0 ? lease_ : last.recovery.limit;
+    // A job whose commit was lost comes again only some time after the end of its lease.
+    const int64_t repeats_within = lease_ > 0 ? 2 * lease_ : last.recovery.limit;
     const int64_t repeats_until =
-        AllowsDuplicates({setup_.options.consistency}) ? 0 : began + lease;
+        AllowsDuplicates({setup_.options.consistency}) ? 0 : began + repeats_within;
     int64_t progress = began;
     waits_ = true;
     for (size_t left = waiting_.size(); !*last.recovery.give_up;) {

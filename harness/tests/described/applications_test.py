@@ -78,6 +78,11 @@ class Jobs(Stack):
                          "--sequences", "crash-before-commit", "--rounds", 3)
         self.assertIn("ran more often than it was submitted", said)
 
+    def test_the_end_waits_for_a_job_that_comes_again_a_little_after_its_lease(self):
+        stack = workers("repeats-late", promises="exactly-once", lease="2400ms")
+        said = self.says(1, stack, *CALM, "--ops", 2)
+        self.assertIn("Job 0 ran more often than it was submitted", said)
+
     def test_without_a_lease_the_end_waits_for_a_job_that_comes_again(self):
         stack = workers("repeats-late", promises="exactly-once")
         del stack["lease"]
