@@ -219,6 +219,23 @@ size_t SkipBlankLines(TextSource* source) {
   }
 }
 
+/// Consumes the comment lines above JSON or EDN. Returns how many. A table's header may begin with
+/// "#" too, and so does a tag of EDN.
+size_t SkipTitle(TextSource* source) {
+  const std::string_view text = source->pending();
+  size_t begin = 0, lines = 0;
+  for (size_t end = 0; (end = text.find('\n', begin)) != text.npos; begin = end + 1, ++lines) {
+    const std::string_view line = text.substr(begin, end - begin);
+    const bool tag = line.starts_with("#_") ||
+                     (!line.starts_with("# ") && line.find_first_of("{[(") != line.npos);
+    if (!IsBlank(line) && !line.starts_with("//") && (!line.starts_with('#') || tag)) break;
+  }
+  const size_t first = text.find_first_not_of(kSpace, begin);
+  if (first == text.npos || text.find_first_of("{[(#", first) != first) return 0;
+  source->Consume(begin);
+  return lines;
+}
+
 /// Refuses a text that no format allows: an empty one, or only zeros.
 void RefuseNothing(std::string_view text, EventCollector* collector) {
   if (IsBlank(text)) collector->Abort(1, "the file is empty: nothing was recorded");
@@ -287,8 +304,9 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
     return collector.Finish();
   }
   bytes = AsUtf8(std::move(bytes), std::string(name));
-  const size_t blank = SkipBlankLines(source);
+  size_t blank = SkipBlankLines(source);
   RefuseNothing(source->pending(), &collector);
+  if (options.format != HistoryFormat::kCsv) blank += SkipTitle(source);
   HistoryFormat format = options.format;
   const std::string_view text = source->pending();
   if (format == HistoryFormat::kDetect) {
@@ -304,6 +322,10 @@ History Read(TextSource bytes, std::string_view name, const ReadOptions& options
   if (format == HistoryFormat::kJsonLines && IsJsonStream(text)) format = HistoryFormat::kJsonArray;
   if (format == HistoryFormat::kJsonLines || format == HistoryFormat::kJsonArray) {
     if (SpellsEventsOtherwise(text, blank, options, &collector)) format = HistoryFormat::kRecords;
+  }
+  // The reader of records also translates numbers and synonyms.
+  if (format != HistoryFormat::kRecords && format != HistoryFormat::kCsv) {
+    collector.RenameFunctions(options.records.functions);
   }
   switch (format) {
     case HistoryFormat::kEdn: ReadEdn(source, blank, &collector); break;

@@ -22,7 +22,7 @@ struct ValueSpelling {
   bool usual() const { return field.empty() && !nil_is_value; }
 };
 
-/// What the user said about a file with one record for each operation.
+/// What the user said about a file. Most of it concerns one record for each operation.
 struct RecordNames {
   /// A role, such as "call", and the name of the column or field that has it.
   std::vector<std::pair<std::string, std::string>> columns = {};

@@ -41,6 +41,34 @@ TEST(Reader, PairsInvocationsWithCompletions) {
   EXPECT_EQ(h.times()[0].ret, 2);
 }
 
+TEST(Reader, SkipsCommentsAboveTheEventsAndStillCountsTheirLines) {
+  const std::string title = "# a run {of} today\n#second\n\n// third\n";
+  const std::string edn = "#jepsen.history.Op{:process 0, :type :invoke, :f :write, :value 7}\n";
+  for (const std::string& text : {Lines({kInvoke}), "[" + kInvoke + "]", edn}) {
+    EXPECT_EQ(ReadHistoryText(title + text, "h").operations().size(), 1u) << text;
+    EXPECT_EQ(ReadHistoryText(text + "\n", "h").operations().size(), 1u) << text;
+  }
+  EXPECT_THAT(ErrorOf(title + Lines({kOk})), HasSubstr("h:5: ok without an invocation"));
+}
+
+TEST(Reader, LeavesOutTheEventsOfAFunctionThatNobodyInvokes) {
+  const auto lone = [](const std::string& type, const std::string& f) {
+    return R"({"process":4,"type":")" + type + R"(","f":")" + f + R"(","value":3})";
+  };
+  const History h =
+      ReadHistoryText(Lines({lone("info", "capture"), kInvoke, lone("ok", "capture"), kOk}), "h");
+  ASSERT_EQ(h.operations().size(), 1u);
+  EXPECT_EQ(h.operations()[0].ret, 3u);
+  EXPECT_TRUE(h.faults().empty());
+  EXPECT_THAT(h.warnings(), testing::Contains(HasSubstr("h:1: no process invokes capture")));
+  for (const std::string& text :
+       {Lines({lone("info", "write"), kInvoke}), Lines({lone("info", "capture")}),
+        Lines({lone("ok", "capture"), kInvoke}),
+        Lines({lone("info", "capture"), lone("invoke", "capture")})}) {
+    EXPECT_THAT(ErrorOf(text), HasSubstr("without an invocation")) << text;
+  }
+}
+
 TEST(Reader, AcceptsAMissingNewlineAtTheEnd) {
   EXPECT_EQ(ReadHistoryText(kInvoke + "\n" + kOk, "h").event_count(), 2u);
 }

@@ -99,7 +99,7 @@ ValueId EdnFastPath::InternCollection(const EdnValue& value) {
 /// Leaves a function that is new to the history to the careful reader, which limits their number.
 inline bool EdnFastPath::Add(const LexedEdnEvent& lexed, size_t line) {
   std::optional<FunctionId>& f = functions_[lexed.function];
-  if (!f) f = collector_.builder().FindFunction(block_->lexed.functions[lexed.function]);
+  if (!f) f = collector_.FindFunction(block_->lexed.functions[lexed.function]);
   if (!f) return false;
   RawEvent event{.type = lexed.type,
                  .process = lexed.process,

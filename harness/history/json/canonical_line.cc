@@ -389,7 +389,7 @@ const int64_t* CanonicalEvents::Value(const char* line, const int64_t* word, Val
 bool CanonicalEvents::FindFunction(const CanonicalLine& line, FunctionId* function) {
   RecentFunction& recent = recent_functions_[line.short_function % kRecentFunctions];
   if (line.short_function == 0 || line.short_function != recent.packed) {
-    const auto found = builder_->FindFunction(line.function);
+    const auto found = collector_->FindFunction(line.function);
     if (!found) return false;
     recent = {line.short_function, *found};
   }

@@ -66,7 +66,7 @@ class CanonicalLexer {
 class CanonicalEvents {
  public:
   explicit CanonicalEvents(EventCollector* collector)
-      : values_(&collector->values()), builder_(&collector->builder()) {}
+      : values_(&collector->values()), collector_(collector) {}
 
   /// Makes the event of a line. Returns false and interns nothing if the function is new to the
   /// history: JsonEventParser must then read the line, because it limits the number of functions.
@@ -81,7 +81,7 @@ class CanonicalEvents {
   bool FindFunction(const CanonicalLine& line, FunctionId* function);
 
   ValueTable* values_;
-  HistoryBuilder* builder_;
+  const EventCollector* collector_;
   struct RecentFunction {
     uint64_t packed = 0;
     FunctionId id = 0;

@@ -1,9 +1,11 @@
 // Collects the errors and warnings of one file, and builds its history.
 #include "harness/history/reading/event_collector.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "harness/history/reading/event_fields.h"
+#include "harness/history/reading/history_editor.h"
 
 namespace cleave {
 namespace {
@@ -40,6 +42,34 @@ void EventCollector::SupplyInvocation(const RawEvent& event, size_t line) {
   invocation.function = kTxn;
   builder_.Add(invocation);
   ++events_;
+}
+
+void EventCollector::TakeUnmatched(const RawEvent& event, size_t line, std::string problem) {
+  const bool auxiliary =
+      event.type == EventType::kInfo
+          ? event.has_function && event.function >= kWellKnownFunctions
+          : event.type != EventType::kInvoke && uninvoked_.contains(event.function);
+  if (!auxiliary) return Note(line, std::move(problem));
+  uninvoked_.try_emplace(event.function, line, std::move(problem));
+  uninvoked_events_.push_back(events_ - 1);
+  RawEvent placeholder = event;
+  placeholder.process = kNemesis;
+  builder_.Add(placeholder);
+}
+
+void EventCollector::LeaveOutUninvoked(History* history) {
+  HistoryEditor edit(history);
+  edit.ForgetFaultEvents(uninvoked_events_);
+  for (const auto& [function, first] : uninvoked_) {
+    const auto is_invoked = [f = function](const Operation& op) { return op.function == f; };
+    if (history->operations().empty() || std::ranges::any_of(history->operations(), is_invoked)) {
+      Note(first.first, first.second);
+    }
+    const std::string& name = history->FunctionName(function);
+    guesses_.uninvoked.push_back(name);
+    edit.Warn(name_ + ":" + std::to_string(first.first) + ": no process invokes " + Excerpt(name) +
+              ", so its events were left out");
+  }
 }
 
 void EventCollector::KeepLeftOut(const RawEvent& event) {
@@ -89,6 +119,8 @@ int32_t EventCollector::ProcessByName(std::string_view name) {
 }
 
 History EventCollector::Finish() {
+  History history = builder_.Finish();
+  if (!uninvoked_.empty()) LeaveOutUninvoked(&history);
   if (error_count_ != 0) {
     std::string text = other_refusal_;
     for (const std::string& error : errors_) text += (text.empty() ? "" : "\n") + error;
@@ -101,9 +133,8 @@ History EventCollector::Finish() {
     if (index_gaps_ > 1) {
       first_gap_ += " (and at " + std::to_string(index_gaps_ - 1) + " more places)";
     }
-    builder_.Warn(first_gap_);
+    HistoryEditor(&history).Warn(first_gap_);
   }
-  History history = builder_.Finish();
   if (history.event_count() == 0) {
     std::string text = name_ + ": the history has no events: nothing was recorded";
     for (const std::string& warning : history.warnings()) text += "\n" + warning;

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -32,6 +34,18 @@ class EventCollector {
   void Rename(std::string name) { name_ = std::move(name); }
   ReaderGuesses& guesses() { return guesses_; }
   LeftOutFields& left_out() { return left_out_; }
+  /// Gives the functions of the file the names that the user has chosen.
+  void RenameFunctions(const std::map<std::string, std::string>& names) {
+    function_names_ = {names.begin(), names.end()};
+  }
+  std::string_view NameOfFunction(std::string_view in_file) const {
+    const auto given = function_names_.find(in_file);
+    return given == function_names_.end() ? in_file : given->second;
+  }
+  /// Nothing if the history does not have that function yet.
+  std::optional<FunctionId> FindFunction(std::string_view in_file) const {
+    return builder_.FindFunction(NameOfFunction(in_file));
+  }
   HistoryBuilder& builder() { return builder_; }
   ValueTable& values() { return builder_.values(); }
 
@@ -42,7 +56,7 @@ class EventCollector {
     if (!has_invocations_) SupplyInvocation(event, line);
     if (left_out_.pending()) KeepLeftOut(event);
     ++events_;
-    if (auto problem = builder_.Add(event)) Note(line, std::move(*problem));
+    if (auto problem = builder_.Add(event)) TakeUnmatched(event, line, std::move(*problem));
   }
   /// The "index" that an event carries. A gap in the numbers becomes a warning.
   void NoteIndex(int64_t index, size_t line) {
@@ -74,6 +88,9 @@ class EventCollector {
 
  private:
   void Note(size_t line, std::string reason);
+  /// Jepsen records a generator's `info` for a client without any invocation, and ignores it.
+  void TakeUnmatched(const RawEvent& event, size_t line, std::string problem);
+  void LeaveOutUninvoked(History* history);
   void KeepLeftOut(const RawEvent& event);
   void NoteGap(int64_t index, size_t line);
   void SupplyInvocation(const RawEvent& event, size_t line);
@@ -81,10 +98,14 @@ class EventCollector {
   std::string name_;
   bool independent_;
   ValueSpelling spelling_;
+  std::map<std::string, std::string, std::less<>> function_names_;
   HistoryBuilder builder_;
   ReaderGuesses guesses_;
   LeftOutFields left_out_;
   Position events_ = 0;
+  /// The first line of each function without invocations, and its error if it has some after all.
+  std::map<FunctionId, std::pair<size_t, std::string>> uninvoked_;
+  std::vector<Position> uninvoked_events_;  // they keep their numbers as events of the nemesis
   std::vector<std::string> errors_;
   std::string last_error_, other_refusal_;
   std::unordered_map<std::string, int32_t> process_names_;

@@ -54,7 +54,7 @@ std::optional<std::string> SetType(std::string_view name, RawEvent* event) {
 
 std::optional<std::string> SetFunction(std::string_view name, EventCollector* collector,
                                        RawEvent* event) {
-  name = WithoutColon(name);
+  name = collector->NameOfFunction(WithoutColon(name));
   HistoryBuilder& builder = collector->builder();
   if (builder.function_count() >= kMaxFunctions && !builder.FindFunction(name)) {
     return "more than 4,096 different functions (f): this is not a history";
@@ -100,6 +100,7 @@ std::optional<std::string> SplitTuple(const ValueTable& values, RawEvent* event)
   const bool none = event->value == kNoValue || event->value == kNull;
   if (none && event->type != EventType::kInvoke) return std::nullopt;
   if (!values.IsList(event->value) || values.Elements(event->value).size() != 2) {
+    if (event->type == EventType::kInfo) return std::nullopt;  // Its value says nothing.
     return "the value of an operation on an independent key is [key value], and this is " +
            values.ToShortText(event->value);
   }

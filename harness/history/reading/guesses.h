@@ -28,6 +28,7 @@ struct FieldBeside {
 struct ReaderGuesses {
   std::vector<ReaderGuess> all = {};
   std::vector<FieldBeside> beside = {};
+  std::vector<std::string> uninvoked = {};  // functions whose events were left out
   /// The initial value as JSON, if the file has one and the user gave none; otherwise "".
   std::string initial = {};
   /// Returns the history with the other readings whose bits are set. May throw HistoryError.

@@ -64,6 +64,13 @@ void HistoryEditor::Acknowledge(std::span<const uint32_t> writes) {
   }
 }
 
+void HistoryEditor::ForgetFaultEvents(std::span<const Position> positions) {
+  std::erase_if(h_.faults_, [positions](const FaultEvent& event) {
+    return std::ranges::binary_search(positions, event.position);
+  });
+  h_.ForgetCourse();
+}
+
 void HistoryEditor::CutAt(Position end) {
   size_t kept = 0;
   for (; kept < h_.operations_.size() && h_.operations_[kept].call < end; ++kept) {

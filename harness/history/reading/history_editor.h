@@ -39,6 +39,8 @@ class HistoryEditor {
   void OrderByTime();
   /// Moves each invocation up to the previous completion of its process.
   void InvokeEarly();
+  /// Removes the events of the nemesis at these ascending positions. No other event moves.
+  void ForgetFaultEvents(std::span<const Position> positions);
   /// Keeps the events before `end`. Operations keep their indices, and the open ones become kInfo.
   void CutAt(Position end);
 

@@ -110,11 +110,28 @@ class Options(Case):
 
     def test_options_of_another_format_are_not_dropped(self) -> None:
         text = edn(("write", 1, 1), ("read", "nil", -1))
-        for option in ("--outcomes -1=absent", "--functions write=add", "--columns key=shard",
-                       "--columns output=got"):
+        for option in ("--outcomes -1=absent", "--columns key=shard", "--columns output=got"):
             self.assertIn("has no effect", self.expect(text, "unknown", option))
-        self.assertIn("has no effect", self.expect(text, "false", "--functions 0=get"))
         self.expect(table("op,value", "put,1", "get,1"), "unknown", "--value-field got")
+
+    def test_events_may_have_their_own_names_for_functions(self) -> None:
+        for write, nil in ((events, None), (edn, "nil")):
+            for second, verdict in ((12, "true"), (11, "false")):
+                text = write(("next-stamp", nil, 11), ("next-stamp", nil, second))
+                self.expect(text, verdict, "-m unique-ids --functions next-stamp=generate")
+            swapped = write(("read", 1, 1), ("write", nil, 1), ("read", 2, 2), ("write", nil, 1))
+            self.expect(swapped, "false", "-m cas-register --functions read=write,write=read")
+
+    def test_an_info_without_invocation_is_left_out_only_if_the_model_lacks_it(self) -> None:
+        def lone(f: str) -> str:
+            return f"{{:type :info, :f :{f}, :process 7}}\n"
+
+        for seen, verdict in ((1, "true"), (2, "false")):
+            text = lone("capture") + edn(("write", 1, 1), ("read", "nil", seen)) + lone("capture")
+            self.assertIn("no process invokes capture", self.expect(text, verdict))
+        text = lone("increment") + edn(("add", 1, 1), ("read", "nil", 2))
+        self.assertIn("increment have no invocations",
+                      self.expect(text, "unknown", "-m linearizable-counter"))
 
     def test_a_model_of_the_user_has_its_own_initial_state(self) -> None:
         text = events(("read", None, 5))

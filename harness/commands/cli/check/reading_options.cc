@@ -97,8 +97,8 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
       ->allow_extra_args(false);
   command
       ->add_option_function<Words>("--functions", functions,
-                                   "CSV and JSON records: what the file's functions mean, as in "
-                                   "0=get,1=put")
+                                   "what the file's functions mean, as in "
+                                   "0=get,1=put or next-id=generate")
       ->type_name("CODE=NAME")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -120,9 +120,8 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
     names->has_initial = true;
     names->initial = initial;
   });
-  command->get_option("--trust")->each([names](const std::string& whom) {
-    names->trusts_invocations = whom == "invocation";
-  });
+  command->get_option("--trust")->each(
+      [names](const std::string& whom) { names->trusts_invocations = whom == "invocation"; });
 }
 
 void AddReadingOptions(CLI::App* command, Reading* reading) {

@@ -9,7 +9,9 @@
 #include "checkers/register/register_ops.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
+#include "checkers/shapes/signatures.h"
 #include "checkers/stronger_proof.h"
+#include "harness/base/visible_text.h"
 #include "harness/history/checks.h"
 #include "harness/history/records/record_roles.h"
 #include "workloads/own/workload_file.h"
@@ -54,6 +56,7 @@ class UnusedInputFinder {
   UnusedInput Run() {
     OptionsOfModels();
     OptionsOfFormats();
+    for (const std::string& function : given_.file.uninvoked) UninvokedFunction(function);
     for (const FieldBeside& field : given_.file.beside) {
       FieldAsInitial(field);
       if (own_) continue;
@@ -160,6 +163,16 @@ class UnusedInputFinder {
     return false;
   }
 
+  /// Its events are auxiliary only if the model has no such function.
+  void UninvokedFunction(const std::string& function) {
+    const auto has = [&](const Signature& one) {
+      return std::ranges::count(one.functions, function) > 0;
+    };
+    if (!own_ && std::ranges::none_of(SignaturesOf(checker_), has)) return;
+    Doubt("the events of " + VisibleText(function) +
+          " have no invocations, and could change the verdict: add those, or remove the events");
+  }
+
   void OptionsOfFormats() {
     const ReadOptions& read = given_.read;
     if (history_.has_origins()) {
@@ -174,12 +187,6 @@ class UnusedInputFinder {
     const auto idle = [&](const char* option, bool matters) {
       Idle(option, "events", matters, "leave it out, or give --format records for JSON");
     };
-    const auto is_called = [&](const auto& function) {
-      return FunctionNamed(history_, function.first) != kNoFunction;
-    };
-    if (!names.functions.empty()) {
-      idle("--functions", std::ranges::any_of(names.functions, is_called));
-    }
     const auto occurs = [&](const auto& outcome) { return HasWord(outcome.first); };
     if (!names.outcomes.empty()) idle("--outcomes", std::ranges::any_of(names.outcomes, occurs));
     const auto of_records = [&](const auto& column) {
