@@ -1,8 +1,10 @@
 // See history_folder.h. A night that has not started is one without tests.
 #include "harness/commands/suite/history_folder.h"
 
-#include <algorithm>
+#include <fstream>
 #include <iostream>
+#include <set>
+#include <tuple>
 
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
@@ -14,6 +16,26 @@ namespace cleave {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+/// Reads no further than it must, because a history has hundreds of large plans. A plan without a
+/// start counts as the newest, so that it gets its warning.
+std::string StartInPlan(const fs::path& folder) {
+  std::ifstream plan(folder / "night.json");
+  std::string started = "~";
+  bool is_next = false;
+  const auto look = [&](int depth, Json::parse_event_t event, const Json& parsed) {
+    if (is_next && parsed.is_string()) started = parsed;
+    if (is_next) plan.rdbuf()->close();
+    is_next = depth == 1 && event == Json::parse_event_t::key && parsed == "started";
+    return depth < 2;
+  };
+  std::ignore = Json::parse(plan, look, /*allow_exceptions=*/false);
+  return started;
+}
+
+}  // namespace
+
 void WarnOfNight(const std::string& error) {
   static std::set<std::string> told;
   if (told.insert(error).second)
@@ -21,31 +43,31 @@ void WarnOfNight(const std::string& error) {
 }
 
 std::vector<std::string> NightsIn(const fs::path& history) {
-  std::vector<std::string> folders;
+  std::set<std::pair<std::string, std::string>, std::greater<>> by_start;
   std::error_code none;
   for (const auto& entry : fs::directory_iterator(history, none)) {
     const auto has = [&](const char* name) { return exists(entry.path() / name, none); };
     if (!entry.is_symlink(none) &&
         (has("night.json") || has("night.json.new") || has("runs.jsonl")))
-      folders.push_back(entry.path());
+      by_start.emplace(StartInPlan(entry.path()), entry.path());
   }
-  std::ranges::sort(folders);
+  std::vector<std::string> folders;
+  folders.reserve(by_start.size());
+  for (const auto& [started, folder] : by_start) folders.push_back(folder);
   return folders;
 }
 
 std::optional<Night> LastReadableNight(const fs::path& history, const std::string& suite,
                                        const std::string& except) {
-  // A night without runs has only the past of the one before it, which may have been deleted.
-  const auto rank = [](const Night& night) {
-    return std::pair(!night.runs.empty(), night.started);
-  };
   std::optional<Night> last;
   for (const std::string& folder : NightsIn(history)) {
     try {
       Night night = ReadNight(folder);
       if ((!suite.empty() && night.suite != suite) || night.shards > 1) continue;
       if (night.started == except || (night.runs.empty() && night.past.empty())) continue;
-      if (!last || rank(night) > rank(*last)) last = std::move(night);
+      if (!night.runs.empty()) return night;
+      // It has only the past of the night before it, which may have been deleted.
+      if (!last) last = std::move(night);
     } catch (const UsageError& error) {
       WarnOfNight(error.what());
     }
@@ -67,9 +89,9 @@ bool HistoryEntry::Resume(const std::function<bool(const fs::path&)>& waits) {
   for (const std::string& folder : NightsIn(path_.parent_path())) {
     const Json plan = TryParseJson(ReadFileEnd(fs::path(folder) / "night.json"));
     if (folder == path_ || TextAt(plan, "suite") != unstarted_.suite) continue;
-    if (TextAt(plan, "started") <= started) continue;
     started = TextAt(plan, "started");
     last = folder;
+    break;
   }
   if (last.empty() || !waits(last)) return false;
   PointLatestTo(last);

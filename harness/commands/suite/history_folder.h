@@ -11,7 +11,7 @@ namespace cleave {
 
 /// Prints each error once.
 void WarnOfNight(const std::string& error);
-/// The folders that a suite has begun to write.
+/// The folders that a suite has begun to write, the newest first.
 std::vector<std::string> NightsIn(const std::filesystem::path& history);
 /// The night to compare with. `suite` may be "" for any. Leaves out one that started at `except`.
 std::optional<Night> LastReadableNight(const std::filesystem::path& history,

@@ -42,11 +42,17 @@ std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::st
   return last;
 }
 
-size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& page) {
+size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& page,
+                  size_t most_runs) {
+  size_t runs = 0, left_out = 0;
   std::vector<TrendNight> nights;
   std::vector<std::string> errors;
   std::set<std::string> seen;  // a link such as `latest` names a night twice
   for (const std::string& directory : directories) {
+    if (runs >= most_runs && nights.size() >= kNightsOfGrid) {
+      ++left_out;
+      continue;
+    }
     std::error_code absent;
     if (fs::equivalent(directory, page, absent)) continue;
     // A pattern such as nights/* also matches the page of --history.
@@ -62,6 +68,7 @@ size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& p
     if (night.shards > 1)
       throw UsageError(directory + " is one shard of a suite run: see `cleave suite merge`");
     if (!seen.insert(night.suite + night.started + night.seed).second) continue;
+    runs += night.runs.size();
     const fs::path link = fs::relative(directory, fs::absolute(page).parent_path()) / "index.html";
     nights.push_back(
         TrendOf(night, fs::exists(directory + "/index.html") ? RelativeLink(link.string()) : ""));
@@ -71,15 +78,17 @@ size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& p
   }
   std::ranges::for_each(errors, WarnOfNight);
   const size_t count = nights.size();
-  ReplaceFile(page, TrendPage(std::move(nights)));
+  ReplaceFile(page, TrendPage(std::move(nights), left_out));
   return count;
 }
 
 fs::path WriteTrendOfHistory(const SuiteArguments& arguments) {
   if (arguments.history.empty()) return {};
+  // A night must cost no more after a year. Each one stores what the older ones have found.
+  constexpr size_t kMostRuns = 10'000;
   fs::path page = fs::path(arguments.history) / "trend.html";
   try {
-    WriteTrend(NightsIn(arguments.history), page);
+    WriteTrend(NightsIn(arguments.history), page, kMostRuns);
   } catch (const std::exception& error) {
     std::cerr << "cleave: warning: there is no new trend: " << error.what() << "\n";
     return {};

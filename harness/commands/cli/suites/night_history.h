@@ -1,6 +1,7 @@
 // What --against and --history do at the command line: see harness/commands/suite/history_folder.h.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -14,9 +15,12 @@ namespace cleave {
 /// each other.
 std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::string& suite);
 
-/// Returns the number of nights on the page. Throws UsageError if none can be read.
-size_t WriteTrend(const std::vector<std::string>& directories, const std::filesystem::path& page);
-/// Draws all nights of --history, and returns the page; empty without that option, or if it fails.
+/// Returns the number of nights on the page. Throws UsageError if none can be read. Once it has
+/// `most_runs` and a full grid, it leaves out the further directories.
+size_t WriteTrend(const std::vector<std::string>& directories, const std::filesystem::path& page,
+                  size_t most_runs = SIZE_MAX);
+/// Draws the last nights of --history, and returns the page; empty without that option, or if it
+/// fails.
 std::filesystem::path WriteTrendOfHistory(const SuiteArguments& arguments);
 
 }  // namespace cleave

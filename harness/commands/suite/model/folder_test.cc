@@ -58,7 +58,7 @@ struct ModelFolder {
     EXPECT_EQ(junit.find(R"(failures="0" errors="0")") != junit.npos, green) << history;
     std::vector<TrendNight> trend;
     for (const std::string& night : NightsIn(history))
-      trend.push_back(TrendOf(ReadNight(night), ""));
+      trend.insert(trend.begin(), TrendOf(ReadNight(night), ""));
     EXPECT_EQ(trend.size(), nights) << history;
     const std::vector<NightFinding> findings = FindingsOfTrend(trend);
     EXPECT_TRUE(project.loss.since == 0 || !findings.at(0).news.closed()) << history;
@@ -99,7 +99,7 @@ TEST_F(ProjectModelFolder, AFileThatTheUserHasPutIntoLatestIsKept) {
   fs::copy(top_ + "/old", top_ + "/new", fs::copy_options::recursive);
   WriteFile(top_ + "/new/latest/notes", "mine");
   ModelFolder{top_ + "/new"}.Play('w');
-  EXPECT_EQ(ReadFileEnd(NightsIn(top_ + "/new").back() + "/notes"), "mine");
+  EXPECT_EQ(ReadFileEnd(NightsIn(top_ + "/new").at(1) + "/notes"), "mine");
 }
 
 }  // namespace

@@ -214,7 +214,7 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
   return trend;
 }
 
-std::string TrendPage(std::vector<TrendNight> nights) {
+std::string TrendPage(std::vector<TrendNight> nights, size_t left_out) {
   std::stable_sort(nights.begin(), nights.end(),
                    [](const TrendNight& a, const TrendNight& b) { return a.started < b.started; });
   const TrendNight& last = nights.back();
@@ -226,10 +226,15 @@ std::string TrendPage(std::vector<TrendNight> nights) {
   if (!findings.empty()) frame.navigation.insert(0, R"(<a href="#findings">Findings</a>)");
   std::string gaps;
   for (const std::string& line : last.gaps) gaps += "<p class=\"why\">" + Escape(line) + "</p>";
+  const std::string older = left_out == 0
+                                ? ""
+                                : "<p class=\"quiet\">This page leaves out " +
+                                      CountOf(left_out, "older suite run") +
+                                      ". <code>cleave trend FOLDER/*</code> draws them all.</p>";
   frame.body =
       "<div class=\"banner " + std::string(VerdictName(last.verdict)) + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) + "</p><h1>" +
-      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" +
+      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" + older +
       TrendFindings(findings, nights) + kFilterOfTests +
       "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
