@@ -28,17 +28,22 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   target_include_directories(cleave_cluster PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endif()
 
-# The library that servers load to write a backtrace, embedded in the same way.
-set(preload ${CMAKE_CURRENT_BINARY_DIR}/backtrace)
-add_custom_command(OUTPUT ${preload}_image.inc
-  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -Wall -Wextra -shared -fPIC -nostdlib
-          -fno-exceptions -fno-builtin -fno-stack-protector -U_FORTIFY_SOURCE -Wl,-s -Wl,-z,defs
-          ${CMAKE_CURRENT_SOURCE_DIR}/preload/backtrace.cc -o ${preload}.so
-  COMMAND ${CMAKE_COMMAND} -DIMAGE=${preload}.so -DOUTPUT=${preload}_image.inc
-          -P ${CMAKE_CURRENT_SOURCE_DIR}/vdso/embed.cmake
-  DEPENDS preload/backtrace.cc vdso/embed.cmake
-  VERBATIM)
-add_custom_target(cleave_preload DEPENDS ${preload}_image.inc)
+# The libraries that users' programs load, embedded in the same way.
+add_custom_target(cleave_preload)
+function(cleave_preloaded name)
+  set(preload ${CMAKE_CURRENT_BINARY_DIR}/${name})
+  add_custom_command(OUTPUT ${preload}_image.inc
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra -shared -fPIC
+            -nostdlib -fno-exceptions -fno-builtin -fno-stack-protector -U_FORTIFY_SOURCE -Wl,-s
+            -Wl,-z,defs ${ARGN} ${CMAKE_CURRENT_SOURCE_DIR}/preload/${name}.cc -o ${preload}.so
+    COMMAND ${CMAKE_COMMAND} -DIMAGE=${preload}.so -DOUTPUT=${preload}_image.inc
+            -P ${CMAKE_CURRENT_SOURCE_DIR}/vdso/embed.cmake
+    DEPENDS preload/${name}.cc preload/fork_messages.h vdso/embed.cmake
+    VERBATIM)
+  target_sources(cleave_preload PRIVATE ${preload}_image.inc)
+endfunction()
+cleave_preloaded(backtrace)
+cleave_preloaded(fork_server -Wl,-z,initfirst)
 add_dependencies(cleave_cluster cleave_preload)
 add_dependencies(cleave_generated cleave_preload)
 target_include_directories(cleave_cluster PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

@@ -43,6 +43,13 @@ uint64_t DynamicValue(std::string_view image, int64_t tag) {
 
 }  // namespace
 
+std::string_view ElfInterpreter(std::string_view image) {
+  const Elf64_Phdr* segment = Segment(image, PT_INTERP);
+  if (segment == nullptr) return {};
+  const auto path = At<char>(image, segment->p_offset, segment->p_filesz);
+  return {path.data(), path.size()};
+}
+
 uint64_t ElfSize(std::string_view image) {
   const Elf64_Phdr* segment = Segment(image, PT_LOAD);
   return segment == nullptr ? 0 : segment->p_offset + segment->p_filesz;

@@ -1,4 +1,4 @@
-// Reads the little of an ELF image that a vDSO has: one segment, and symbols. See elf(5).
+// Reads a little of an ELF image: a vDSO's segment and symbols, and a program's loader. See elf(5).
 #pragma once
 
 #include <cstdint>
@@ -12,5 +12,8 @@ uint64_t ElfSize(std::string_view image);
 
 /// Where the function or object lies, counted from the beginning of the image; 0 if there is none.
 uint64_t ElfSymbol(std::string_view image, std::string_view name);
+
+/// The path of a program's loader, with its NUL; empty for a static program, or for any other file.
+std::string_view ElfInterpreter(std::string_view image);
 
 }  // namespace cleave

@@ -1,1 +1,3 @@
 cleave_library(cleave_directory cleave_pch_asio LINK cleave_states cleave_cluster cleave_record)
+add_dependencies(cleave_directory cleave_preload)
+target_include_directories(cleave_directory PRIVATE ${PROJECT_BINARY_DIR}/harness/cluster)

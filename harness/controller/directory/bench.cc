@@ -172,7 +172,10 @@ Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& 
   constexpr int kTickMs = 20;
   Outcome outcome = {{.role = role, .line = shown_lines_[role]}};
   const auto began = std::chrono::steady_clock::now();
-  const pid_t process = commands_[role].Start(nothing_.get(), output, to_bench_.get());
+  ForkServer* const server = role == RecordedCommand::kCheck && checks_ ? checks_->get() : nullptr;
+  const pid_t process = server != nullptr
+                            ? server->Fork()
+                            : commands_[role].Start({nothing_.get(), output, to_bench_.get()});
   const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process, 0)), "pidfd_open"));
   said_.clear();
   for (pollfd waits[] = {{exit.get(), POLLIN, 0}, {from_commands_.get(), POLLIN, 0}};;) {
@@ -184,7 +187,10 @@ Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& 
   kill(-process, SIGKILL);
   kill(process, SIGKILL);  // It may have left its group.
   siginfo_t ending = {};
-  while (waitid(P_PID, process, &ending, WEXITED) < 0 && errno == EINTR) {
+  if (server != nullptr) {
+    ending = server->Wait();
+  } else {
+    TEMP_FAILURE_RETRY(waitid(P_PID, process, &ending, WEXITED));
   }
   (ending.si_code == CLD_EXITED ? outcome.command.code : outcome.command.signal) = ending.si_status;
   outcome.left_processes = place_.KillStrays();
@@ -202,6 +208,13 @@ Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& 
 void Bench::Clear() {
   std::filesystem::remove_all(data_);
   present_ = nullptr;
+}
+
+void Bench::LoadCheck() {
+  checks_ = ForkServer::For(commands_[RecordedCommand::kCheck], options_.mount_point / "fork.so",
+                            nothing_.get(), to_bench_.get());
+  if (*checks_ == nullptr) Clear();
+  TakeOutput();
 }
 
 void Bench::Lay(const FileTree& state, std::string_view lines) {
@@ -254,6 +267,7 @@ uint64_t Bench::RemoveChanges(const std::optional<StateWatch::Changes>& changes)
 }
 
 Bench::Outcome Bench::Check(const FileTree& state, std::string_view lines, const Enough& enough) {
+  if (!checks_) LoadCheck();
   const bool large = state->Weight() > kLargestCopiedState;
   if (large && !checks_on_disk_) {
     Lay(state, lines);

@@ -8,6 +8,7 @@
 #include <chrono>
 
 #include "harness/cluster/states/recording.h"
+#include "harness/controller/directory/fork_server.h"
 #include "harness/controller/directory/private_place.h"
 #include "harness/controller/directory/quick_command.h"
 #include "harness/controller/directory/state_watch.h"
@@ -65,6 +66,7 @@ class Bench {
   void Clear();
 
  private:
+  void LoadCheck();
   void Lay(const FileTree& state, std::string_view lines);
   Outcome Run(RecordedCommand::Role role, int output, const Enough& enough);
   void TakeOutput();
@@ -76,6 +78,8 @@ class Bench {
   const PrivatePlace place_;
   ScopedFd nothing_, from_commands_, to_bench_;
   std::vector<QuickCommand> commands_;  // by role
+  /// Set by the first check, because --setup may have built its program. Null: there is none.
+  std::optional<std::unique_ptr<ForkServer>> checks_;
   std::vector<std::string> shown_lines_;
   std::string said_;
   std::optional<StateWatch> watch_;

@@ -2,6 +2,7 @@
 #include "harness/controller/directory/crash_search.h"
 
 #include <fcntl.h>
+#include <malloc.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 
@@ -26,6 +27,8 @@ void PrepareForCommands() {
     std::signal(signal, [](int) { search_was_interrupted = true; });
   }
   prctl(PR_SET_CHILD_SUBREAPER, 1);
+  // Otherwise the heap of a thread grows by one system call for each page of a large file.
+  mallopt(M_TOP_PAD, 64 << 20);
   // No command may ask the user's terminal for anything.
   ioctl(ScopedFd(open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC)).get(), TIOCNOTTY);
 }

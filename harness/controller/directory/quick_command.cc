@@ -40,11 +40,23 @@ QuickCommand::QuickCommand(std::string line, const std::map<std::string, std::st
   for (const auto& [name, value] : variables) variables_.push_back((name + "=").append(value));
 }
 
-pid_t QuickCommand::Start(int in, int out, int error) {
+std::string QuickCommand::Variable(const std::string& name) const {
+  for (const std::string& variable : variables_) {
+    if (variable.starts_with(name + "=")) return variable.substr(name.size() + 1);
+  }
+  return "";
+}
+
+void QuickCommand::SetLastVariable(const std::string& name, const std::string& value) {
+  std::erase_if(variables_, [&](const std::string& one) { return one.starts_with(name + "="); });
+  variables_.push_back(name + "=" + value);
+}
+
+pid_t QuickCommand::Start(std::initializer_list<int> descriptors) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   int stream = 0;
-  for (const int fd : {in, out, error}) posix_spawn_file_actions_adddup2(&actions, fd, stream++);
+  for (const int fd : descriptors) posix_spawn_file_actions_adddup2(&actions, fd, stream++);
   posix_spawn_file_actions_addclosefrom_np(&actions, stream);
   posix_spawn_file_actions_addchdir_np(&actions, folder_.c_str());
   posix_spawnattr_t attributes;

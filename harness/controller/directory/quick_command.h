@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <filesystem>
+#include <initializer_list>
 #include <map>
 #include <string>
 #include <vector>
@@ -18,9 +19,15 @@ class QuickCommand {
   QuickCommand(std::string line, const std::map<std::string, std::string>& variables,
                std::filesystem::path folder);
 
-  /// The process leads a group, and has only these descriptors, which must be above 2. The caller
-  /// must wait for it. Throws std::system_error.
-  pid_t Start(int in, int out, int error);
+  /// What the line executes; the shell, unless it is only the path of a program with plain words.
+  std::filesystem::path Program() const { return folder_ / words_[0]; }
+  /// "" if it is not set.
+  std::string Variable(const std::string& name) const;
+  void SetLastVariable(const std::string& name, const std::string& value);
+
+  /// The process leads a group. It has only these descriptors, as 0, 1 and so on, and each must be
+  /// above its new number. The caller must wait for it. Throws std::system_error.
+  pid_t Start(std::initializer_list<int> descriptors);
 
  private:
   std::string line_;

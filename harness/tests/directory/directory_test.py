@@ -16,6 +16,7 @@ from scripted_test import data_of, needs_namespaces, run, run_and_report
 CLEAVE = sys.argv.pop(1)
 TOOLS = tempfile.TemporaryDirectory()
 LEDGER = f"{TOOLS.name}/ledger"
+CC = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang-19")
 SAVES = "echo 1 > {data}/f && sync && echo saved"
 KEPT = "! grep -q saved {lines} || grep -q 1 {data}/f || exit 1"
 
@@ -24,8 +25,7 @@ def setUpModule():
     needs_namespaces()
     if not os.access("/dev/fuse", os.W_OK):
         raise unittest.SkipTest("this machine has no FUSE")
-    compiler = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang-19")
-    subprocess.run([compiler, "-o", LEDGER, Path(__file__).with_name("ledger.c")], check=True)
+    subprocess.run([CC, "-o", LEDGER, Path(__file__).with_name("ledger.c")], check=True)
     unittest.addModuleCleanup(TOOLS.cleanup)
 
 
@@ -126,6 +126,23 @@ class Causes(Case):
                 check = whole + f"test $(stat -fc %T .) != tmpfs || {{ {harm}; }}"
                 self.directory(0, SAVES, check, "--setup", setup, "--concurrency", "1")
         self.assertEqual((self.folder / "yours/f").read_text(), "yours")
+
+    def test_each_check_runs_its_constructors_however_it_is_linked(self):
+        (self.folder / "early.c").write_text(
+            "#include <stdlib.h>\n#include <unistd.h>\nint has_file;\n"
+            "__attribute__((constructor)) static void Look(void) {\n"
+            '  has_file = chdir(getenv("STORE_DATA")) == 0 && access("f", F_OK) == 0;\n}\n')
+        (self.folder / "check.c").write_text(
+            "#include <stdio.h>\n#include <stdlib.h>\nextern int has_file;\n"
+            "int main(int count, char** words) {\n"
+            '  if (getenv("LD_PRELOAD") && *getenv("LD_PRELOAD")) return 3;\n'
+            '  return !has_file && fgetc(fopen(words[1], "r")) != EOF;\n}\n')
+        shared = f"{CC} -shared -fPIC -o early.so early.c && {CC} -o check check.c ./early.so"
+        for build in shared, f"{CC} -static -o check check.c early.c":
+            subprocess.run(build, shell=True, cwd=self.folder, check=True)
+            self.directory(0, SAVES, "./check {lines}")
+            self.assertIn("missing-sync", self.directory(
+                1, SAVES.replace("sync &&", ""), "./check {lines}"))
 
     def test_links_modes_and_the_path_are_in_each_state(self):
         setup = "cd {data}; echo 0 > a; ln a b; echo $PWD > home; chmod 751 a"
