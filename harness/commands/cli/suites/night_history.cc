@@ -44,12 +44,13 @@ std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::st
 
 size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& page,
                   size_t most_runs) {
+  constexpr size_t kFewestNights = 8;  // a week, and tonight
   size_t runs = 0, left_out = 0;
   std::vector<TrendNight> nights;
   std::vector<std::string> errors;
   std::set<std::string> seen;  // a link such as `latest` names a night twice
   for (const std::string& directory : directories) {
-    if (runs >= most_runs && nights.size() >= kNightsOfGrid) {
+    if (runs >= most_runs && nights.size() >= kFewestNights) {
       ++left_out;
       continue;
     }
@@ -85,7 +86,7 @@ size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& p
 fs::path WriteTrendOfHistory(const SuiteArguments& arguments) {
   if (arguments.history.empty()) return {};
   // A night must cost no more after a year. Each one stores what the older ones have found.
-  constexpr size_t kMostRuns = 10'000;
+  constexpr size_t kMostRuns = 5'000;
   fs::path page = fs::path(arguments.history) / "trend.html";
   try {
     WriteTrend(NightsIn(arguments.history), page, kMostRuns);

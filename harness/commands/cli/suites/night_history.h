@@ -16,7 +16,7 @@ namespace cleave {
 std::optional<Night> EarlierNight(const SuiteArguments& arguments, const std::string& suite);
 
 /// Returns the number of nights on the page. Throws UsageError if none can be read. Once it has
-/// `most_runs` and a full grid, it leaves out the further directories.
+/// `most_runs` and a week of nights, it leaves out the further directories.
 size_t WriteTrend(const std::vector<std::string>& directories, const std::filesystem::path& page,
                   size_t most_runs = SIZE_MAX);
 /// Draws the last nights of --history, and returns the page; empty without that option, or if it

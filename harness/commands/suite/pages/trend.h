@@ -41,8 +41,6 @@ struct TrendNight {
 /// `link` is the address of the night's page; "" if it has none.
 TrendNight TrendOf(const Night& night, const std::string& link);
 
-inline constexpr size_t kNightsOfGrid = 30;
-
 /// Takes one night or more, in any order. `left_out` counts the older nights of their folder.
 std::string TrendPage(std::vector<TrendNight> nights, size_t left_out = 0);
 

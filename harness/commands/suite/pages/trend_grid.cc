@@ -10,6 +10,8 @@
 namespace cleave {
 namespace {
 
+constexpr size_t kMostColumns = 30;
+
 struct GridRow {
   std::string name;
   std::string cells = {};
@@ -101,7 +103,7 @@ std::string RowHtml(const GridRow& row) {
 }  // namespace
 
 std::string TrendGrid(std::span<const TrendNight> nights) {
-  const size_t first = nights.size() - std::min(nights.size(), kNightsOfGrid);
+  const size_t first = nights.size() - std::min(nights.size(), kMostColumns);
   std::string head = "<thead><tr><th scope=\"col\">Test</th>";
   for (const TrendNight& night : nights.subspan(first)) head += ColumnHeading(night);
   head += "</tr></thead>";

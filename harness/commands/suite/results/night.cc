@@ -265,8 +265,8 @@ Json ToJson(const NightRun& run) {
   return json;
 }
 
-Night NightFromJson(const Json& stored) {
-  const Json json = UpgradeNight(stored);
+Night NightFromJson(Json stored) {
+  const Json json = UpgradeNight(std::move(stored));
   Night night;
   NightMembers(night, OutOf(json));
   night.cleave_optimised = TextAt(json, "cleave_optimised");
@@ -299,8 +299,8 @@ Night NightFromJson(const Json& stored) {
   return night;
 }
 
-NightRun NightRunFromJson(const Json& stored) {
-  const Json json = UpgradeNightRun(stored);
+NightRun NightRunFromJson(Json stored) {
+  const Json json = UpgradeNightRun(std::move(stored));
   NightRun run;
   RunMembers(run, OutOf(json));
   const auto status = json.at("status").get<std::string>();

@@ -156,7 +156,7 @@ bool HuntIsOver(const Night& night, const NightTest& test);
 /// std::exception for anything that no writer can have written.
 Json ToJson(const Night& night);
 Json ToJson(const NightRun& run);
-Night NightFromJson(const Json& stored);
-NightRun NightRunFromJson(const Json& stored);
+Night NightFromJson(Json stored);
+NightRun NightRunFromJson(Json stored);
 
 }  // namespace cleave

@@ -12,7 +12,9 @@ namespace cleave {
 namespace {
 
 void AddMissingKeys(const Json& defaults, Json* json) {
-  for (const auto& [key, value] : defaults.items()) json->emplace(key, Json(value));
+  for (const auto& [key, value] : defaults.items()) {
+    if (!json->contains(key)) json->emplace(key, Json(value));
+  }
 }
 
 /// Such a finding knew only the faults that it needs.
