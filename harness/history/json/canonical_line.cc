@@ -3,6 +3,7 @@
 // canonical line is its last byte.
 #include "harness/history/json/canonical_line.h"
 
+#include <bit>
 #include <cstring>
 
 #include "harness/history/reading/event_fields.h"
@@ -24,18 +25,38 @@ inline const char* AfterBlank(const char* p) { return p + (*p == ' '); }
 
 inline bool IsDigit(char c) { return static_cast<unsigned char>(c - '0') < 10; }
 
-// Reads an integer of at most 18 digits without a leading zero. Returns null if it is longer or
-// part of a float.
-inline const char* Integer(const char* p, int64_t* value) {
+constexpr uint64_t kEachByte = 0x0101010101010101ULL, kHighBits = 0x80 * kEachByte;
+
+/// Reads up to eight digits at once, and appends them to the number. Returns how many.
+[[gnu::always_inline]] inline unsigned EightDigits(const char* p, uint64_t* number) {
+  constexpr uint32_t kPowers[] = {1,       10,        100,        1000,       10'000,
+                                  100'000, 1'000'000, 10'000'000, 100'000'000};
+  uint64_t word;
+  std::memcpy(&word, p, sizeof word);  // little-endian
+  word ^= '0' * kEachByte;
+  const uint64_t others = ((word + (0x80 - 10) * kEachByte) | word) & kHighBits;
+  const unsigned count = static_cast<unsigned>(std::countr_zero(others)) / 8;
+  if (count == 0) return 0;
+  word <<= 64 - 8 * count;
+  // Each step joins neighbouring groups of digits.
+  word = (word * (10 << 8 | 1) >> 8) & 0x00ff00ff00ff00ff;
+  word = (word * (100 << 16 | 1) >> 16) & 0x0000ffff0000ffff;
+  *number = *number * kPowers[count] + (word * (10'000ULL << 32 | 1) >> 32);
+  return count;
+}
+
+// Reads an integer of at most 18 digits without a leading zero. Returns null if it is longer. The
+// callers refuse what else may follow, such as the rest of a float.
+[[gnu::always_inline]] inline const char* Integer(const char* p, int64_t* value) {
   const bool negative = *p == '-';
-  p += negative;
-  const char* first = p;
-  int64_t number = 0;
-  for (; IsDigit(*p) && p - first < 18; ++p) number = number * 10 + (*p - '0');
-  if (p == first || (*first == '0' && p - first > 1)) return nullptr;
-  if (IsDigit(*p) || *p == '.' || *p == 'e' || *p == 'E') return nullptr;
-  *value = negative ? -number : number;
-  return p;
+  if (negative) ++p;
+  uint64_t number = 0;
+  unsigned count = EightDigits(p, &number);
+  if (count == 8) count += EightDigits(p + 8, &number);
+  if (count == 16) count += EightDigits(p + 16, &number);
+  if (count == 0 || count > 18 || (*p == '0' && count > 1)) return nullptr;
+  *value = negative ? -static_cast<int64_t>(number) : static_cast<int64_t>(number);
+  return p + count;
 }
 
 // Reads a string of printable ASCII without escapes. p is the position after its opening quote.
@@ -50,8 +71,6 @@ inline const char* PlainString(const char* p, std::string_view* text) {
   return p + 1;
 }
 
-constexpr uint64_t kEachByte = 0x0101010101010101ULL, kHighBits = 0x80 * kEachByte;
-
 /// Finds the first byte of `word` that is 0: the lowest bit that is set in the result is the high
 /// bit of that byte. The result is 0 if there is no such byte.
 constexpr uint64_t ZeroBytes(uint64_t word) { return (word - kEachByte) & ~word & kHighBits; }
@@ -59,7 +78,7 @@ constexpr uint64_t ZeroBytes(uint64_t word) { return (word - kEachByte) & ~word 
 /// Packs a plain string of at most kMaxShortText bytes, as PackText does. Takes eight bytes at
 /// once, because most names end before a loop over their bytes has paid off. Returns 0 if there is
 /// no such string. p is the position after its opening quote.
-inline uint64_t ShortString(const char* p) {
+[[gnu::always_inline]] inline uint64_t ShortString(const char* p) {
   uint64_t word;
   std::memcpy(&word, p, sizeof word);  // little-endian, as PackText packs
   const uint64_t quote = ZeroBytes(word ^ '"' * kEachByte);
@@ -72,7 +91,7 @@ inline uint64_t ShortString(const char* p) {
   return (word & inside) << 4 | (size + 1);
 }
 
-const char* Type(const char* p, EventType* type) {
+[[gnu::always_inline]] inline const char* Type(const char* p, EventType* type) {
   if (const char* q = Literal(p, "invoke\"")) return *type = EventType::kInvoke, q;
   if (const char* q = Literal(p, "ok\"")) return *type = EventType::kOk, q;
   if (const char* q = Literal(p, "fail\"")) return *type = EventType::kFail, q;
@@ -80,7 +99,7 @@ const char* Type(const char* p, EventType* type) {
   return nullptr;
 }
 
-const char* Process(const char* p, int32_t* process) {
+[[gnu::always_inline]] inline const char* Process(const char* p, int32_t* process) {
   if (*p == '"') return *process = kNemesis, Literal(p, "\"nemesis\"");
   int64_t number = 0;
   p = Integer(p, &number);
@@ -96,6 +115,10 @@ constexpr int64_t Word(CanonicalKind kind, int64_t payload) {
   return payload * (1 << kKindBits) + static_cast<int64_t>(kind);
 }
 
+constexpr CanonicalKind KindOf(int64_t word) {
+  return static_cast<CanonicalKind>(word & ((1 << kKindBits) - 1));
+}
+
 /// Lexes the values of one line.
 class ValueLexer {
  public:
@@ -105,9 +128,9 @@ class ValueLexer {
   }
 
   /// Lexes a whole value. Lists that are nested less than `loose_depth` deep are loose.
-  const char* Whole(const char* p, int loose_depth) {
+  [[gnu::always_inline]] const char* Whole(const char* p, int loose_depth) {
     loose_depth_ = loose_depth;
-    p = Value(p, 0);
+    p = *p == '"' ? String(p + 1) : Value(p, 0);
     Push(CanonicalKind::kConstant, kEnd);
     return p;
   }
@@ -139,11 +162,15 @@ class ValueLexer {
     limit_ = tape_->words.data() + tape_->words.size();
   }
 
-  const char* String(const char* p) {
+  [[gnu::always_inline]] const char* String(const char* p) {
     if (const uint64_t packed = ShortString(p)) {
       Push(CanonicalKind::kText, static_cast<int64_t>(packed));
       return p + (packed & 15);  // including the quote
     }
+    return LongString(p);
+  }
+
+  const char* LongString(const char* p) {
     std::string_view text;
     p = PlainString(p, &text);
     if (p == nullptr || text.size() >> kLengthBits != 0 || text.data() - line_ > INT32_MAX)
@@ -154,7 +181,7 @@ class ValueLexer {
     return p;
   }
 
-  const char* Number(const char* p) {
+  [[gnu::always_inline]] const char* Number(const char* p) {
     int64_t number = 0;
     p = Integer(p, &number);
     Push(CanonicalKind::kInt, number);
@@ -256,11 +283,11 @@ class LineLexer {
 
   const char* Run() {
     const char* p = line_.text;
-    if (*p != '{') return nullptr;
-    do {
+    if (*p != '{' || (p = FieldsOfTheJournal(p)) == nullptr) return nullptr;
+    while (*p == ',' || p == line_.text) {
       if (*++p == ' ') ++p;
       if (*p != '"' || (p = Field(p + 1)) == nullptr) return nullptr;
-    } while (*p == ',');
+    }
     constexpr unsigned kNeeded = 1U << kProcess | 1U << kType | 1U << kF;
     if (*p++ != '}' || repeated_ != 0 || (seen_ & kNeeded) != kNeeded) return nullptr;
     if (*p == '\r') ++p;
@@ -297,19 +324,41 @@ class LineLexer {
     return true;
   }
 
+  /// Reads the fields as long as they come in the order of the Journal, which saves looking for
+  /// their names. Returns p if the first one differs.
+  const char* FieldsOfTheJournal(const char* p) {
+    if (!Is(&p, "{\"index\":", kIndex)) return p;
+    p = Integer(p, &line_.index);
+    if (p == nullptr || !Is(&p, ",\"time\":", kTime)) return p;
+    p = Integer(p, &line_.time);
+    if (p == nullptr || !Is(&p, ",\"process\":", kProcess)) return p;
+    p = Process(p, &line_.process);
+    if (p == nullptr || !Is(&p, ",\"type\":", kType)) return p;
+    p = *p == '"' ? Type(p + 1, &line_.type) : nullptr;
+    if (p == nullptr || !Is(&p, ",\"f\":", kF)) return p;
+    p = *p == '"' ? Function(p + 1) : nullptr;
+    if (p != nullptr && Is(&p, ",\"key\":", kKey)) p = OnTape(p, kKey, 0);
+    if (p != nullptr && Is(&p, ",\"value\":", kValue)) p = OnTape(p, kValue, LooseDepth());
+    if (p != nullptr && Is(&p, ",\"node\":", kNode)) p = Optional(p, kNode);
+    return p;
+  }
+
+  int LooseDepth() const { return line_.short_function == PackText("txn") ? kTransactionDepth : 0; }
+  [[gnu::always_inline]] const char* Optional(const char* p, Name name) {
+    return *p == 'n' ? Literal(p, "null") : OnTape(p, name, 0);
+  }
+
   /// p is the position after the opening quote of the name.
   const char* Field(const char* p) {
     if (Is(&p, "process\":", kProcess)) return Process(p, &line_.process);
     if (Is(&p, "type\":", kType)) return *p == '"' ? Type(p + 1, &line_.type) : nullptr;
     if (Is(&p, "f\":", kF)) return *p == '"' ? Function(p + 1) : nullptr;
-    if (Is(&p, "value\":", kValue)) {
-      return OnTape(p, kValue, line_.short_function == PackText("txn") ? kTransactionDepth : 0);
-    }
+    if (Is(&p, "value\":", kValue)) return OnTape(p, kValue, LooseDepth());
     if (Is(&p, "index\":", kIndex)) return Integer(p, &line_.index);
     if (Is(&p, "time\":", kTime)) return Integer(p, &line_.time);
     if (Is(&p, "key\":", kKey)) return OnTape(p, kKey, 0);
-    if (Is(&p, "node\":", kNode)) return *p == 'n' ? Literal(p, "null") : OnTape(p, kNode, 0);
-    if (Is(&p, "error\":", kError)) return *p == 'n' ? Literal(p, "null") : OnTape(p, kError, 0);
+    if (Is(&p, "node\":", kNode)) return Optional(p, kNode);
+    if (Is(&p, "error\":", kError)) return Optional(p, kError);
     return Is(&p, "observed\":", kObserved) ? OnTape(p, kObserved, 0) : Unknown(p);
   }
 
@@ -321,14 +370,14 @@ class LineLexer {
     return values_.Skip(AfterBlank(p + 1));
   }
 
-  const char* Function(const char* p) {
+  [[gnu::always_inline]] const char* Function(const char* p) {
     line_.short_function = ShortString(p);
     if (line_.short_function == 0) return PlainString(p, &line_.function);
     line_.function = {p, (line_.short_function & 15) - 1};
     return p + line_.function.size() + 1;
   }
 
-  const char* OnTape(const char* p, Name name, int loose_depth) {
+  [[gnu::always_inline]] const char* OnTape(const char* p, Name name, int loose_depth) {
     if (repeated_ != 0) return nullptr;  // there is room for each field once
     line_.fields = static_cast<uint16_t>(line_.fields | (name + 1) << kFieldBits * on_tape_++);
     return values_.Whole(p, loose_depth);
@@ -358,7 +407,7 @@ const int64_t* CanonicalEvents::Value(const char* line, const int64_t* word, Val
   };
   for (;; ++word) {
     const int64_t payload = *word >> kKindBits;
-    switch (static_cast<CanonicalKind>(*word & ((1 << kKindBits) - 1))) {
+    switch (KindOf(*word)) {
       case CanonicalKind::kConstant:
         if (payload == kEnd) return *value = stack_[0], word + 1;
         *top++ = payload == 0 ? kNull : values_->Bool(payload == 2);
@@ -406,7 +455,15 @@ bool CanonicalEvents::Take(const CanonicalLine& line, const CanonicalTape& tape,
   const int64_t* word = tape.words.data() + line.values;
   if (stack_.size() < tape.size) stack_.resize(tape.size);  // no value needs more
   for (unsigned fields = line.fields; fields != 0; fields >>= kFieldBits) {
-    word = Value(line.text, word, &(event->*kTapeFields[fields % (1U << kFieldBits) - 1]));
+    ValueId* const value = &(event->*kTapeFields[fields % (1U << kFieldBits) - 1]);
+    // Most values are names, which need no stack.
+    if (KindOf(word[0]) == CanonicalKind::kText &&
+        word[1] == Word(CanonicalKind::kConstant, kEnd)) {
+      *value = values_->ShortString(static_cast<uint64_t>(word[0] >> kKindBits));
+      word += 2;
+    } else {
+      word = Value(line.text, word, value);
+    }
   }
   return true;
 }
