@@ -18,6 +18,7 @@ namespace cleave {
 
 struct CheckOptions {
   /// A checker that has not decided within this time returns kUnknown and says where it was stuck.
+  /// Explanations and notes end within it too (budget.h).
   std::chrono::milliseconds timeout{60'000};
   /// How many bytes a search may use, in addition to the history itself.
   uint64_t memory = uint64_t{4} << 30;
@@ -56,6 +57,9 @@ struct CheckOptions {
   /// Somebody has stated `consistency_models`, as every run does. Checkers with a narrow question
   /// then ask for more (with_promise.h).
   bool promised = false;
+  /// The moment from which `timeout` counts. RunChecker sets it if it is empty, so that a checker
+  /// and all those that it calls share one limit.
+  std::optional<std::chrono::steady_clock::time_point> began = std::nullopt;
 };
 
 /// A row of the registry. `name` is the name on the command line and in workloads.

@@ -3,26 +3,22 @@
 #pragma once
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
 #include <vector>
 
-namespace cleave {
+#include "checkers/budget.h"
 
-/// The most time to spend on making one piece of evidence smaller, because that only helps the
-/// reader.
-constexpr std::chrono::seconds kTimeToShrink{5};
+namespace cleave {
 
 /// Leaves parts out of a list of `size` elements: first halves, then quarters, at last single
 /// elements, until none can go or the time has run out. `without(begin, end)` leaves out these
 /// elements, or as many of them as it may, and returns the size of what is left. If none may go, it
 /// changes nothing and returns the old size.
 template <class Without>
-void LeaveOutParts(size_t size, const Without& without,
-                   std::chrono::steady_clock::time_point until) {
-  const auto late = [&] { return std::chrono::steady_clock::now() >= until; };
+void LeaveOutParts(size_t size, const Without& without, const Budget& budget) {
+  const auto late = [&] { return budget.Over(size); };
   for (size_t part = std::max<size_t>(size / 2, 1); part > 0;) {
     bool smaller = false;
     for (size_t begin = 0; begin < size && !late();) {
@@ -42,14 +38,14 @@ void LeaveOutParts(size_t size, const Without& without,
 /// O(elements of the result · log elements) times.
 template <class Shows>
 std::vector<uint32_t> FewestThat(const Shows& shows, std::vector<uint32_t> set,
-                                 std::chrono::steady_clock::time_point until) {
+                                 const Budget& budget) {
   const auto without = [&](size_t begin, size_t end) {
     std::vector<uint32_t> rest(set.begin(), set.begin() + static_cast<std::ptrdiff_t>(begin));
     rest.insert(rest.end(), set.begin() + static_cast<std::ptrdiff_t>(end), set.end());
     if (shows(rest)) set = std::move(rest);
     return set.size();
   };
-  LeaveOutParts(set.size(), without, until);
+  LeaveOutParts(set.size(), without, budget);
   return set;
 }
 

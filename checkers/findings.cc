@@ -69,9 +69,7 @@ void Findings::Keep(const char* name, KeyId key, std::span<const uint32_t> opera
 
 void Findings::Hold(uint64_t bytes, const char* what) {
   held_ += bytes;
-  if (held_ <= options_.memory) return;
-  throw OutOfMemory("out of memory: " + std::string(what) + " take " + std::to_string(bytes) +
-                    " bytes, and " + std::to_string(options_.memory) + " are allowed in all");
+  budget_.Hold(held_, what);
 }
 
 std::string Findings::Who(uint32_t operation) const {

@@ -10,11 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/budget.h"
 #include "checkers/checker.h"
-#include "checkers/deadline.h"
 #include "checkers/function_named.h"
 #include "checkers/no_index.h"
-#include "checkers/out_of_memory.h"
 
 namespace cleave {
 
@@ -35,10 +34,11 @@ struct Shown {
 class Findings {
  public:
   Findings(const History& history, const CheckOptions& options)
-      : history_(history), options_(options), deadline_(options.timeout) {}
+      : history_(history), options_(options), budget_(options) {}
 
   const History& history() const { return history_; }
   const CheckOptions& options() const { return options_; }
+  const Budget& budget() const { return budget_; }
   const ValueTable& values() const { return history_.values(); }
   const Operation& op(uint32_t i) const { return history_.operations()[i]; }
 
@@ -63,11 +63,11 @@ class Findings {
   void NoteUnlisted(const char* name, std::span<const uint32_t> operations);
   uint64_t Count(std::string_view name) const;
 
-  /// Counts the steps that an operation takes. Throws OutOfTime.
+  /// Counts the steps that an operation takes. Throws OverBudget.
   void Step(uint64_t steps, uint32_t operation) {
-    deadline_.Step(steps, [&] { return Where(operation); });
+    budget_.Step(steps, [&] { return Where(operation); });
   }
-  /// Call before allocating `bytes` for `what`. Throws OutOfMemory if that exceeds the limit.
+  /// Call before allocating `bytes` for `what`. Throws OverBudget if that exceeds the limit.
   void Hold(uint64_t bytes, const char* what);
 
   /// "process 3".
@@ -98,7 +98,7 @@ class Findings {
 
   const History& history_;
   const CheckOptions& options_;
-  Deadline deadline_;
+  const Budget budget_;
   CheckResult result_;
   std::vector<std::pair<std::string_view, uint64_t>> counts_;  // by name, in order of appearance
   std::map<std::string_view, uint32_t> latest_unlisted_;       // by name, a first cited operation
@@ -115,10 +115,8 @@ CheckResult Judged(const char* checker, const History& history, const CheckOptio
   Shown shown;
   try {
     shown = look(&findings);
-  } catch (const OutOfTime& late) {
-    shown.unknown = std::string("undecided: ") + late.what();
-  } catch (const OutOfMemory& full) {
-    shown.unknown = std::string("undecided: ") + full.what();
+  } catch (const OverBudget& over) {
+    shown.unknown = std::string("undecided: ") + over.what();
   } catch (const std::exception& problem) {
     if (!findings.Any()) throw;
     findings.LeaveOut(problem.what());

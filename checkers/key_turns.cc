@@ -13,17 +13,14 @@ namespace {
 
 class KeyRounds {
  public:
-  using Time = std::chrono::steady_clock::time_point;
-  using Duration = std::chrono::steady_clock::duration;
+  using Duration = Budget::Duration;
 
-  KeyRounds(Duration timeout, size_t threads,
-            const std::function<KeyTurn::End(const KeyTurn&)>& judge,
-            const std::function<Time()>& now)
+  KeyRounds(const Budget& budget, size_t threads,
+            const std::function<KeyTurn::End(const KeyTurn&)>& judge)
       : judge_(judge),
-        now_(now),
         threads_(threads),
-        deadline_(now() + timeout),
-        short_round_(std::min(kShortRound, timeout / 4)) {}
+        budget_(budget.SharedBy(threads)),
+        short_round_(std::min(kShortRound, budget.Left() / 4)) {}
 
   void Run(std::span<const size_t> keys) {
     for (const size_t key : keys) deferred_.push_back({key, {}});
@@ -31,7 +28,7 @@ class KeyRounds {
       last = violated_;
       Round();
       if (!failures_.empty()) std::rethrow_exception(failures_.begin()->second);
-      last = last || now_() >= deadline_;
+      last = last || budget_.Over();
     }
   }
 
@@ -75,12 +72,11 @@ class KeyRounds {
   }
 
   void Turn(size_t i, size_t thread) {
-    const Time begin = now_();
     const bool brief = violated_ || (round_[i].had == Duration() && unfinished_ > threads_);
     const Duration length =
-        brief ? std::max(spare_.load() / 4, kShortestTurn) : LongTurn(i, deadline_ - begin);
-    const KeyTurn::End end = judge_(
-        {round_[i].key, thread, std::min(begin + length, deadline_), brief ? nullptr : &violated_});
+        brief ? std::max(spare_.load() / 4, kShortestTurn) : LongTurn(i, budget_.Left());
+    const KeyTurn::End end =
+        judge_({round_[i].key, thread, budget_.Within(length), brief ? nullptr : &violated_});
     if (end == KeyTurn::End::kViolation) violated_ = true;
     if (end != KeyTurn::End::kOutOfTime) {
       --unfinished_;
@@ -103,9 +99,8 @@ class KeyRounds {
   }
 
   const std::function<KeyTurn::End(const KeyTurn&)>& judge_;
-  const std::function<Time()>& now_;
   const size_t threads_;
-  const Time deadline_;
+  const Budget budget_;
   const Duration short_round_;
   std::vector<Waiting> round_;
   std::atomic<size_t> next_ = 0, unfinished_ = 0;
@@ -118,10 +113,9 @@ class KeyRounds {
 
 }  // namespace
 
-void TakeTurns(std::span<const size_t> keys, std::chrono::milliseconds timeout, size_t threads,
-               const std::function<KeyTurn::End(const KeyTurn&)>& judge,
-               const std::function<std::chrono::steady_clock::time_point()>& now) {
-  KeyRounds(timeout, threads, judge, now).Run(keys);
+void TakeTurns(std::span<const size_t> keys, const Budget& budget, size_t threads,
+               const std::function<KeyTurn::End(const KeyTurn&)>& judge) {
+  KeyRounds(budget, threads, judge).Run(keys);
 }
 
 void ListUndecidedKeys(const History& history, std::span<const KeyId> keys, CheckResult* result) {

@@ -4,11 +4,11 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <functional>
 #include <span>
 #include <vector>
 
+#include "checkers/budget.h"
 #include "harness/history/history.h"
 #include "harness/history/verdict.h"
 
@@ -20,17 +20,15 @@ struct KeyTurn {
 
   size_t key;
   size_t thread;  // counted from 0
-  std::chrono::steady_clock::time_point deadline;
+  Budget budget;
   /// Becomes true when another thread finds a violation. It is null if the turn is short anyway.
   const std::atomic<bool>* stopped;
 };
 
-/// Calls `judge` at least once for each key, even after the timeout, because most keys need no
-/// search. If it throws, the exception of the lowest key is passed on. Tests replace `now`.
-void TakeTurns(std::span<const size_t> keys, std::chrono::milliseconds timeout, size_t threads,
-               const std::function<KeyTurn::End(const KeyTurn&)>& judge,
-               const std::function<std::chrono::steady_clock::time_point()>& now =
-                   std::chrono::steady_clock::now);
+/// Calls `judge` at least once for each key, even when the time is over, because most keys need no
+/// search. If it throws, the exception of the lowest key is passed on.
+void TakeTurns(std::span<const size_t> keys, const Budget& budget, size_t threads,
+               const std::function<KeyTurn::End(const KeyTurn&)>& judge);
 
 /// Lists the keys in the data of a finished result, and in its reason if it is invalid.
 void ListUndecidedKeys(const History& history, std::span<const KeyId> keys, CheckResult* result);

@@ -15,20 +15,21 @@ struct SimulatedTurns {
   explicit SimulatedTurns(const std::vector<int>& needs, size_t invalid = SIZE_MAX) {
     std::vector<size_t> keys(needs.size());
     std::iota(keys.begin(), keys.end(), 0);
-    std::chrono::steady_clock::time_point now;
+    const StepClock clock;
     const auto judge = [&](const KeyTurn& turn) {
-      const auto end = now + std::chrono::seconds(needs[turn.key]);
-      now = std::min(end, turn.deadline);
-      if (now < end) return KeyTurn::End::kOutOfTime;
+      const Budget::Duration need = std::chrono::seconds(needs[turn.key]);
+      const Budget::Duration spent = std::min(need, std::max(turn.budget.Left(), {}));
+      turn.budget.Over(spent / StepClock::kStep);
+      if (spent < need) return KeyTurn::End::kOutOfTime;
       decided.push_back(turn.key);
       return turn.key == invalid ? KeyTurn::End::kViolation : KeyTurn::End::kDone;
     };
-    TakeTurns(keys, std::chrono::minutes(1), 1, judge, [&] { return now; });
-    seconds = std::chrono::duration<double>(now.time_since_epoch()).count();
+    TakeTurns(keys, Budget(std::chrono::minutes(1)), 1, judge);
+    seconds = std::chrono::floor<std::chrono::seconds>(StepClock::kStep * clock.steps()).count();
   }
 
   std::vector<size_t> decided;
-  double seconds;
+  uint64_t seconds;
 };
 
 TEST(KeyTurns, HardKeysGetLittleTimeAroundAPlainViolation) {
@@ -36,17 +37,17 @@ TEST(KeyTurns, HardKeysGetLittleTimeAroundAPlainViolation) {
   needs.push_back(0);
   const SimulatedTurns turns(needs, 50);
   EXPECT_THAT(turns.decided, testing::ElementsAre(50));
-  EXPECT_LT(turns.seconds, 5);
+  EXPECT_LT(turns.seconds, 5u);
 }
 
 TEST(KeyTurns, TurnsGrowUntilTheTimeout) {
   const SimulatedTurns turns({1000, 20, 2});
   EXPECT_THAT(turns.decided, testing::ElementsAre(2, 1));
-  EXPECT_EQ(turns.seconds, 60);
+  EXPECT_EQ(turns.seconds, 60u);
 }
 
 TEST(KeyTurns, TheOnlyHardKeyGetsTheRestOfTheTime) {
-  EXPECT_EQ(SimulatedTurns({59}).seconds, 59);
+  EXPECT_EQ(SimulatedTurns({59}).seconds, 59u);
   EXPECT_THAT(SimulatedTurns({59, 0}).decided, testing::ElementsAre(1, 0));
 }
 

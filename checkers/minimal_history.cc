@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <chrono>
 #include <compare>
 #include <numeric>
 
+#include "checkers/budget.h"
 #include "checkers/fewest_that.h"
 #include "checkers/shapes/forms.h"
 #include "harness/history/excerpt.h"
@@ -46,7 +48,9 @@ class TransactionShrinker {
   /// writers of what they saw; if that is not enough either, it starts from the whole history.
   std::string Run(const Chosen& cited) {
     const auto shows = [&](const Chosen& chosen) { return Shows(chosen); };
-    const auto until = std::chrono::steady_clock::now() + kTimeToShrink;
+    const Budget budget = Budget(options_).ToExplain();
+    options_.began = Budget::Now();
+    options_.timeout = std::chrono::ceil<std::chrono::milliseconds>(budget.Left());
     Chosen chosen = cited;
     if (!Shows(chosen)) {
       chosen = WithWriters(cited);
@@ -55,7 +59,7 @@ class TransactionShrinker {
         std::iota(chosen.begin(), chosen.end(), 0);
       }
     }
-    return Text(FewestThat(shows, std::move(chosen), until));
+    return Text(FewestThat(shows, std::move(chosen), budget));
   }
 
  private:

@@ -4,6 +4,7 @@
 #include <exception>
 #include <tuple>
 
+#include "checkers/budget.h"
 #include "checkers/checker.h"
 #include "checkers/counter/counter.h"
 #include "checkers/lock/lock.h"
@@ -20,7 +21,6 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/set/listing.h"
 #include "checkers/set/set.h"
-#include "checkers/shapes/unread.h"
 #include "checkers/streaming/small_checkers.h"
 #include "checkers/stronger_proof.h"
 #include "checkers/transactions/lists/append.h"
@@ -165,12 +165,9 @@ CheckResult RunChecker(const CheckerInfo& checker, const History& history,
                        const CheckOptions& options) {
   CheckResult result;
   try {
-    const auto deadline = std::chrono::steady_clock::now() + options.timeout;
-    result = CheckIfReadable(checker, history, options);
-    // A search for a weaker level may run out of time where linearizability is quickly proven.
-    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(
-        deadline - std::chrono::steady_clock::now());
-    TryStrongerProof(checker.name, history, options, std::max(left, options.timeout / 4), &result);
+    CheckOptions begun = options;
+    begun.began = options.began.value_or(Budget::Now());
+    result = CheckOrProveStronger(checker, history, begun);
     PutTheClearestFirst(history, &result.anomalies);
   } catch (const std::bad_alloc&) {
     result = {};

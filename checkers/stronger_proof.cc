@@ -5,6 +5,7 @@
 
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
+#include "checkers/shapes/unread.h"
 #include "harness/history/checks.h"
 
 namespace cleave {
@@ -17,26 +18,34 @@ const char* LinearizabilityChecker(const History& history) {
                                                                    : "linearizable";
 }
 
-void TryStrongerProof(std::string_view checker, const History& history, CheckOptions options,
-                      std::chrono::milliseconds timeout, CheckResult* result) {
-  if (result->verdict != Verdict::kUnknown || !history.real_time()) return;
-  const auto is_level = [&](const ConsistencyLevelInfo& level) { return checker == level.checker; };
-  const CheckInfo info = CheckNamed(checker);
+CheckResult CheckOrProveStronger(const CheckerInfo& checker, const History& history,
+                                 const CheckOptions& options) {
+  const std::string_view name = checker.name;
+  const auto is_level = [&](const ConsistencyLevelInfo& level) { return name == level.checker; };
+  const CheckInfo info = CheckNamed(name);
   const bool transactions = info.Has(CheckInfo::kRegisters) && !info.Has(CheckInfo::kPerKey);
-  if (!transactions && std::ranges::none_of(ConsistencyLevels(), is_level)) return;
+  if (!history.real_time() ||
+      (!transactions && std::ranges::none_of(ConsistencyLevels(), is_level))) {
+    return CheckIfReadable(checker, history, options);
+  }
+  CheckOptions part = options;
+  part.timeout -= options.timeout / 10;
+  CheckResult result = CheckIfReadable(checker, history, part);
+  if (result.verdict != Verdict::kUnknown) return result;
   // Writes alone are always linearizable, which proves nothing about the store.
-  if (result->data.contains("reads") && result->data["reads"] == 0) return;
+  if (result.data.contains("reads") && result.data["reads"] == 0) return result;
 
-  options.timeout = timeout;
-  options.max_anomalies = 1;
+  part.timeout = options.timeout;
+  part.max_anomalies = 0;
   const CheckResult proof =
-      RunChecker(*FindChecker(LinearizabilityChecker(history)), history, options);
-  if (proof.verdict != Verdict::kValid) return;
+      RunChecker(*FindChecker(LinearizabilityChecker(history)), history, part);
+  if (proof.verdict != Verdict::kValid) return result;
   const std::string level = transactions ? "strict-serializable" : "linearizable";
-  result->verdict = Verdict::kValid;
-  result->reason = "it is " + level + ", which implies every weaker level: " + proof.reason;
-  result->data["holds"] = Json::array({level});
-  result->data.erase("lint");  // It advises on values that repeat.
+  result.verdict = Verdict::kValid;
+  result.reason = "it is " + level + ", which implies every weaker level: " + proof.reason;
+  result.data["holds"] = Json::array({level});
+  result.data.erase("lint");  // It advises on values that repeat.
+  return result;
 }
 
 }  // namespace cleave

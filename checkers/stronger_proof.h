@@ -10,9 +10,9 @@ namespace cleave {
 /// O(operations).
 const char* LinearizabilityChecker(const History& history);
 
-/// If `checker` has left a level of registers undecided, tries for `timeout` to prove that the
-/// history is linearizable. If that succeeds, `result` becomes valid.
-void TryStrongerProof(std::string_view checker, const History& history, CheckOptions options,
-                      std::chrono::milliseconds timeout, CheckResult* result);
+/// Runs CheckIfReadable. If that leaves a level of registers undecided, the last tenth of the time
+/// goes to a proof that the history is linearizable, which makes the result valid.
+CheckResult CheckOrProveStronger(const CheckerInfo& checker, const History& history,
+                                 const CheckOptions& options);
 
 }  // namespace cleave

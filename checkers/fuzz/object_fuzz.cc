@@ -23,7 +23,7 @@ void Compare(const ModelInfo& info, std::span<const uint8_t> bytes) {
   const std::string words = std::string(info.name) + ", linearizable: " + (holds ? "yes" : "no") +
                             "\n" + WordsOf(history);
 
-  const SearchBounds bounds{std::chrono::steady_clock::now() + std::chrono::minutes(1)};
+  const SearchBounds bounds{Budget(std::chrono::minutes(1))};
   for (const auto search : {SearchFrontier, SearchDepthFirst}) {
     const SearchResult found = search(*model, object.ops, bounds);
     CHECK(found.decision ==

@@ -21,9 +21,8 @@ void CompareEngines(const History& history, const std::string& words) {
     const auto operations = keys.Operations(i);
     const bool holds = OracleLinearizable(history, {operations.begin(), operations.end()}, kNull);
     const RegisterKey key = ExtractRegister(history, keys, i, kNull, &scratch);
-    for (const size_t beam : {size_t{1}, FrontierBounds{}.first_beam}) {
-      const FrontierBounds bounds{std::chrono::steady_clock::now() + std::chrono::minutes(1),
-                                  1 << 30, beam};
+    for (const size_t beam : {size_t{1}, FrontierBounds::kFirstBeam}) {
+      const FrontierBounds bounds{Budget(std::chrono::minutes(1)), beam};
       const FrontierResult result = CheckFrontier(key.ops, key.values.size(), bounds);
       CHECK(result.decision == (holds ? FrontierResult::Decision::kLinearizable
                                       : FrontierResult::Decision::kViolation))

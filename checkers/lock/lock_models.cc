@@ -1,6 +1,7 @@
 // Models of locks and semaphores. It is impossible to acquire a lock that is not free, or to
 // release one that is not held. If a client was refused, its operation failed. The model sees a
 // failed operation only if its error is `mismatch`: the lock's state did not allow the operation.
+#include "checkers/lock/owned_lock.h"
 #include "checkers/object/model.h"
 #include "checkers/shapes/forms.h"
 #include "harness/history/numbers/decimal.h"
@@ -37,8 +38,11 @@ class SemaphoreModel : public Model {
 /// The state: the owner + 1 (0: free), how often the owner holds the lock, and the last token.
 class OwnedMutexModel : public Model {
  public:
-  OwnedMutexModel(const ModelContext& context, uint32_t most, bool fenced)
-      : history_(*context.history), values_(history_.values()), most_(most), fenced_(fenced) {}
+  OwnedMutexModel(const ModelContext& context, OwnedLock lock)
+      : history_(*context.history),
+        values_(history_.values()),
+        most_(lock.most_holds),
+        fenced_(lock.fenced) {}
   ModelState Initial() const override { return {0, 0, kNoValue}; }
   bool HasOwners() const override { return true; }
 
@@ -90,9 +94,6 @@ class OwnedMutexModel : public Model {
   const bool fenced_;
 };
 
-/// The same bound as in Knossos and Hazelcast.
-constexpr uint32_t kMostHolds = 2;
-
 }  // namespace
 
 std::vector<ModelInfo> LockModels() {
@@ -105,17 +106,17 @@ std::vector<ModelInfo> LockModels() {
       {"owner-mutex",
        "a lock that its owner releases",
        "the lock is",
-       MakeModel<OwnedMutexModel, 1, false>,
+       MakeModel<OwnedMutexModel, kOwnerMutex>,
        {"acquire", "release"}},
       {"reentrant-mutex",
        "a lock that its owner may acquire again",
        "the lock is",
-       MakeModel<OwnedMutexModel, kMostHolds, false>,
+       MakeModel<OwnedMutexModel, kReentrantMutex>,
        {"acquire", "release"}},
       {"fenced-mutex",
        "a lock with an owner that gives ever larger tokens",
        "the lock is",
-       MakeModel<OwnedMutexModel, 1, true>,
+       MakeModel<OwnedMutexModel, kFencedMutex>,
        {"acquire", "release"}},
       {"semaphore",
        "at most k holders: acquire, release",

@@ -20,15 +20,18 @@ class SemaphorePath {
     if (permits_ == 0 || !HoldingsAlternate()) return NotApplicable();
     size_t released = 0;
     uint64_t acquired = 0;
-    for (const uint32_t i : InOrderOfTime(
-             static_cast<uint32_t>(object_.ops.size()),
-             [&](uint32_t o) { return op(o).function == kAcquire ? op(o).ret : kNever; })) {
+    for (const uint32_t i :
+         InOrderOfTime(static_cast<uint32_t>(object_.ops.size()), [&](uint32_t o) {
+           return op(o).function == kAcquire && !op(o).mismatch ? op(o).ret : kNever;
+         })) {
       ++acquired;
       while (released < releases_.size() && op(releases_[released]).call < op(i).ret) ++released;
       if (acquired - released > permits_) return TooMany(i);
     }
     return {};
   }
+
+  bool has_refusals() const { return has_refusals_; }
 
   /// Every acquire takes effect just before it returns, every release
   /// just after it was called. Crashed acquires are left out. They
@@ -68,6 +71,10 @@ class SemaphorePath {
                             State::kIdle);  // by the process's first operation
     releases_.reserve(object_.ops.size() / 2 + 1);
     for (uint32_t i = 0; i < object_.ops.size(); ++i) {
+      if (op(i).mismatch && op(i).function == kAcquire) {
+        has_refusals_ = true;
+        continue;
+      }
       State& state = states[rows.Find(processes[i])];
       const bool acquires = op(i).function == kAcquire;
       if (!Known(op(i)) || state != (acquires ? State::kIdle : State::kHolding)) return false;
@@ -84,7 +91,7 @@ class SemaphorePath {
     std::vector<uint32_t> evidence;
     std::string held;
     for (uint32_t i = 0; i < object_.ops.size() && op(i).call < now; ++i) {
-      if (op(i).function != kAcquire || op(i).ret > now) continue;
+      if (op(i).function != kAcquire || op(i).mismatch || op(i).ret > now) continue;
       uint32_t release = kNone;
       for (uint32_t r = i + 1; r < object_.ops.size() && release == kNone; ++r) {
         if (op(r).function == kRelease && Process(r) == Process(i)) release = r;
@@ -107,6 +114,7 @@ class SemaphorePath {
 
   const ObjectHistory& object_;
   const uint32_t permits_;
+  bool has_refusals_ = false;
   BigVector<uint32_t> releases_;  // in call order, crashed ones too
 };
 
@@ -116,6 +124,10 @@ FastResult CheckSemaphorePath(const ObjectHistory& object, uint32_t permits,
                               std::vector<uint32_t>* order) {
   SemaphorePath path(object, permits);
   FastResult result = path.Run();
+  if (result.linearizable() && path.has_refusals()) {
+    // The count has left these out. Each process releases its own permit, as with an owner.
+    return permits == 1 ? CheckOwnedLockPath(object, kOwnerMutex, order) : NotApplicable();
+  }
   if (order != nullptr && result.linearizable()) *order = path.Order();
   return result;
 }

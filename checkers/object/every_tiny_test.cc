@@ -208,7 +208,7 @@ class EveryTinyHistory {
     }
     const bool holds = OracleOfModel(*model_, object.ops);
     ++(holds ? valid : invalid);
-    const SearchBounds bounds{std::chrono::steady_clock::now() + std::chrono::minutes(1)};
+    const SearchBounds bounds{Budget(std::chrono::minutes(1))};
     using Decision = SearchResult::Decision;
     for (const auto search : {SearchFrontier, SearchDepthFirst}) {
       const SearchResult found = search(*model_, object.ops, bounds);

@@ -31,16 +31,18 @@ struct PathOfModel {
   enum Context : uint8_t {
     kSameElements,
     kAllChanges,
-    kNothing,  // How other processes used a lock says nothing about who holds it now.
+    kNothing,    // How other processes used a lock says nothing about who holds it now.
+    kWholePast,  // A version rests on all before it.
   };
 
   std::string_view model;
-  FastResult (*check)(const ObjectHistory&, uint32_t permits, std::vector<uint32_t>* order);
+  FastResult (*check)(const ObjectHistory&, const ModelContext&, std::vector<uint32_t>* order);
   Context context = kSameElements;
 };
 
 template <auto path>
-FastResult IgnoringPermits(const ObjectHistory& object, uint32_t, std::vector<uint32_t>* order) {
+FastResult WithoutContext(const ObjectHistory& object, const ModelContext&,
+                          std::vector<uint32_t>* order) {
   return path(object, order);
 }
 
@@ -48,17 +50,37 @@ FastResult CheckMutexPath(const ObjectHistory& object, std::vector<uint32_t>* or
   return CheckSemaphorePath(object, 1, order);
 }
 
+FastResult SemaphorePathIn(const ObjectHistory& object, const ModelContext& context,
+                           std::vector<uint32_t>* order) {
+  return CheckSemaphorePath(object, context.permits, order);
+}
+
+template <OwnedLock lock>
+FastResult OwnedLockPathOf(const ObjectHistory& object, const ModelContext&,
+                           std::vector<uint32_t>* order) {
+  return CheckOwnedLockPath(object, lock, order);
+}
+
+FastResult VersionedPathIn(const ObjectHistory& object, const ModelContext& context,
+                           std::vector<uint32_t>* order) {
+  return CheckVersionedPath(object, context.initial, order);
+}
+
 constexpr PathOfModel kPathsOfModels[] = {
-    {"fifo-queue", IgnoringPermits<CheckFifoPath>},
-    {"priority-queue", IgnoringPermits<CheckPriorityPath>},
-    {"unordered-queue", IgnoringPermits<CheckBagPath>},
-    {"stack", IgnoringPermits<CheckStackPath>},
-    {"linearizable-counter", IgnoringPermits<CheckCounterPath>, PathOfModel::kAllChanges},
-    {"linearizable-ids", IgnoringPermits<CheckIdsPath>},
-    {"list", IgnoringPermits<CheckListPath>},
-    {"linearizable-set", IgnoringPermits<CheckGrowSetPath>},
-    {"mutex", IgnoringPermits<CheckMutexPath>, PathOfModel::kNothing},
-    {"semaphore", CheckSemaphorePath, PathOfModel::kNothing},
+    {"fifo-queue", WithoutContext<CheckFifoPath>},
+    {"priority-queue", WithoutContext<CheckPriorityPath>},
+    {"unordered-queue", WithoutContext<CheckBagPath>},
+    {"stack", WithoutContext<CheckStackPath>},
+    {"linearizable-counter", WithoutContext<CheckCounterPath>, PathOfModel::kAllChanges},
+    {"linearizable-ids", WithoutContext<CheckIdsPath>},
+    {"list", WithoutContext<CheckListPath>},
+    {"linearizable-set", WithoutContext<CheckGrowSetPath>},
+    {"mutex", WithoutContext<CheckMutexPath>, PathOfModel::kNothing},
+    {"semaphore", SemaphorePathIn, PathOfModel::kNothing},
+    {"owner-mutex", OwnedLockPathOf<kOwnerMutex>, PathOfModel::kNothing},
+    {"reentrant-mutex", OwnedLockPathOf<kReentrantMutex>, PathOfModel::kNothing},
+    {"fenced-mutex", OwnedLockPathOf<kFencedMutex>, PathOfModel::kNothing},
+    {"versioned-register", VersionedPathIn, PathOfModel::kWholePast},
 };
 
 /// Its `check` is nullptr if the model has no fast path.
@@ -70,15 +92,17 @@ PathOfModel PathFor(std::string_view model) {
 }  // namespace
 
 FastResult CheckFastPath(std::string_view model, const ObjectHistory& object, uint32_t permits,
-                         std::vector<uint32_t>* order) {
+                         std::vector<uint32_t>* order, ValueId initial) {
   const PathOfModel path = PathFor(model);
-  return path.check != nullptr ? path.check(object, permits, order) : NotApplicable();
+  return path.check != nullptr ? path.check(object, {object.history, initial, permits}, order)
+                               : NotApplicable();
 }
 
 std::vector<uint32_t> WithWhatItSpeaksOf(std::string_view model, const ObjectHistory& object,
                                          const FastResult& violation) {
   const PathOfModel::Context context = PathFor(model).context;
   if (context == PathOfModel::kNothing) return violation.evidence;
+  if (context == PathOfModel::kWholePast) return {};
   const bool sums = context == PathOfModel::kAllChanges;
   const std::set<ValueId> elements = ElementsSpokenOf(object, violation.evidence);
   Position end = 0;

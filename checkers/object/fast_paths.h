@@ -4,20 +4,22 @@
 
 #include <string_view>
 
+#include "checkers/lock/owned_lock.h"
 #include "checkers/object/fast_path.h"
 
 namespace cleave {
 
 /// Runs the fast path of the model with that name. Not applicable if the model has none. `permits`
-/// is for a semaphore. `order` is the same as for every path, see fast_path.h.
+/// is for a semaphore, and `initial` for a register. `order` is as for every path, see fast_path.h.
 FastResult CheckFastPath(std::string_view model, const ObjectHistory& object, uint32_t permits,
-                         std::vector<uint32_t>* order);
+                         std::vector<uint32_t>* order, ValueId initial = kNull);
 
 /// The evidence of a violation that CheckFastPath found, plus the changes that
 /// the evidence mentions but does not cite: the appends of the elements that a
 /// list's reads show, or the adds that a counter's read may have seen. These few
 /// operations already have no possible order, for the same reason as the whole
-/// history. Indices into object.ops, ascending. O(operations log evidence).
+/// history. None if no few do. Indices into object.ops, ascending.
+/// O(operations log evidence).
 std::vector<uint32_t> WithWhatItSpeaksOf(std::string_view model, const ObjectHistory& object,
                                          const FastResult& violation);
 
@@ -34,8 +36,20 @@ FastResult CheckIdsPath(const ObjectHistory& object, std::vector<uint32_t>* orde
 /// Functions acquire and release, one permit each; all permits are free at first. permits = 1 is a
 /// mutex that is not reentrant. Crashed operations are exact if they are the last of their process.
 /// Not applicable if a process releases what it does not hold or acquires twice, or to other
-/// functions, amounts, answers and failures. O(n). Anomaly: held-by-too-many. Thread-safe.
+/// functions, amounts and answers, or to refusals of several permits. O(n).
+/// Anomaly: held-by-too-many. Thread-safe.
 FastResult CheckSemaphorePath(const ObjectHistory& object, uint32_t permits,
+                              std::vector<uint32_t>* order = nullptr);
+
+/// Functions acquire and release, which may be refused. Not applicable if a process goes on after a
+/// crash. O(n log n). The anomaly is non-linearizable. Thread-safe.
+FastResult CheckOwnedLockPath(const ObjectHistory& object, OwnedLock lock,
+                              std::vector<uint32_t>* order = nullptr);
+
+/// The model versioned-register. Not applicable if a completed update does not tell its version, or
+/// if the verdict depends on which crashed update made which version, and the likeliest choice
+/// fails. O(n · concurrency) at worst. The anomaly is non-linearizable. Thread-safe.
+FastResult CheckVersionedPath(const ObjectHistory& object, ValueId initial,
                               std::vector<uint32_t>* order = nullptr);
 
 /// Functions enqueue(v) and dequeue() → v, or null if the queue was empty; it is empty at first.

@@ -2,14 +2,17 @@
 #include "checkers/object/object.h"
 
 #include <algorithm>
+#include <bitset>
 #include <map>
 #include <numeric>
+#include <optional>
 #include <stdexcept>
 
-#include "checkers/fewest_that.h"
+#include "checkers/budget.h"
 #include "checkers/initial_value.h"
 #include "checkers/key_turns.h"
 #include "checkers/object/fast_paths.h"
+#include "checkers/object/hard_models.h"
 #include "checkers/object/outside_model.h"
 #include "checkers/object/partial_orders.h"
 #include "checkers/register/register_ops.h"
@@ -107,8 +110,9 @@ std::string NameOf(const ObjectHistory& object) {
 
 class ObjectJudge {
  public:
-  ObjectJudge(const ModelInfo& info, const Model& model, const CheckOptions& options)
-      : info_(info), options_(options), model_(&model) {
+  ObjectJudge(const ModelInfo& info, const Model& model, const CheckOptions& options,
+              ValueId initial = kNull)
+      : info_(info), options_(options), model_(&model), initial_(initial) {
     result_.checker = info.name;
   }
 
@@ -117,12 +121,13 @@ class ObjectJudge {
     keys_ = keys.size();
     std::vector<size_t> all(keys_);
     std::iota(all.begin(), all.end(), 0);
-    TakeTurns(all, options_.timeout, 1, [&](const KeyTurn& turn) {
+    TakeTurns(all, budget_, 1, [&](const KeyTurn& turn) {
       return Judge(ExtractObject(history, keys, turn.key, info_, *model_), turn);
     });
     if (result_.verdict == Verdict::kValid && !undecided_.empty()) {
       result_.verdict = Verdict::kUnknown;
       result_.reason = undecided_.begin()->second;
+      if (hard_ != nullptr) result_.reason += "; " + std::string(hard_->advice);
     }
     CheckResult result = Finish();
     std::vector<KeyId> undecided;
@@ -137,11 +142,15 @@ class ObjectJudge {
     const bool first_turn = undecided_.erase(object.key) == 0;
     if (first_turn) operations_ += object.ops.size();
     std::vector<uint32_t> order;
-    FastResult fast = begins_empty_ && first_turn
-                          ? CheckFastPath(info_.name, object, options_.permits,
-                                          options_.witnesses == nullptr ? nullptr : &order)
-                          : NotApplicable();
-    if (!fast.applicable) return JudgeBySearch(object, {turn.deadline, options_.memory / 2});
+    FastResult fast =
+        begins_empty_ && first_turn
+            ? CheckFastPath(info_.name, object, options_.permits,
+                            options_.witnesses == nullptr ? nullptr : &order, initial_)
+            : NotApplicable();
+    if (!fast.applicable) {
+      const std::optional<KeyTurn::End> end = JudgeByGuide(object, turn.budget);
+      return end ? *end : JudgeBySearch(object, {turn.budget});
+    }
     ++by_fast_path_;
     if (fast.linearizable()) {
       Attest(object, order);
@@ -149,6 +158,44 @@ class ObjectJudge {
     }
     if (Invalid()) Convict(object, fast, WithWhatItSpeaksOf(info_.name, object, fast));
     return KeyTurn::End::kViolation;
+  }
+
+  /// Nothing if the general search must decide. That explains a short history better.
+  std::optional<KeyTurn::End> JudgeByGuide(const ObjectHistory& object, const Budget& budget) {
+    constexpr size_t kShort = 16;
+    if (object.ops.size() <= kShort || hard_ == nullptr || hard_->search == nullptr)
+      return std::nullopt;
+    GuidedResult found;
+    if (hard_->refutes_first) found.violation = Refutation(object);
+    try {
+      if (!found.violation) found = hard_->search(object, initial_, budget);
+    } catch (const OverBudget& over) {
+      undecided_[object.key] = NameOf(object) + " is undecided: " + over.what();
+      return budget.Over() ? KeyTurn::End::kOutOfTime : KeyTurn::End::kDone;
+    }
+    if (found.order) {
+      Attest(object, *found.order);
+      return KeyTurn::End::kDone;
+    }
+    if (!found.violation) found.violation = Refutation(object);
+    if (!found.violation) return std::nullopt;
+    if (Invalid()) result_.anomalies.push_back(std::move(*found.violation));
+    return KeyTurn::End::kViolation;
+  }
+
+  std::optional<Anomaly> Refutation(const ObjectHistory& object) {
+    if (hard_->refuter.empty()) return std::nullopt;
+    if (!refutations_) {
+      CheckOptions options = options_;
+      options.consistency_models = {"linearizable"};
+      options.witnesses = nullptr;
+      options.max_anomalies = std::max<size_t>(options.max_anomalies, 1);
+      refutations_ = RunChecker(*FindChecker(hard_->refuter), *object.history, options).anomalies;
+    }
+    const auto found = std::ranges::find(*refutations_, object.key, &Anomaly::key);
+    if (found == refutations_->end()) return std::nullopt;
+    found->name = "non-linearizable";
+    return *found;
   }
 
   KeyTurn::End JudgeBySearch(const ObjectHistory& object, SearchBounds bounds) {
@@ -167,7 +214,7 @@ class ObjectJudge {
                                                     : KeyTurn::End::kDone;
     }
     if (!Invalid()) return KeyTurn::End::kViolation;
-    bounds.deadline = std::chrono::steady_clock::now() + kTimeToShrink;
+    bounds.budget = budget_.ToExplain();
     if (strings) {
       const FastResult explained = strings->Explain(bounds);
       Convict(object, explained, explained.evidence);
@@ -237,10 +284,14 @@ class ObjectJudge {
 
   const ModelInfo& info_;
   const CheckOptions& options_;
+  const Budget budget_{options_};
   const Model* const model_;
-  /// The fast paths assume this.
+  const ValueId initial_;
+  const HardModel* const hard_ = FindHardModel(info_.name);
+  std::optional<std::vector<Anomaly>> refutations_;  // of all keys, by hard_->refuter
+  /// The fast path of the counter assumes this.
   const bool begins_empty_ =
-      !TakesInitial(info_.name, options_.initial) || InitialCount(options_) == 0;
+      !CheckNamed(info_.name).Has(CheckInfo::kInitialCount) || InitialCount(options_) == 0;
   size_t operations_ = 0, keys_ = 0, by_fast_path_ = 0;
   std::map<KeyId, std::string> undecided_;  // where the search of each such key was stuck
   CheckResult result_;
@@ -259,16 +310,20 @@ ObjectHistory ExtractObject(const History& history, KeyId key, std::span<const u
     return outside->Extract(key, operations);
   }
   ObjectHistory object{&history, key, {}};
+  object.ops.reserve(operations.size());
+  std::bitset<kWellKnownFunctions> accepted;  // saves comparing their names again
   for (const uint32_t operation : operations) {
     const Operation& op = history.operations()[operation];
-    const std::string& function = history.FunctionName(op.function);
-    if (std::find(info.functions.begin(), info.functions.end(), function) == info.functions.end()) {
-      std::string known;
-      for (const std::string& f : info.functions) known += (known.empty() ? "" : ", ") + f;
-      UnknownFunction(history, operation, known);
+    const bool well_known = op.function < kWellKnownFunctions;
+    if (!(well_known && accepted[op.function]) &&
+        std::ranges::count(info.functions, history.FunctionName(op.function)) == 0) {
+      UnknownFunction(history, operation, Listed(info.functions, ", "));
     }
+    if (well_known) accepted[op.function] = true;
+    const Observed observed =
+        op.has_observed ? WhatIsObserved(history, op, info) : Observed::kNothing;
     ModelOp seen;
-    if (!Seen(op, model, WhatIsObserved(history, op, info), &seen)) continue;
+    if (!Seen(op, model, observed, &seen)) continue;
     seen.operation = operation;
     object.ops.push_back(seen);
   }
@@ -288,7 +343,7 @@ CheckResult CheckObject(std::string_view name, const History& history,
     return CheckObject(name, with_initial, options);
   }
   const std::unique_ptr<Model> model = info->make({&history, initial, options.permits});
-  return ObjectJudge(*info, *model, options).JudgeKeys(history);
+  return ObjectJudge(*info, *model, options, initial).JudgeKeys(history);
 }
 
 CheckResult CheckObject(const OutsideModel& model, const History& history,

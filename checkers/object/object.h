@@ -28,7 +28,7 @@ struct ObjectEvidence {
   SearchResult result;  // its indices point into ops
 };
 
-/// Shrinks a violation that Search found, until the deadline of `bounds`. First it cuts the history
+/// Shrinks a violation that Search found, within the budget of `bounds`. First it cuts the history
 /// to the shortest failing prefix. Then it leaves out observations, and elements of a collection
 /// with all operations about them. Neither step makes a possible history impossible.
 ObjectEvidence ShrinkObject(const Model& model, const ObjectHistory& object,

@@ -61,7 +61,7 @@ class ObjectShrinker {
       }
       return Try(std::move(ops));
     };
-    FewestThat(shows, {groups.begin(), groups.end()}, bounds_.deadline);
+    FewestThat(shows, {groups.begin(), groups.end()}, bounds_.budget);
   }
 
   bool Try(std::vector<ModelOp> ops) {

@@ -48,7 +48,7 @@ size_t LeaveOutUpdates(const Model& model, const History& history, SearchBounds 
       if (same) *evidence = {std::move(ops), std::move(result)};
       return same;
     };
-    FewestThat(shows, std::move(groups), bounds.deadline);
+    FewestThat(shows, std::move(groups), bounds.budget);
   };
   // An enqueue can go only together with its dequeue.
   leave_out([&](const ModelOp& op) { return SubjectOf(operations[op.operation]); });

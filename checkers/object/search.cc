@@ -25,6 +25,7 @@ SearchResult Search(const Model& model, std::span<const ModelOp> ops, const Sear
   if (first.decision != SearchDecision::kStopped) return first;
   std::atomic<bool> decided{false};
   SearchBounds beside = bounds;
+  beside.budget = bounds.budget.SharedBy(2);
   beside.stopped = &decided;
   SearchResult other;
   std::exception_ptr failure;

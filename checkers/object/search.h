@@ -8,18 +8,17 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <span>
 #include <vector>
 
+#include "checkers/budget.h"
 #include "checkers/object/model.h"
 
 namespace cleave {
 
 struct SearchBounds {
-  std::chrono::steady_clock::time_point deadline;
-  uint64_t memory = uint64_t{1} << 30;         // bytes, for each search
+  Budget budget;
   uint64_t steps = UINT64_MAX;                 // configurations looked at
   const std::atomic<bool>* stopped = nullptr;  // becomes true when another search has decided
 };
@@ -50,6 +49,7 @@ SearchResult SearchDepthFirst(const Model& model, std::span<const ModelOp> ops,
                               const SearchBounds& bounds);
 
 /// Runs the frontier alone for a moment, then both searches on two threads until one decides.
+/// These share the memory.
 SearchResult Search(const Model& model, std::span<const ModelOp> ops, const SearchBounds& bounds);
 
 }  // namespace cleave

@@ -165,11 +165,11 @@ class DepthFirst {
   SearchDecision Bound() {
     ++steps_;
     if (steps_ > bounds_.steps) return SearchDecision::kStopped;
+    const size_t memory = seen_.bucket_count() * (sizeof(DoneSet) + 1) + table_.MemoryUse();
+    if (!bounds_.budget.Fits(memory)) return SearchDecision::kOutOfMemory;
     if (steps_ % 1024 != 0) return SearchDecision::kLinearizable;
     if (bounds_.stopped != nullptr && *bounds_.stopped) return SearchDecision::kStopped;
-    if (std::chrono::steady_clock::now() > bounds_.deadline) return SearchDecision::kOutOfTime;
-    const size_t memory = seen_.bucket_count() * (sizeof(DoneSet) + 1) + table_.MemoryUse();
-    return memory > bounds_.memory ? SearchDecision::kOutOfMemory : SearchDecision::kLinearizable;
+    return bounds_.budget.Over(1024) ? SearchDecision::kOutOfTime : SearchDecision::kLinearizable;
   }
 
   SearchResult End(SearchDecision decision) {

@@ -167,12 +167,12 @@ class FrontierSearch {
   SearchDecision Bound() {
     ++steps_;
     if (steps_ > bounds_.steps) return SearchDecision::kStopped;
-    if (steps_ % 256 != 0) return SearchDecision::kLinearizable;
-    if (bounds_.stopped != nullptr && *bounds_.stopped) return SearchDecision::kStopped;
-    if (std::chrono::steady_clock::now() > bounds_.deadline) return SearchDecision::kOutOfTime;
     const size_t memory = now_.MemoryUse() + next_.MemoryUse() + work_.MemoryUse() +
                           trail_.capacity() * sizeof(Done) + table_.MemoryUse();
-    return memory > bounds_.memory ? SearchDecision::kOutOfMemory : SearchDecision::kLinearizable;
+    if (!bounds_.budget.Fits(memory)) return SearchDecision::kOutOfMemory;
+    if (steps_ % 256 != 0) return SearchDecision::kLinearizable;
+    if (bounds_.stopped != nullptr && *bounds_.stopped) return SearchDecision::kStopped;
+    return bounds_.budget.Over(256) ? SearchDecision::kOutOfTime : SearchDecision::kLinearizable;
   }
 
   void Hardest(Position at) {

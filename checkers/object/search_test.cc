@@ -33,7 +33,7 @@ TEST_P(SearchOfModel, AgreesWithTheDefinition) {
         RandomModelOps(words, info, *model, &random, 2 + random.Below(7), 1 + random.Below(4));
     const bool holds = OracleOfModel(*model, ops);
     ++(holds ? valid : invalid);
-    const SearchBounds bounds{std::chrono::steady_clock::now() + std::chrono::minutes(1)};
+    const SearchBounds bounds{Budget(std::chrono::minutes(1))};
     for (const auto search : {SearchFrontier, SearchDepthFirst, Search}) {
       const SearchResult found = search(*model, ops, bounds);
       ASSERT_EQ(found.decision, holds ? SearchDecision::kLinearizable : SearchDecision::kViolation)

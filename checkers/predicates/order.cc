@@ -32,8 +32,8 @@ struct MomentOrder {
 /// The moments of a cell at one level, and the edges between them.
 class MomentGraph {
  public:
-  MomentGraph(const Cell& cell, Level level, Deadline* deadline)
-      : cell_(cell), level_(level), deadline_(deadline) {
+  MomentGraph(const Cell& cell, Level level, const Budget& budget)
+      : cell_(cell), level_(level), budget_(budget) {
     for (const Attempt& attempt : cell.attempts) {
       first_.push_back(moments_);
       if (!attempt.committed) continue;
@@ -191,7 +191,7 @@ class MomentGraph {
   bool Search(MomentOrder* order, Facts open) const {
     for (size_t before = 0; before != open.size();) {
       before = open.size();
-      deadline_->Step(before, [] { return std::string("in the search for an order"); });
+      budget_.Step(before, [] { return std::string("in the search for an order"); });
       size_t kept = 0;
       for (const Fact* fact : open) {
         const Run* only = nullptr;
@@ -228,33 +228,33 @@ class MomentGraph {
 
   const Cell& cell_;
   const Level level_;
-  Deadline* const deadline_;
+  const Budget budget_;
   std::vector<int> first_;  // the first moment of each transaction; its last is its commit
   int moments_ = 0;
 };
 
 /// A cycle that needs no vendor's promise, no strong level and no clock is the most telling one.
-Level WeakestThatFails(const Cell& cell, Level asked, Deadline* deadline) {
-  asked.promises = Holds(cell, {asked.strength, asked.timing, false}, deadline);
+Level WeakestThatFails(const Cell& cell, Level asked, const Budget& budget) {
+  asked.promises = Holds(cell, {asked.strength, asked.timing, false}, budget);
   for (const Strength strength :
        {Strength::kUncommitted, Strength::kCommitted, Strength::kSnapshot, asked.strength}) {
     const Level weaker{strength, Timing::kAny, asked.promises};
-    if (strength <= asked.strength && !Holds(cell, weaker, deadline)) return weaker;
+    if (strength <= asked.strength && !Holds(cell, weaker, budget)) return weaker;
   }
   const Level session{asked.strength, Timing::kSession, asked.promises};
-  return Holds(cell, session, deadline) ? asked : session;
+  return Holds(cell, session, budget) ? asked : session;
 }
 
 }  // namespace
 
-bool Holds(const Cell& cell, Level level, Deadline* deadline) {
-  const MomentGraph graph(cell, level, deadline);
+bool Holds(const Cell& cell, Level level, const Budget& budget) {
+  const MomentGraph graph(cell, level, budget);
   return graph.Explains(graph.Relevant());
 }
 
-Refutation Refute(const Cell& cell, Level level, Deadline* deadline) {
-  level = WeakestThatFails(cell, level, deadline);
-  const MomentGraph graph(cell, level, deadline);
+Refutation Refute(const Cell& cell, Level level, const Budget& budget) {
+  level = WeakestThatFails(cell, level, budget);
+  const MomentGraph graph(cell, level, budget);
   Facts facts = graph.Relevant();
   const auto try_without = [&](const auto& unwanted) {
     Facts rest = facts;

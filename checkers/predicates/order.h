@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/deadline.h"
+#include "checkers/budget.h"
 #include "checkers/predicates/cell.h"
 
 namespace cleave::predicates {
@@ -40,9 +40,9 @@ struct Refutation {
 };
 
 /// Exact. It searches only among facts with several runs that propagation leaves open. Throws
-/// OutOfTime, and std::invalid_argument if the cell is too large.
-bool Holds(const Cell& cell, Level level, Deadline* deadline);
+/// OverBudget, and std::invalid_argument if the cell is too large.
+bool Holds(const Cell& cell, Level level, const Budget& budget);
 /// Only for a level that does not hold.
-Refutation Refute(const Cell& cell, Level level, Deadline* deadline);
+Refutation Refute(const Cell& cell, Level level, const Budget& budget);
 
 }  // namespace cleave::predicates

@@ -169,8 +169,7 @@ std::optional<Flaw> FindFlaw(const ValueTable& values, Cell* cell, bool reads) {
 
 class SqlJudge {
  public:
-  explicit SqlJudge(Findings* findings)
-      : findings_(*findings), deadline_(findings->options().timeout) {
+  explicit SqlJudge(Findings* findings) : findings_(*findings), budget_(findings->budget()) {
     for (const std::string& name : findings->options().consistency_models) {
       levels_.push_back(LevelNamed(name));
       reads_ = reads_ || levels_.back().strength > Strength::kUncommitted;
@@ -253,10 +252,10 @@ class SqlJudge {
       if (fact.kind != Fact::kLocked) ++(fact.kind < Fact::kMissed ? on_rows_ : on_predicates_);
     }
     for (const Level level : levels_) {
-      if (Holds(*cell, level, &deadline_)) continue;
+      if (Holds(*cell, level, budget_)) continue;
       if (++cycles_ > kMostNamedCycles) return findings_.CountMore("further cycles", 1);
       NoteWeakerBrokenLevel(*cell, level);
-      const Refutation refutation = Refute(*cell, level, &deadline_);
+      const Refutation refutation = Refute(*cell, level, budget_);
       return Report(NameOf(*cell, refutation), *cell, refutation);
     }
   }
@@ -265,7 +264,7 @@ class SqlJudge {
   void NoteWeakerBrokenLevel(const Cell& cell, Level broken) {
     const Level timeless = {broken.strength};
     if (!weaker_broken_.empty() || broken.timing == timeless.timing) return;
-    if (Holds(cell, timeless, &deadline_)) return;
+    if (Holds(cell, timeless, budget_)) return;
     for (const auto& [name, level] : kLevels) {
       if (level.strength == timeless.strength && level.timing == timeless.timing)
         weaker_broken_ = name;
@@ -295,7 +294,7 @@ class SqlJudge {
   }
 
   Findings& findings_;
-  Deadline deadline_;
+  const Budget budget_;
   std::vector<Level> levels_;
   std::string weaker_broken_;  // than the promised level; "": none
   std::map<std::string, int> examples_;
@@ -322,7 +321,7 @@ std::vector<std::string> LevelsOfSql() {
 std::vector<PlayedScript> JudgeScripts(const History& history,
                                        const std::function<std::string(int table)>& level_of) {
   std::vector<PlayedScript> all;
-  Deadline deadline(CheckOptions().timeout);
+  const Budget budget{CheckOptions()};
   for (const auto& [number, operations] : predicates::OperationsByTable(history)) {
     predicates::SqlTable table;
     auto cells = predicates::ReadCells(history, operations, &table);
@@ -334,8 +333,8 @@ std::vector<PlayedScript> JudgeScripts(const History& history,
     const bool reads = level.strength > predicates::Strength::kUncommitted;
     if (const auto flaw = predicates::FindFlaw(history.values(), &cell, reads)) {
       played.anomaly = Explain(history, cell, *flaw);
-    } else if (!Holds(cell, level, &deadline)) {
-      played.anomaly = Explain(history, cell, Refute(cell, level, &deadline));
+    } else if (!Holds(cell, level, budget)) {
+      played.anomaly = Explain(history, cell, Refute(cell, level, budget));
     }
     played.finished = cell.dump && std::ranges::all_of(cell.attempts, [&](const auto& attempt) {
                         return !attempt.answers.empty() &&

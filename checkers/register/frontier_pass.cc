@@ -111,10 +111,10 @@ FrontierPass::Decision FrontierPass::Return() {
       narrowed_ = true;
       break;
     }
-    if (expansions_ % 128 == 127 && bounds_.Late()) {
+    if (expansions_ % 128 == 127 && bounds_.Late(128)) {
       return Decision::kOutOfTime;
     }
-    if (now_.MemoryUse() + next_.MemoryUse() + work_.MemoryUse() > bounds_.memory) {
+    if (!bounds_.budget.Fits(now_.MemoryUse() + next_.MemoryUse() + work_.MemoryUse())) {
       return Decision::kOutOfMemory;
     }
     // The first beam tries a crashed operation only as the first step, unless all else has failed.

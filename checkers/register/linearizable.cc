@@ -8,8 +8,8 @@
 #include <queue>
 #include <stdexcept>
 
+#include "checkers/budget.h"
 #include "checkers/by_key.h"
-#include "checkers/fewest_that.h"
 #include "checkers/key_turns.h"
 #include "checkers/no_index.h"
 #include "checkers/object/object.h"
@@ -35,6 +35,7 @@ struct KeyResult {
   KeyId key = kNoKey;
   Verdict verdict = Verdict::kValid;
   const char* engine = nullptr;  // the method that judged the key; nullptr: not judged yet
+  bool has_zone_order = true;    // OrderByZones linearizes it, if it is valid
   uint64_t anomalies = 0;
   Position proven = kNever;               // the event that proves the first violation
   std::vector<ZoneViolation> violations;  // the first few; empty if the frontier decided
@@ -74,9 +75,8 @@ Position ProvenBy(const RegisterKey& key, const ZoneViolation& violation) {
 
 class KeyJudge {
  public:
-  KeyJudge(const History& history, const CheckOptions& options, uint64_t memory,
-           RegisterReads reads)
-      : history_(history), options_(options), memory_(memory), reads_(reads) {}
+  KeyJudge(const History& history, const CheckOptions& options, RegisterReads reads)
+      : history_(history), options_(options), reads_(reads) {}
 
   RegisterKey Extract(const ByKey& keys, size_t i, ValueId initial,
                       std::vector<uint32_t>* scratch) const {
@@ -89,15 +89,14 @@ class KeyJudge {
   /// Shrinking only serves the reader and has a time limit of its own: the verdict stands whether
   /// or not it finishes.
   void Explain(const RegisterKey& key, const KeyResult& judged, size_t most,
-               std::chrono::steady_clock::time_point shrink_until, CheckResult* result) const {
+               const Budget& to_shrink, CheckResult* result) const {
     const size_t end = std::min(result->anomalies.size() + most, options_.max_anomalies);
     for (const ZoneViolation& v : judged.violations) {
       if (result->anomalies.size() >= end) return;
       result->anomalies.push_back(ExplainZones(history_, key, v));
     }
     if (!judged.violations.empty()) return;
-    const RegisterEvidence evidence =
-        ShrinkViolation(key, judged.frontier, {shrink_until, memory_});
+    const RegisterEvidence evidence = ShrinkViolation(key, judged.frontier, {to_shrink});
     result->anomalies.push_back(ExplainEvidence(history_, key, evidence));
   }
 
@@ -108,6 +107,7 @@ class KeyJudge {
     result.operations = key.ops.size();
     result.concurrency = Concurrency(key);
     ZoneResult zones = CheckZones(key, options_.max_anomalies);
+    result.has_zone_order = zones.applicable && !zones.ignored_mismatch;
     if (zones.count > 0) {
       result.verdict = Verdict::kInvalid;
       result.anomalies = zones.count;
@@ -115,7 +115,7 @@ class KeyJudge {
       for (const ZoneViolation& violation : result.violations) {
         result.proven = std::min(result.proven, ProvenBy(key, violation));
       }
-    } else if (!zones.applicable || zones.ignored_mismatch) {
+    } else if (!zones.applicable || (zones.ignored_mismatch && !zones.mismatches_fit)) {
       Frontier(key, turn, &result);
     }
     return result;
@@ -125,8 +125,7 @@ class KeyJudge {
   void Frontier(const RegisterKey& key, const KeyTurn& turn, KeyResult* result) const {
     result->engine = "frontier";
     const FrontierResult found =
-        CheckFrontier(key.ops, key.values.size(),
-                      {.deadline = turn.deadline, .memory = memory_, .stopped = turn.stopped});
+        CheckFrontier(key.ops, key.values.size(), {.budget = turn.budget, .stopped = turn.stopped});
     result->frontier = found;
     result->configurations = found.most_configurations;
     using Decision = FrontierResult::Decision;
@@ -142,7 +141,6 @@ class KeyJudge {
 
   const History& history_;
   const CheckOptions& options_;
-  const uint64_t memory_;
   const RegisterReads reads_;
 };
 
@@ -163,14 +161,14 @@ std::vector<KeyResult> SweepKeys(const History& history, ValueId initial) {
 }
 
 /// Judges the keys that have no result yet, on `threads` threads.
-void JudgeKeys(const ByKey& keys, ValueId initial, const KeyJudge& judge,
-               std::chrono::milliseconds timeout, size_t threads, std::vector<KeyResult>* results) {
+void JudgeKeys(const ByKey& keys, ValueId initial, const KeyJudge& judge, const Budget& budget,
+               size_t threads, std::vector<KeyResult>* results) {
   std::vector<size_t> left;
   for (size_t i = 0; i < results->size(); ++i) {
     if ((*results)[i].engine == nullptr) left.push_back(i);
   }
   std::vector<std::vector<uint32_t>> scratch(threads);
-  TakeTurns(left, timeout, threads, [&](const KeyTurn& turn) {
+  TakeTurns(left, budget, threads, [&](const KeyTurn& turn) {
     KeyResult& result = (*results)[turn.key];
     result = judge.Judge(judge.Extract(keys, turn.key, initial, &scratch[turn.thread]), turn);
     if (result.verdict == Verdict::kInvalid) return KeyTurn::End::kViolation;
@@ -215,10 +213,9 @@ Json Figures(const History& history, const std::vector<KeyResult>& results) {
 }
 
 /// Appends the linearization of a key that was found linearizable. The frontier does not produce
-/// one. For its keys the search for any model (object/search.h) looks for one until the deadline.
+/// one. For its keys the search for any model (object/search.h) looks for one within the budget.
 void AppendWitness(const History& history, const ByKey& keys, size_t i, ValueId initial,
-                   bool by_zones, const CheckOptions& options,
-                   std::chrono::steady_clock::time_point deadline) {
+                   bool by_zones, const CheckOptions& options, const Budget& budget) {
   Witness witness{"cas-register", keys.key(i), {}};
   if (by_zones) {
     std::vector<uint32_t> scratch;
@@ -228,7 +225,7 @@ void AppendWitness(const History& history, const ByKey& keys, size_t i, ValueId 
     const ModelInfo& info = *FindModel("cas-register");
     const auto model = info.make({&history, initial});
     const ObjectHistory object = ExtractObject(history, keys, i, info, *model);
-    const SearchResult found = Search(*model, object.ops, {deadline, options.memory / 2});
+    const SearchResult found = Search(*model, object.ops, {budget});
     if (found.decision != SearchResult::Decision::kLinearizable) return;
     for (const uint32_t op : found.order) witness.order.push_back(object.ops[op].operation);
   }
@@ -236,12 +233,14 @@ void AppendWitness(const History& history, const ByKey& keys, size_t i, ValueId 
 }
 
 /// The weaker levels that hold all the same, if that is quickly known.
-std::vector<std::string> WhatHolds(const History& history, CheckOptions options) {
-  options.timeout = std::chrono::seconds(2);
-  options.memory = uint64_t{256} << 20;
-  // The limit binds only the search. Its tables take hundreds of bytes for each operation.
-  if (history.operations().size() > 2'000'000) return {};
-  return StrongestConsistency(history, options).value_or(std::vector<std::string>());
+std::vector<std::string> WhatHolds(const History& history, const CheckOptions& options,
+                                   const Budget& budget) {
+  // The note would cost a long history many times as much as its verdict.
+  constexpr size_t kMostOperations = 300'000, kBytesAnOperation = 400;
+  const size_t operations = history.operations().size();
+  if (operations > kMostOperations || !budget.Fits(operations * kBytesAnOperation)) return {};
+  return StrongestConsistency(history, options, budget.Within(std::chrono::seconds(2)))
+      .value_or(std::vector<std::string>());
 }
 
 /// The engines take a delete that found its key for a write of null, which says less.
@@ -263,10 +262,10 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options,
   // If the sweep decided everything, only witnesses need the operations of each key.
   const ByKey keys = left == 0 && options.witnesses == nullptr ? ByKey() : ByKey(history);
   const size_t threads = left > 1 ? kThreads : 1;
-  const auto deadline = std::chrono::steady_clock::now() + options.timeout;
-  const KeyJudge judge(history, options, options.memory / threads, reads);
-  JudgeKeys(keys, initial, judge, options.timeout, threads, &results);
-  const auto shrink_until = std::chrono::steady_clock::now() + kTimeToShrink;
+  const Budget budget(options);
+  const KeyJudge judge(history, options, reads);
+  JudgeKeys(keys, initial, judge, budget, threads, &results);
+  const Budget to_shrink = budget.ToExplain();
   std::vector<size_t> invalid;
   std::vector<KeyId> unknown;
   std::string undecided;
@@ -277,8 +276,7 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options,
     if (undecided.empty()) undecided = key.undecided;
     result.anomaly_count += key.anomalies;
     if (key.verdict == Verdict::kValid && options.witnesses != nullptr) {
-      AppendWitness(history, keys, i, initial, key.engine == std::string_view("zones"), options,
-                    deadline);
+      AppendWitness(history, keys, i, initial, key.has_zone_order, options, budget);
     }
     if (key.verdict == Verdict::kInvalid) invalid.push_back(i);
   }
@@ -291,7 +289,7 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options,
   std::vector<uint32_t> scratch;
   for (const size_t i : invalid) {
     if (result.anomalies.size() >= options.max_anomalies) break;
-    judge.Explain(judge.Extract(keys, i, initial, &scratch), results[i], per_key, shrink_until,
+    judge.Explain(judge.Extract(keys, i, initial, &scratch), results[i], per_key, to_shrink,
                   &result);
   }
   result.data = Figures(history, results);
@@ -300,7 +298,9 @@ CheckResult JudgeByEngines(const History& history, const CheckOptions& options,
   switch (result.verdict) {
     case Verdict::kInvalid: {
       std::vector<std::string> holds;
-      if (reads == RegisterReads::kLinearizable) holds = WhatHolds(history, options);
+      if (reads == RegisterReads::kLinearizable && options.max_anomalies > 0) {
+        holds = WhatHolds(history, options, budget);
+      }
       result.data["holds"] = holds;
       result.data["invalid-keys"] = invalid.size();
       result.reason = (results.size() == 1 ? std::string("the register is not linearizable")

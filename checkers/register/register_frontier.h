@@ -15,26 +15,25 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <span>
 #include <vector>
 
+#include "checkers/budget.h"
 #include "checkers/register/register_ops.h"
 
 namespace cleave {
 
 struct FrontierBounds {
-  std::chrono::steady_clock::time_point deadline;
-  uint64_t memory;  // bytes of configurations
+  static constexpr size_t kFirstBeam = 8;
+
+  Budget budget;  // its memory is for configurations
   /// How many configurations are kept while all goes well. The other sizes of the search are
   /// multiples of it.
-  size_t first_beam = 8;
+  size_t first_beam = kFirstBeam;
   const std::atomic<bool>* stopped = nullptr;  // becomes true if the time ends early
 
-  bool Late() const {
-    return (stopped != nullptr && *stopped) || std::chrono::steady_clock::now() > deadline;
-  }
+  bool Late(uint64_t steps) const { return (stopped != nullptr && *stopped) || budget.Over(steps); }
 };
 
 struct FrontierResult {

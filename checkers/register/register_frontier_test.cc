@@ -14,9 +14,7 @@
 namespace cleave {
 namespace {
 
-FrontierBounds BoundsWithBeam(size_t beam) {
-  return {std::chrono::steady_clock::now() + std::chrono::minutes(5), 1 << 30, beam};
-}
+FrontierBounds BoundsWithBeam(size_t beam) { return {Budget(std::chrono::minutes(5)), beam}; }
 
 RegisterKey OnlyRegister(const History& history) {
   std::vector<uint32_t> scratch;

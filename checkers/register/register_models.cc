@@ -3,6 +3,7 @@
 
 #include "checkers/object/model.h"
 #include "checkers/register/delete_answer.h"
+#include "checkers/register/register_accesses.h"
 
 namespace cleave {
 namespace {
@@ -98,10 +99,7 @@ class VersionedRegisterModel : public Model {
 class MultiRegisterModel : public Model {
  public:
   explicit MultiRegisterModel(const ModelContext& context)
-      : values_(context.history->values()),
-        initial_(context.initial),
-        read_(values_.FindString("r")),
-        read_long_(values_.FindString("read")) {}
+      : values_(context.history->values()), initial_(context.initial), accesses_(values_) {}
 
   ModelState Initial() const override { return {}; }
 
@@ -109,13 +107,12 @@ class MultiRegisterModel : public Model {
 
   void Step(const ModelState& state, const ModelOp& op,
             std::vector<ModelState>* next) const override {
-    // An answer of null or true only says that the operation happened.
-    const bool told = op.output != kNoValue && values_.kind(op.output) >= ValueKind::kList;
-    const ValueId value = told ? op.output : op.function == kRead ? kNull : op.input;
     ModelState after = state;
-    const bool possible = values_.kind(value) == ValueKind::kMap
-                              ? Map(op.function == kRead, value, told, &after)
-                              : Micro(op.function == kRead, value, told, &after);
+    bool possible = true;
+    accesses_.ForEach(op, [&](bool writes, ValueId key, ValueId value) {
+      if (writes) Put(&after, key, value);
+      possible = possible && Get(after, key) == value;
+    });
     if (possible) next->push_back(std::move(after));
   }
 
@@ -144,34 +141,9 @@ class MultiRegisterModel : public Model {
     (*state)[i + 1] = value;
   }
 
-  /// {"x": 1, "y": 2}: all of it is read or written at once.
-  bool Map(bool reads, ValueId map, bool answered, ModelState* state) const {
-    const auto pairs = values_.Elements(map);
-    for (size_t i = 0; i + 1 < pairs.size(); i += 2) {
-      if (!reads) Put(state, pairs[i], pairs[i + 1]);
-      if (reads && answered && Get(*state, pairs[i]) != pairs[i + 1]) return false;
-    }
-    return true;
-  }
-
-  /// [["r", "x", 1], ["w", "y", 2]]: one after the other, with nothing between them.
-  /// If the operation is a plain read, writes in its answer are ignored.
-  bool Micro(bool only_reads, ValueId list, bool answered, ModelState* state) const {
-    if (!values_.IsList(list)) return true;  // a read whose answer is unknown
-    for (const ValueId micro : values_.Elements(list)) {
-      if (!values_.IsList(micro)) continue;
-      const auto parts = values_.Elements(micro);
-      if (parts.size() < 2) continue;
-      const ValueId value = parts.size() > 2 ? parts[2] : kNull;
-      const bool reads = parts[0] == read_ || parts[0] == read_long_;
-      if (!reads && !only_reads) Put(state, parts[1], value);
-      if (reads && answered && Get(*state, parts[1]) != value) return false;
-    }
-    return true;
-  }
-
   const ValueTable& values_;
-  const ValueId initial_, read_, read_long_;
+  const ValueId initial_;
+  const RegisterAccesses accesses_;
 };
 
 /// The state is the pieces that the string consists of.

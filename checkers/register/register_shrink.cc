@@ -196,7 +196,7 @@ class Shrinker {
       if (fewer.size() < evidence_.ops.size()) Try(std::move(fewer));
       return evidence_.ops.size();
     };
-    LeaveOutParts(evidence_.ops.size(), without, bounds_.deadline);
+    LeaveOutParts(evidence_.ops.size(), without, bounds_.budget);
   }
 
   RegisterEvidence Take() { return std::move(evidence_); }

@@ -19,8 +19,8 @@ struct RegisterEvidence {
 };
 
 /// Shrinks a violation that CheckFrontier found in key.ops. The search failed at the return of
-/// `violation.failed`, so the prefix that ends there is the shortest impossible one. At
-/// bounds.deadline it returns the best evidence so far.
+/// `violation.failed`, so the prefix that ends there is the shortest impossible one. When
+/// the time is over, it returns the best evidence so far.
 RegisterEvidence ShrinkViolation(const RegisterKey& key, const FrontierResult& violation,
                                  const FrontierBounds& bounds);
 

@@ -10,7 +10,7 @@ namespace cleave {
 namespace {
 
 bool Possible(const std::vector<RegisterOp>& ops, size_t values) {
-  const FrontierBounds bounds{std::chrono::steady_clock::now() + std::chrono::minutes(1), 1 << 30};
+  const FrontierBounds bounds{Budget(std::chrono::minutes(1))};
   return CheckFrontier(ops, values, bounds).decision == FrontierResult::Decision::kLinearizable;
 }
 

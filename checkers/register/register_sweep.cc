@@ -159,9 +159,19 @@ class RegisterSweep {
 }  // namespace
 
 std::vector<SweptKey> SweepRegisters(const History& history, ValueId initial) {
+  // A cas rules its key out. If that leaves none, the tables are not worth making.
+  std::vector<SweptKey> keys(history.keys().size() + 1);
+  std::vector<uint8_t> ruled_out(keys.size());
+  for (const Operation& op : history.operations()) {
+    const size_t key = std::min<size_t>(op.key, keys.size() - 1);
+    keys[key].used = true;
+    ruled_out[key] |= PartOf(op) == Part::kOther;
+  }
   // Block numbers must fit in 31 bits.
   const bool fits = history.values().size() + history.keys().size() < (size_t{1} << 31) - 4;
-  return fits ? RegisterSweep(history, initial).Run() : std::vector<SweptKey>();
+  const bool worth =
+      std::ranges::count(keys, true, &SweptKey::used) > std::ranges::count(ruled_out, 1);
+  return fits && worth ? RegisterSweep(history, initial).Run() : keys;
 }
 
 }  // namespace cleave

@@ -4,28 +4,12 @@
 #include <algorithm>
 
 #include "checkers/no_index.h"
+#include "checkers/register/zone_blocks.h"
 
 namespace cleave {
 namespace {
 
 using Kind = RegisterOp::Kind;
-
-/// What is known of one value: its writer, the cas that replaced it, and its extreme reads.
-struct ValueFacts {
-  uint32_t writer = kNone;      // a write or cas
-  uint32_t consumer = kNone;    // the cas that replaced it
-  uint32_t early_read = kNone;  // the read that returned first
-  uint32_t late_read = kNone;   // the read that was called last
-  bool visited = false;
-};
-
-struct Block {
-  int64_t f;  // -1: the initial block
-  int64_t s;
-  uint32_t f_op, s_op;  // the first to return, the last to be called; kNone: the initial state
-  uint32_t root;        // the value that its chain begins with
-  uint32_t blamed;      // the last operation reported as called too late; kNone: none yet
-};
 
 class Zones {
  public:
@@ -38,14 +22,18 @@ class Zones {
       return std::move(result_);
     }
     Readers();
-    if (!result_.violations.empty()) return std::move(result_);  // blocks would be meaningless
+    if (result_.count > 0) return std::move(result_);  // blocks would be meaningless
     Chains();
-    if (!result_.violations.empty()) return std::move(result_);
+    if (result_.count > 0) return std::move(result_);
     Sweep();
+    result_.mismatches_fit =
+        result_.ignored_mismatch && result_.count == 0 && MismatchesFit(key_, facts_, blocks_);
     return std::move(result_);
   }
 
  private:
+  using Block = ZoneBlock;
+
   const RegisterOp& op(uint32_t i) const { return key_.ops[i]; }
 
   void Violation(ZoneViolation::Kind kind, std::vector<uint32_t> ops) {

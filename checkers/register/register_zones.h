@@ -34,8 +34,8 @@ struct ZoneResult {
   /// False: values repeat. Then the violations are certain, but without any nothing is decided.
   bool applicable = true;
   /// Whether failed cas with a mismatch were ignored. If there are no violations, another engine
-  /// has to check them.
-  bool ignored_mismatch = false;
+  /// has to check them, unless a first try has found them a place.
+  bool ignored_mismatch = false, mismatches_fit = false;
   std::vector<ZoneViolation> violations;  // empty: linearizable, if nothing was ignored
   uint64_t count = 0;                     // of all violations; the vector holds the first few
 };

@@ -3,17 +3,18 @@
 #include "checkers/sessions/consistency.h"
 
 #include <algorithm>
+#include <numeric>
+#include <optional>
 
-#include "checkers/fewest_that.h"
 #include "checkers/run/final_table.h"
 #include "checkers/sessions/session_guarantees.h"
 #include "checkers/transactions/registers/isolation_words.h"
+#include "checkers/transactions/registers/surroundings.h"
 
 namespace cleave {
 namespace {
 
 using Asked = ConsistencyLevel;
-using Clock = std::chrono::steady_clock;
 
 constexpr ConsistencyLevelInfo kLevels[] = {
     {Asked::kSequential, "sequential", "sequential-consistency",
@@ -49,18 +50,14 @@ bool Implies(Asked strong, Asked weak) {
 class SessionLevels {
  public:
   SessionLevels(const TransactionColumns& columns, const IsolationHistory& history,
-                const CheckOptions& options, Deadline* deadline, Clock::time_point until)
-      : columns_(columns),
-        history_(history),
-        options_(options),
-        deadline_(*deadline),
-        until_(until) {}
+                const CheckOptions& options, const Budget& budget)
+      : columns_(columns), history_(history), options_(options), budget_(budget) {}
 
   /// Adds the evidence to `result` if the level does not hold.
   bool Holds(const ConsistencyLevelInfo& info, CheckResult* result) {
     switch (info.level) {
-      case Asked::kSequential: return HasOrder(history_, info, result);
-      case Asked::kCausal: return IsCausal(history_, info, result);
+      case Asked::kSequential: return HasOrder(history_, Causal(), info, result);
+      case Asked::kCausal: return IsCausal(history_, Causal(), info, result);
       case Asked::kPram: return IsPram(info, result);
       default: return Keeps(info, result);
     }
@@ -83,13 +80,15 @@ class SessionLevels {
     return false;
   }
 
-  WeakVerdict Causal(const IsolationHistory& seen) {
-    if (CausalByAnOrder(seen, true, until_)) return {};
-    return CheckWeakLevel(seen, {WeakLevel::Kind::kCausal, true}, &deadline_, options_.memory);
+  static std::string Where() { return "while the views of the sessions are compared"; }
+
+  /// Three levels ask for this.
+  const WeakVerdict& Causal() {
+    if (!causal_) causal_ = CheckCausalLevel(history_, true, budget_);
+    return *causal_;
   }
-  bool IsCausal(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
-                CheckResult* result) {
-    const WeakVerdict causal = Causal(seen);
+  bool IsCausal(const IsolationHistory& seen, const WeakVerdict& causal,
+                const ConsistencyLevelInfo& info, CheckResult* result) {
     return causal.holds || Violated(result, [&] {
              Anomaly anomaly = ExplainWeakCycle(columns_, seen, causal.cycle, info.name);
              anomaly.name = NameOf(causal.cycle);
@@ -99,35 +98,61 @@ class SessionLevels {
 
   /// Whether one order keeps the order of each session and explains every read. Such a history is
   /// also causal, which is decided first because it is quicker and its evidence is simpler.
-  bool HasOrder(const IsolationHistory& seen, const ConsistencyLevelInfo& info,
-                CheckResult* result) {
-    if (!IsCausal(seen, info, result)) return false;
-    const IsolationOrder order = FindIsolationOrder(seen, kSessions, until_);
-    if (order.decision == IsolationOrder::Decision::kUndecided) throw OutOfTime(order.undecided);
+  bool HasOrder(const IsolationHistory& seen, const WeakVerdict& causal,
+                const ConsistencyLevelInfo& info, CheckResult* result) {
+    if (!IsCausal(seen, causal, info, result)) return false;
+    const IsolationOrder order = FindIsolationOrder(seen, kSessions, budget_);
+    if (order.decision == IsolationOrder::Decision::kUndecided) throw OverBudget(order.undecided);
     return order.decision == IsolationOrder::Decision::kHolds || Violated(result, [&] {
-             const auto core =
-                 SmallerCore(seen, kSessions, order.core, Clock::now() + kTimeToShrink);
+             const auto core = SmallerCore(seen, kSessions, order.core, budget_.ToExplain());
              Anomaly anomaly = ExplainCore(columns_, seen, core, kSessions, info.name);
              anomaly.name = "cycle";
              return anomaly;
            });
   }
 
-  /// Each session needs an order of all writes and its own reads. There is one if the history is
-  /// sequential. That is tried first, but it may be harder to decide.
+  /// Each session needs an order of all writes and its own reads. One order serves all sessions
+  /// whose reads are sequential together. So only those that prevent such an order get a look of
+  /// their own, unless that order is harder to find.
   bool IsPram(const ConsistencyLevelInfo& info, CheckResult* result) {
-    const Clock::time_point soon = Clock::now() + (until_ - Clock::now()) / 8;
-    if (Causal(history_).holds &&
-        FindIsolationOrder(history_, kSessions, soon).decision == IsolationOrder::Decision::kHolds)
-      return true;
+    std::vector<bool> open(history_.sessions, true);
+    const auto holds_for = [&](uint32_t session) {
+      if (!open[session]) return true;
+      open[session] = false;
+      budget_.Step(history_.transactions.size(), Where);
+      const IsolationHistory seen = SeenBy([&](uint32_t other) { return other == session; });
+      return HasOrder(seen, CheckCausalLevel(seen, true, budget_), info, result);
+    };
+    const Budget for_all = budget_.Within(budget_.Left() / 4);
+    for (std::vector<uint32_t> readers = ReadersOf(Causal());;) {
+      for (const uint32_t t : readers) {
+        if (!holds_for(history_.transactions[t].session)) return false;
+      }
+      const IsolationHistory rest = SeenBy([&](uint32_t session) { return open[session]; });
+      IsolationOrder order = FindIsolationOrder(rest, kSessions, for_all);
+      if (order.decision == IsolationOrder::Decision::kHolds) return true;
+      readers = SmallerCore(rest, kSessions, std::move(order.core), for_all);
+      std::erase_if(readers, [&](uint32_t t) { return rest.ReadsOf(t).empty(); });
+      if (readers.empty()) break;
+    }
     for (uint32_t session = 0; session < history_.sessions; ++session) {
-      if (!HasOrder(SeenBy(session), info, result)) return false;
+      if (!holds_for(session)) return false;
     }
     return true;
   }
 
-  /// The history without the reads of all other sessions.
-  IsolationHistory SeenBy(uint32_t session) const {
+  /// The transactions whose reads force the edges of the cycle.
+  static std::vector<uint32_t> ReadersOf(const WeakVerdict& verdict) {
+    std::vector<uint32_t> readers;
+    for (const WeakStep& step : verdict.cycle) {
+      if (step.edge.reason == CommitReason::kForced) readers.push_back(step.edge.reader);
+    }
+    return readers;
+  }
+
+  /// The history with only the reads of the sessions that `looks` accepts.
+  template <class Looks>
+  IsolationHistory SeenBy(Looks looks) const {
     IsolationHistory seen = history_;
     seen.reads.clear();
     seen.reads_before.clear();
@@ -135,25 +160,26 @@ class SessionLevels {
       IsolationTransaction& txn = seen.transactions[t];
       txn.reads_begin = static_cast<uint32_t>(seen.reads.size());
       const auto reads = history_.ReadsOf(t);
-      if (txn.session == session) seen.reads.insert(seen.reads.end(), reads.begin(), reads.end());
+      if (looks(txn.session)) seen.reads.insert(seen.reads.end(), reads.begin(), reads.end());
       txn.reads_end = static_cast<uint32_t>(seen.reads.size());
     }
     return seen;
   }
 
   bool Keeps(const ConsistencyLevelInfo& guarantee, CheckResult* result) {
+    budget_.Step(history_.transactions.size(), Where);
     const SessionGuarantee orders(history_, guarantee.level);
     const std::vector<AssumedOrder> listed = ListedOrders(history_);
     // Mostly one order of versions suits all sessions, and then none needs a look of its own.
     std::vector<AssumedOrder> all = orders.SeenByAny();
     all.insert(all.end(), listed.begin(), listed.end());
-    if (CyclicVersions(all).empty()) return true;
-    for (uint32_t session = 0; session < history_.sessions; ++session) {
+    const auto together = CyclicVersions(all);
+    if (together.empty()) return true;
+    for (const uint32_t session : SuspectsFirst(together)) {
       std::vector<AssumedOrder> seen = orders.SeenBy(session);
       seen.insert(seen.end(), listed.begin(), listed.end());
       const auto cycles = CyclicVersions(seen);
-      deadline_.Step(history_.transactions.size(),
-                     [] { return std::string("comparing versions"); });
+      budget_.Step(seen.size(), Where);
       if (cycles.empty()) continue;
       return Violated(result, [&] {
         const std::string name = guarantee.name;
@@ -166,23 +192,35 @@ class SessionLevels {
     return true;
   }
 
+  /// All sessions, beginning with those that take part in the cycles.
+  std::vector<uint32_t> SuspectsFirst(const std::vector<std::vector<AssumedOrder>>& cycles) const {
+    std::vector<bool> suspect(history_.sessions);
+    for (const std::vector<AssumedOrder>& cycle : cycles) {
+      for (const AssumedOrder& order : cycle)
+        suspect[history_.transactions[order.to].session] = true;
+    }
+    std::vector<uint32_t> sessions(history_.sessions);
+    std::iota(sessions.begin(), sessions.end(), 0);
+    std::ranges::stable_partition(sessions, [&](uint32_t session) { return suspect[session]; });
+    return sessions;
+  }
+
   static constexpr IsolationLevel kSessions{IsolationLevel::Kind::kSerializable, true, false};
 
   const TransactionColumns& columns_;
   const IsolationHistory& history_;
   const CheckOptions& options_;
-  Deadline& deadline_;
-  const Clock::time_point until_;
+  const Budget budget_;
+  std::optional<WeakVerdict> causal_;
 };
 
 class ConsistencyJudge {
  public:
-  /// Throws OutOfTime.
-  ConsistencyJudge(const History& history, const CheckOptions& options)
+  /// Throws OverBudget.
+  ConsistencyJudge(const History& history, const CheckOptions& options, const Budget& budget)
       : options_(options),
-        until_(Clock::now() + options.timeout),
-        deadline_(options.timeout),
-        registers_(history, &deadline_, options.initial),
+        budget_(budget),
+        registers_(history, budget_, options.initial),
         unusable_(registers_.Ambiguity()),
         lost_(FinalTable(history, {}, {}).ReplacedValue(registers_.initial)) {
     if (!unusable_.empty()) return;
@@ -204,8 +242,7 @@ class ConsistencyJudge {
     result.reason = unusable_;
     if (!unusable_.empty()) return result;
     try {
-      if (result.anomaly_count == 0 &&
-          KeepsConsistency(info, registers_, history_, options_, &deadline_, until_, &result)) {
+      if (result.anomaly_count == 0 && levels_.Holds(info, &result)) {
         if (lost_) {
           ++result.anomaly_count;
           if (options_.max_anomalies > 0) result.anomalies.push_back(*lost_);
@@ -222,21 +259,21 @@ class ConsistencyJudge {
       }
       result.verdict = Verdict::kInvalid;
       result.reason = "not " + std::string(info.name);
-    } catch (const std::runtime_error& bound) {  // OutOfTime or OutOfMemory
-      result.reason = bound.what();
+    } catch (const OverBudget& over) {
+      result.reason = over.what();
     }
     return result;
   }
 
  private:
   const CheckOptions& options_;
-  const Clock::time_point until_;
-  Deadline deadline_;
+  const Budget budget_;
   const RegisterHistory registers_;
   std::string unusable_;               // why no level can be judged; ""
   const std::optional<Anomaly> lost_;  // The levels do not say how late a read may be.
   CheckResult observed_;               // reads that no level allows
   IsolationHistory history_;
+  SessionLevels levels_{registers_, history_, options_, budget_};
 };
 
 }  // namespace
@@ -245,24 +282,26 @@ std::span<const ConsistencyLevelInfo> ConsistencyLevels() { return kLevels; }
 
 bool KeepsConsistency(const ConsistencyLevelInfo& info, const TransactionColumns& columns,
                       const IsolationHistory& history, const CheckOptions& options,
-                      Deadline* deadline, Clock::time_point until, CheckResult* result) {
-  return SessionLevels(columns, history, options, deadline, until).Holds(info, result);
+                      const Budget& budget, CheckResult* result) {
+  return SessionLevels(columns, history, options, budget).Holds(info, result);
 }
 
 CheckResult CheckConsistency(ConsistencyLevel level, const History& history,
                              const CheckOptions& options) {
-  return ConsistencyJudge(history, options).Judge(kLevels[static_cast<size_t>(level)]);
+  return ConsistencyJudge(history, options, Budget(options))
+      .Judge(kLevels[static_cast<size_t>(level)]);
 }
 
 std::optional<std::vector<std::string>> StrongestConsistency(const History& history,
-                                                             CheckOptions options) {
+                                                             CheckOptions options,
+                                                             const Budget& budget) {
   options.max_anomalies = 0;  // only the verdicts are of interest
   std::vector<Asked> holding;
   std::vector<std::string> names;
   std::optional<ConsistencyJudge> judge;
   try {
-    judge.emplace(history, options);
-  } catch (const OutOfTime&) {
+    judge.emplace(history, options, budget);
+  } catch (const OverBudget&) {
     return std::nullopt;
   }
   for (const ConsistencyLevelInfo& info : kLevels) {

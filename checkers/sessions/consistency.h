@@ -6,11 +6,11 @@
 #include <span>
 #include <string_view>
 
+#include "checkers/budget.h"
 #include "checkers/checker.h"
 
 namespace cleave {
 
-class Deadline;
 class TransactionColumns;
 struct IsolationHistory;
 
@@ -42,15 +42,15 @@ CheckResult CheckConsistency(ConsistencyLevel level, const History& history,
                              const CheckOptions& options);
 
 /// Whether transactions keep the level, if no single read of theirs is wrong. If they do not, adds
-/// an anomaly to `result`. Throws OutOfTime and OutOfMemory.
+/// an anomaly to `result`. Throws OverBudget.
 bool KeepsConsistency(const ConsistencyLevelInfo& info, const TransactionColumns& columns,
                       const IsolationHistory& history, const CheckOptions& options,
-                      Deadline* deadline, std::chrono::steady_clock::time_point until,
-                      CheckResult* result);
+                      const Budget& budget, CheckResult* result);
 
 /// The names of the levels that hold, without those that others of them imply: sequential, or
 /// read-your-writes and monotonic-reads, or none. Nothing if that was not decided in time.
 std::optional<std::vector<std::string>> StrongestConsistency(const History& history,
-                                                             CheckOptions options);
+                                                             CheckOptions options,
+                                                             const Budget& budget);
 
 }  // namespace cleave

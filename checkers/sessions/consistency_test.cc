@@ -21,7 +21,7 @@ using Level = ConsistencyLevel;
 using ::testing::HasSubstr;
 
 std::string Held(std::string_view notation) {
-  const auto names = StrongestConsistency(ParseNotation(notation), {});
+  const auto names = StrongestConsistency(ParseNotation(notation), {}, Budget(CheckOptions()));
   if (!names) return "";
   return names->empty() ? "none" : Listed(*names, ", ");
 }

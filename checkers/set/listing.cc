@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
+#include <utility>
 
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
@@ -16,36 +18,57 @@ namespace {
 
 class ListedFolder {
  public:
-  explicit ListedFolder(Findings* findings) : f_(*findings) {}
+  explicit ListedFolder(Findings* findings) : f_(*findings), places_(f_.values().size(), kNone) {}
 
   /// Takes the adds and removes in call order.
   void Change(uint32_t change) {
     const Operation& op = f_.op(change);
-    objects_.try_emplace(op.input, f_.history(), kAbsent)
-        .first->second.Add(change, op.function == kAdd ? kPresent : kAbsent);
+    if (places_[op.input] == kNone) {
+      places_[op.input] = static_cast<uint32_t>(objects_.size());
+      objects_.push_back({op.input});
+    }
+    Object& object = objects_[places_[op.input]];
+    changes_.push_back({change, object.last_change});
+    object.last_change = static_cast<uint32_t>(changes_.size() - 1);
+    if (op.outcome == Outcome::kFail) return;
+    if (op.function == kAdd) {
+      object.may_be_added = std::min(object.may_be_added, op.call);
+      object.added = std::min(object.added, op.ret);
+      object.may_be_gone = kNever;
+    } else {
+      object.removed = std::min(object.removed, op.ret);
+      object.may_be_gone = std::min(object.may_be_gone, op.call);
+    }
+  }
+
+  /// Begins the next folder.
+  void Clear() {
+    for (const Object& object : objects_) places_[object.name] = kNone;
+    objects_.clear();
+    changes_.clear();
+    writes_.clear();
   }
 
   void Judge(uint32_t listing) {
     const Operation& op = f_.op(listing);
-    std::vector<ValueId> listed;
-    if (op.output != kNull)
-      std::ranges::copy(f_.values().Elements(op.output), std::back_inserter(listed));
+    const auto listed =
+        op.output == kNull ? std::span<const ValueId>() : f_.values().Elements(op.output);
     if (!listed.empty() && f_.values().kind(listed.back()) == ValueKind::kMap) {
       const std::string why = TextAt(f_.values().ToJson(listed.back()), "endless");
       if (!why.empty()) return ReportEndless(listing, why);
     }
-    std::ranges::sort(listed);
     f_.Step(listed.size() + objects_.size(), listing);
-    for (size_t i = 0; i < listed.size(); ++i) {
-      if (i > 0 && listed[i] == listed[i - 1]) {
-        Report("duplicated", listing, listed[i], {}, " twice");
-      } else if (!objects_.contains(listed[i])) {
-        Report("unexpected", listing, listed[i], {}, ", which nobody had added");
-      }
+    if (!Mark(listed, listing)) ReportStrangers({listed.begin(), listed.end()}, listing);
+    std::vector<std::pair<ValueId, bool>> doubtful;
+    for (const Object& object : objects_) {
+      const bool present = object.listed_by == listing;
+      const bool plain = present ? object.may_be_added < op.ret && object.removed > op.call
+                                 : object.added > op.call || object.may_be_gone < op.ret;
+      if (!plain) doubtful.emplace_back(object.name, present);
     }
-    for (const auto& [object, writes] : objects_) {
-      const bool present = std::ranges::binary_search(listed, object);
-      const auto why = writes.Judge(op, present ? kPresent : kAbsent);
+    std::ranges::sort(doubtful);
+    for (const auto& [object, present] : doubtful) {
+      const auto why = WritesOf(object).Judge(op, present ? kPresent : kAbsent);
       if (!why) continue;
       if (why->kind == Breach::kReplaced) {
         Report(present ? "still-listed" : "unlisted", listing, object, *why, "");
@@ -60,6 +83,52 @@ class ListedFolder {
  private:
   using Breach = WritesOfRegister::Breach;
   static constexpr ValueId kAbsent = 0, kPresent = 1;
+
+  /// These moments settle most listings without a look at the single changes.
+  struct Object {
+    ValueId name;
+    uint32_t last_change = kNone, listed_by = kNone;
+    Position may_be_added = kNever, added = kNever;  // the first call, and the first return
+    Position removed = kNever;                       // the first return
+    Position may_be_gone = kNever;  // the first call of a remove after that of the last add
+  };
+  struct LinkedChange {
+    uint32_t operation, before;
+  };
+
+  /// Returns false if an object is listed twice or has no changes.
+  bool Mark(std::span<const ValueId> listed, uint32_t listing) {
+    bool plain = true;
+    for (const ValueId name : listed) {
+      plain &= places_[name] != kNone &&
+               std::exchange(objects_[places_[name]].listed_by, listing) != listing;
+    }
+    return plain;
+  }
+
+  void ReportStrangers(std::vector<ValueId> listed, uint32_t listing) {
+    std::ranges::sort(listed);
+    for (size_t i = 0; i < listed.size(); ++i) {
+      if (i > 0 && listed[i] == listed[i - 1]) {
+        Report("duplicated", listing, listed[i], {}, " twice");
+      } else if (places_[listed[i]] == kNone) {
+        Report("unexpected", listing, listed[i], {}, ", which nobody had added");
+      }
+    }
+  }
+
+  const WritesOfRegister& WritesOf(ValueId name) {
+    const auto [entry, fresh] = writes_.try_emplace(name, f_.history(), kAbsent);
+    if (!fresh) return entry->second;
+    std::vector<uint32_t> changes;
+    for (uint32_t c = objects_[places_[name]].last_change; c != kNone; c = changes_[c].before) {
+      changes.push_back(changes_[c].operation);
+    }
+    for (auto c = changes.rbegin(); c != changes.rend(); ++c) {
+      entry->second.Add(*c, f_.op(*c).function == kAdd ? kPresent : kAbsent);
+    }
+    return entry->second;
+  }
 
   void ReportEndless(uint32_t listing, const std::string& why) {
     const KeyId key = f_.op(listing).key;
@@ -92,7 +161,10 @@ class ListedFolder {
   }
 
   Findings& f_;
-  std::map<ValueId, WritesOfRegister> objects_;
+  std::vector<uint32_t> places_;  // by value: where it is in objects_
+  std::vector<Object> objects_;
+  std::vector<LinkedChange> changes_;
+  std::map<ValueId, WritesOfRegister> writes_;  // of the objects that were in doubt
 };
 
 }  // namespace
@@ -102,8 +174,9 @@ CheckResult CheckListing(const History& history, const CheckOptions& options) {
     const FunctionId remove = FunctionNamed(history, "remove");
     const ByKey keys(history);
     uint64_t judged = 0;
+    ListedFolder folder(f);
     for (size_t k = 0; k < keys.size(); ++k) {
-      ListedFolder folder(f);
+      folder.Clear();
       std::vector<uint32_t> listings;
       for (const uint32_t i : keys.Operations(k)) {
         const Operation& op = f->op(i);

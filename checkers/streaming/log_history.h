@@ -77,7 +77,7 @@ struct LogSeek {
 
 class LogHistory {
  public:
-  /// Throws std::invalid_argument if an operation is malformed, and OutOfTime. `findings` must
+  /// Throws std::invalid_argument if an operation is malformed, and OverBudget. `findings` must
   /// outlive this object.
   explicit LogHistory(Findings* findings);
 

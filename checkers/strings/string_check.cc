@@ -93,7 +93,7 @@ bool StringCheck::RefuteNearby(size_t most_gets, const SearchBounds& bounds) {
   std::stable_sort(gets_.begin(), gets_.end(),
                    [&](uint32_t a, uint32_t b) { return distance(a) < distance(b); });
   for (size_t count = 1; count <= most_gets && count < gets_.size(); count *= 2) {
-    if (std::chrono::steady_clock::now() > bounds.deadline) break;
+    if (bounds.budget.Over(key_.ops().size())) break;
     Indices gets(gets_.begin(), gets_.begin() + static_cast<ptrdiff_t>(count));
     if (!Impossible(WritesNear(gets), gets, bounds)) continue;
     gets_ = std::move(gets);
@@ -110,7 +110,7 @@ FastResult StringCheck::Explain(const SearchBounds& bounds) {
   std::sort(gets_.begin(), gets_.end());
   gets_ =
       FewestThat([&](const Indices& gets) { return Impossible(WritesNear(gets), gets, attempt); },
-                 gets_, bounds.deadline);
+                 gets_, bounds.budget);
 
   std::vector<bool> fits(key_.pieces());
   std::vector<StringKey::Part> parts;
@@ -135,7 +135,7 @@ FastResult StringCheck::Explain(const SearchBounds& bounds) {
   Indices cited = sources;
   cited.insert(cited.end(), gets_.begin(), gets_.end());
   missed = FewestThat([&](const Indices& writes) { return Impossible(cited, writes, attempt); },
-                      missed, bounds.deadline);
+                      missed, bounds.budget);
   cited.insert(cited.end(), missed.begin(), missed.end());
   for (uint32_t& i : cited) i = ops[i].source;
   return FastViolation("non-linearizable", Words(sources, missed), std::move(cited));

@@ -19,7 +19,7 @@ class StringCheck {
   /// The result has no `failed` and no `possible`. `bounds.steps` is the number of dead ends after
   /// which the search first counts as stuck, if that is less than usual.
   SearchResult Decide(const SearchBounds& bounds);
-  /// Call it after a violation. It shrinks the evidence until the deadline.
+  /// Call it after a violation. It shrinks the evidence within the budget.
   FastResult Explain(const SearchBounds& bounds);
 
  private:

@@ -22,8 +22,7 @@ class StringOracle : public testing::Test {
 
   void Compare(const ObjectHistory& object, uint64_t patience = UINT64_MAX) {
     using Decision = SearchResult::Decision;
-    const SearchBounds bounds{.deadline = std::chrono::steady_clock::time_point::max(),
-                              .steps = patience};
+    const SearchBounds bounds{.budget = Budget(std::chrono::minutes(5)), .steps = patience};
     const bool holds = OracleOfModel(*model_, object.ops);
     ++(holds ? valid_ : invalid_);
     StringCheck check(*model_, object);

@@ -68,8 +68,8 @@ SearchResult::Decision StringSearch::Run(const SearchBounds& bounds) {
     }
     if (dead_ends_ > bounds.steps) return Decision::kStopped;
     if (steps % 1024 == 0) {
-      if (std::chrono::steady_clock::now() > bounds.deadline) return Decision::kOutOfTime;
-      if (failed_.bucket_count() * sizeof(Hash) > bounds.memory) return Decision::kOutOfMemory;
+      if (bounds.budget.Over(1024)) return Decision::kOutOfTime;
+      if (!bounds.budget.Fits(failed_.bucket_count() * sizeof(Hash))) return Decision::kOutOfMemory;
     }
     GoBack(choices_.back());
     if (moves_.size() == choices_.back().moves) {

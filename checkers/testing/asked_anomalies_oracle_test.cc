@@ -84,8 +84,8 @@ TEST(AskedAnomaliesOracle, AnAnomalyIsReportedExactlyIfEveryOrderOfVersionsHasIt
     const char* const anomaly = kAsked[random.Below(std::size(kAsked))];
     options.anomalies = {anomaly};
     const CheckResult result = CheckRwRegister(history, options);
-    Deadline deadline(std::chrono::minutes(1));
-    const IsolationHistory h = MakeIsolationHistory(RegisterHistory(history, &deadline));
+    const Budget budget(std::chrono::minutes(1));
+    const IsolationHistory h = MakeIsolationHistory(RegisterHistory(history, budget));
     const NameSet forms = ImplyingAnomalies({anomaly});
     const std::vector<NameSet> orders = CyclesOfOrders(h);
     const auto shows = [&](const NameSet& names) {

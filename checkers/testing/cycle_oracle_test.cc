@@ -107,8 +107,8 @@ TEST(CycleOracle, RandomHistoriesHoldTheSameModels) {
     const History history = RandomAppendHistory(&random, options);
     const CheckResult result = CheckAppend(history, {});
     const NameSet holds = ImpliedModels(result.data["holds"].get<NameSet>());
-    Deadline deadline(std::chrono::minutes(1));
-    AppendHistory appends(history, &deadline);
+    const Budget budget(std::chrono::minutes(1));
+    AppendHistory appends(history, budget);
     CheckResult ignored;
     ModelVerdict observations({}, &ignored);
     CheckObservations(&appends, &observations);

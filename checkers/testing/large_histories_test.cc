@@ -29,9 +29,7 @@ std::vector<LargeSize> LargeSizes() {
   return {{1000, 10}};
 }
 
-SearchBounds Patience() {
-  return {std::chrono::steady_clock::now() + std::chrono::seconds(2), uint64_t{1} << 30};
-}
+SearchBounds Patience() { return {Budget(std::chrono::seconds(2))}; }
 
 std::optional<bool> BySearch(const Model& model, std::span<const ModelOp> ops) {
   const SearchResult found = SearchFrontier(model, ops, Patience());
@@ -42,8 +40,7 @@ std::optional<bool> BySearch(const Model& model, std::span<const ModelOp> ops) {
 
 std::optional<bool> ByFrontier(const RegisterKey& key) {
   using Decision = FrontierResult::Decision;
-  const FrontierResult found =
-      CheckFrontier(key.ops, key.values.size(), {Patience().deadline, Patience().memory});
+  const FrontierResult found = CheckFrontier(key.ops, key.values.size(), {Patience().budget});
   if (found.decision == Decision::kLinearizable) return true;
   if (found.decision == Decision::kViolation) return false;
   return std::nullopt;

@@ -138,7 +138,7 @@ TEST(Oracle, TheFrontierGivesTheSameVerdictWithAnyBeam) {
     const History history = RandomRegisterHistory(&random, options);
     const ByKey keys(history);
     const RegisterKey key = ExtractRegister(history, keys, 0, kNull, &scratch);
-    FrontierBounds bounds{std::chrono::steady_clock::now() + std::chrono::minutes(1), 1 << 30};
+    FrontierBounds bounds{Budget(std::chrono::minutes(1))};
     if (random.Below(2) == 0) bounds.first_beam = 1 + random.Below(3);
     const bool expected = OracleLinearizable(history, kNull);
     const FrontierResult result = CheckFrontier(key.ops, key.values.size(), bounds);
@@ -152,8 +152,8 @@ TEST(Oracle, TheFrontierGivesTheSameVerdictWithAnyBeam) {
 /// Whether the fast replay alone puts all transactions in order. Otherwise the checker takes
 /// longer, with the same verdict.
 bool IsReplayed(const History& history) {
-  Deadline deadline(std::chrono::minutes(1));
-  AppendHistory appends(history, &deadline);
+  const Budget budget(std::chrono::minutes(1));
+  AppendHistory appends(history, budget);
   CheckResult result;
   ModelVerdict verdict({}, &result);
   CheckObservations(&appends, &verdict);

@@ -29,7 +29,6 @@ constexpr struct {
     {{WeakKind::kCausal, true}, IsolationAxiom::kCausal, "sessions, causal"},
 };
 constexpr size_t kForms = std::size(kWeakLevels);
-constexpr uint64_t kClockMemory = uint64_t{1} << 30;
 
 bool WroteKey(const IsolationHistory& h, uint32_t t, uint32_t key) {
   const auto keys = h.WritesOf(t);
@@ -128,8 +127,8 @@ testing::AssertionResult LevelsAgree(const IsolationHistory& h, LevelCounts* see
   ++seen->histories;
   for (size_t form = 0; form < kForms; ++form) {
     const auto& [level, axiom, name] = kWeakLevels[form];
-    Deadline deadline(std::chrono::minutes(1));
-    const WeakVerdict verdict = CheckWeakLevel(h, level, &deadline, kClockMemory);
+    const Budget budget(std::chrono::minutes(1));
+    const WeakVerdict verdict = CheckWeakLevel(h, level, budget);
     const bool expected = OracleIsolation(h, axiom, level.sessions);
     if (verdict.holds != expected) {
       return testing::AssertionFailure() << name << ": the oracle says " << expected << "\n"
@@ -176,8 +175,8 @@ TEST(WeakLevelsOracle, RandomHistoriesOfRegisters) {
     options.keys = 1 + random.Below(3);
     options.spoilt = random.Below(4) == 0;
     const History history = RandomTransactionHistory(&random, options);
-    Deadline deadline(std::chrono::minutes(1));
-    const RegisterHistory registers(history, &deadline);
+    const Budget budget(std::chrono::minutes(1));
+    const RegisterHistory registers(history, budget);
     CheckResult result;
     if (!CheckObservations(registers, {}, &result)) continue;
     IsolationHistory h = MakeIsolationHistory(registers);
@@ -266,8 +265,8 @@ TEST(WeakLevelsOracle, LongerHistoriesAgreeWithAllForcedEdges) {
     options.operations = 2 + random.Below(6);
     options.spoilt = random.Below(3) == 0;
     const History history = RandomTransactionHistory(&random, options);
-    Deadline deadline(std::chrono::minutes(1));
-    const RegisterHistory registers(history, &deadline);
+    const Budget budget(std::chrono::minutes(1));
+    const RegisterHistory registers(history, budget);
     CheckResult result;
     if (!CheckObservations(registers, {}, &result)) continue;
     const IsolationHistory h = MakeIsolationHistory(registers);
@@ -276,7 +275,7 @@ TEST(WeakLevelsOracle, LongerHistoriesAgreeWithAllForcedEdges) {
     const uint32_t far_ahead = random.Below(2) == 0 ? random.Below(8) : CommitOrder::kFarAhead;
     for (size_t form = 0; form < kForms; ++form) {
       const auto& [level, axiom, name] = kWeakLevels[form];
-      const WeakVerdict verdict = CheckWeakLevel(h, level, &deadline, kClockMemory, far_ahead);
+      const WeakVerdict verdict = CheckWeakLevel(h, level, budget, far_ahead);
       const EveryEdge& every = level.sessions ? with_sessions : without;
       ASSERT_EQ(verdict.holds, every.Holds(level.kind)) << name << "\n" << IsolationText(h);
       ASSERT_TRUE(verdict.holds || IsCycle(h, level, verdict.cycle)) << IsolationText(h);

@@ -11,7 +11,7 @@ namespace cleave {
 /// A cycle of the class G-single-realtime among one transaction and two reads: the first read has
 /// one of its appends, and the later read lacks another one, which no read ever shows. Empty if
 /// there is none. CycleSearch does not look for it beside a cycle that needs no real time, however
-/// long that one is. The observations must have been checked. Throws OutOfTime.
+/// long that one is. The observations must have been checked. Throws OverBudget.
 std::vector<Edge> FindHalfApplied(const AppendHistory& appends);
 
 }  // namespace cleave

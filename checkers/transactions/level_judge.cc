@@ -2,16 +2,16 @@
 #include "checkers/transactions/level_judge.h"
 
 #include <algorithm>
+#include <optional>
 
-#include "checkers/fewest_that.h"
-#include "checkers/out_of_memory.h"
+#include "checkers/budget.h"
 #include "checkers/transactions/level_methods.h"
 #include "checkers/transactions/registers/isolation_words.h"
+#include "checkers/transactions/registers/surroundings.h"
 
 namespace cleave {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 using LevelDecision = IsolationOrder::Decision;
 
 /// Anomalies whose presence does not depend on the order of versions, and anomalies of lists.
@@ -45,18 +45,12 @@ bool Includes(const NameSet& all, const NameSet& some) {
 class LevelJudge {
  public:
   LevelJudge(const TransactionColumns& columns, const IsolationHistory& history,
-             const CheckOptions& options, Deadline* deadline, CheckResult* result)
-      : r_(columns),
-        options_(options),
-        deadline_(deadline),
-        result_(*result),
-        until_(Clock::now() + options.timeout),
-        history_(history) {
+             const CheckOptions& options, const Budget& budget, CheckResult* result)
+      : r_(columns), options_(options), budget_(budget), result_(*result), history_(history) {
     prohibited_ = ImplyingAnomalies({options.anomalies.begin(), options.anomalies.end()});
   }
 
-  /// Returns why something that was asked for could not be decided, or "". Throws OutOfTime and
-  /// OutOfMemory.
+  /// Returns why something that was asked for could not be decided, or "". Throws OverBudget.
   std::string Run(const NameSet& asked) {
     std::vector<AssumedOrder> assumed = AssumedOrders(history_);
     if (r_.lists()) {
@@ -85,12 +79,7 @@ class LevelJudge {
       const std::string open = LookFor(anomaly);
       if (!open.empty()) undecided = open;
     }
-    if (result_.anomaly_count > 0 && options_.max_anomalies > 0) {
-      for (const LevelMethod& model : LevelMethods()) {
-        if (!model.surveyed) continue;
-        if (r_.history.real_time() || !model.level.real_time) Decide(model, Found::kNotAsked);
-      }
-    }
+    if (result_.anomaly_count > 0 && options_.max_anomalies > 0) Survey();
     return undecided;
   }
 
@@ -105,6 +94,18 @@ class LevelJudge {
     kPerhaps,     // report it if the anomaly was asked for, otherwise count it as allowed
     kNotAsked,    // ignore it
   };
+
+  /// Finds the models that hold all the same.
+  void Survey() {
+    for (const LevelMethod& model : LevelMethods()) {
+      if (!model.surveyed || (model.level.real_time && !r_.history.real_time())) continue;
+      try {
+        Decide(model, Found::kNotAsked);
+      } catch (const OverBudget&) {
+        // The next model may need less.
+      }
+    }
+  }
 
   /// Reports the assumptions about keys that contradict each other. Returns whether there are any:
   /// then no model holds.
@@ -169,8 +170,9 @@ class LevelJudge {
     const NameSet implied = ImpliedModels({model.name});
     const bool refuted =
         found == Found::kNotAsked &&
-        std::any_of(implied.begin(), implied.end(),
-                    [&](const std::string& weaker) { return violated_.contains(weaker); });
+        (std::any_of(implied.begin(), implied.end(),
+                     [&](const std::string& weaker) { return violated_.contains(weaker); }) ||
+         ViolatedNearby(model));
     const LevelDecision decision = refuted                    ? LevelDecision::kViolated
                                    : model.session != nullptr ? OfSessions(model)
                                    : model.weak               ? Weak(model, found)
@@ -181,31 +183,41 @@ class LevelJudge {
   }
 
   LevelDecision OfSessions(const LevelMethod& model) {
-    const bool holds =
-        KeepsConsistency(*model.session, r_, history_, options_, deadline_, until_, &result_);
+    const bool holds = KeepsConsistency(*model.session, r_, history_, options_, budget_, &result_);
     return holds ? LevelDecision::kHolds : LevelDecision::kViolated;
+  }
+
+  bool ViolatedNearby(const LevelMethod& model) const {
+    if (!nearby_) return false;
+    return model.weak ? !nearby_->Check(*model.weak, budget_).holds
+                      : !nearby_->Core(model.level, budget_).empty();
   }
 
   LevelDecision Strong(const LevelMethod& model, Found found) {
     // The verdict does not wait long for a level that nobody asked for.
-    const Clock::time_point until =
-        found == Found::kNotAsked ? AfterATry(history_, until_) : until_;
-    const IsolationOrder order = FindIsolationOrder(history_, model.level, until);
+    const IsolationOrder order = FindIsolationOrder(
+        history_, model.level, found == Found::kNotAsked ? ForATry(history_, budget_) : budget_);
     if (order.decision == LevelDecision::kUndecided) undecided_ = order.undecided;
-    if (order.decision != LevelDecision::kViolated || !Wanted(found)) return order.decision;
-    const auto core = SmallerCore(history_, model.level, order.core, Clock::now() + kTimeToShrink);
+    if (order.decision != LevelDecision::kViolated) return order.decision;
+    if (!Wanted(found)) {
+      nearby_.emplace(history_, order.core);
+      return order.decision;
+    }
+    const auto core = SmallerCore(history_, model.level, order.core, budget_.ToExplain());
+    nearby_.emplace(history_, core);
     Report(ExplainCore(r_, history_, core, model.level, model.name), model, found);
     return order.decision;
   }
 
   LevelDecision Weak(const LevelMethod& model, Found found) {
     // A survey has tried prefix consistency already.
-    if (model.weak->kind == WeakLevel::Kind::kCausal && found != Found::kNotAsked &&
-        CausalByAnOrder(history_, model.weak->sessions, until_)) {
-      return LevelDecision::kHolds;
-    }
-    const WeakVerdict verdict = CheckWeakLevel(history_, *model.weak, deadline_, options_.memory);
+    const bool survey = found == Found::kNotAsked;
+    const WeakVerdict verdict =
+        model.weak->kind == WeakLevel::Kind::kCausal && !survey
+            ? CheckCausalLevel(history_, model.weak->sessions, budget_)
+            : CheckWeakLevel(history_, *model.weak, survey ? ForATry(history_, budget_) : budget_);
     if (verdict.holds) return LevelDecision::kHolds;
+    nearby_.emplace(history_, TransactionsOf(verdict.cycle));
     if (Wanted(found)) {
       Report(ExplainWeakCycle(r_, history_, verdict.cycle, model.name), model, found);
     }
@@ -246,30 +258,28 @@ class LevelJudge {
 
   const TransactionColumns& r_;
   const CheckOptions& options_;
-  Deadline* deadline_;
+  const Budget budget_;
   CheckResult& result_;
-  const Clock::time_point until_;
   const IsolationHistory& history_;
   NameSet prohibited_;  // by the anomalies that were asked for
   NameSet holds_, violated_, found_;
   std::map<std::string, uint64_t> allowed_;
   InferenceCoverage coverage_;
   std::string undecided_;
+  std::optional<Surroundings> nearby_;  // of the latest violation
 };
 
 }  // namespace
 
 JudgedLevels JudgeLevels(const TransactionColumns& columns, IsolationHistory* history,
-                         const NameSet& asked, const CheckOptions& options, Deadline* deadline,
+                         const NameSet& asked, const CheckOptions& options, const Budget& budget,
                          CheckResult* result) {
   history->assumptions = {options.wfr_keys, options.sequential_keys, options.linearizable_keys};
-  LevelJudge judge(columns, *history, options, deadline, result);
+  LevelJudge judge(columns, *history, options, budget, result);
   try {
     return judge.Judged(judge.Run(asked));
-  } catch (const OutOfTime& late) {
-    return judge.Judged(late.what());
-  } catch (const OutOfMemory& full) {
-    return judge.Judged(full.what());
+  } catch (const OverBudget& over) {
+    return judge.Judged(over.what());
   }
 }
 

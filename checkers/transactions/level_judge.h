@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "checkers/budget.h"
 #include "checkers/checker.h"
 #include "checkers/transactions/consistency_models.h"
 #include "checkers/transactions/registers/assumed_orders.h"
@@ -27,7 +28,7 @@ struct JudgedLevels {
 /// and if it explains an anomaly, for the models that still hold. Lists have their own search for
 /// both.
 JudgedLevels JudgeLevels(const TransactionColumns& columns, IsolationHistory* history,
-                         const NameSet& asked, const CheckOptions& options, Deadline* deadline,
+                         const NameSet& asked, const CheckOptions& options, const Budget& budget,
                          CheckResult* result);
 
 }  // namespace cleave

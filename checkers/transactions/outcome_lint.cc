@@ -352,7 +352,7 @@ class OutcomeLint {
 void LintOutcomes(const TransactionColumns& columns, CheckResult* result) {
   try {
     OutcomeLint(columns, result).Run();
-  } catch (const OutOfTime&) {
+  } catch (const OverBudget&) {
     // The verdict stands without the lint.
   }
 }

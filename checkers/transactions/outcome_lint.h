@@ -19,7 +19,7 @@ namespace cleave {
 ///                   called them failed too soon, or the store showed what it had aborted (G1a)
 ///
 /// Each text says what speaks for a mistake of the client, what speaks for one of the store, and
-/// how to tell them apart. Adds nothing if it finds nothing, or after the columns' deadline.
+/// how to tell them apart. Adds nothing if it finds nothing, or if the columns' time is over.
 /// O(micro-operations + elements of distinct reads).
 void LintOutcomes(const TransactionColumns& columns, CheckResult* result);
 

@@ -27,19 +27,19 @@ namespace {
 
 }  // namespace
 
-TransactionColumns::TransactionColumns(const History& h, Kind kind, Deadline* deadline)
+TransactionColumns::TransactionColumns(const History& h, Kind kind, const Budget& budget,
+                                       size_t expected)
     : history(h),
       lists_(kind == Kind::kAppend),
       write_word_(h.values().FindString(lists_ ? "append" : "w")),
       read_word_(h.values().FindString("r")),
-      deadline_(deadline) {
-  const size_t count = history.operations().size();
-  transactions.reserve(count);
-  mops.reserve(2 * count);
+      budget_(budget) {
+  transactions.reserve(expected);
+  mops.reserve(2 * expected);
 }
 
 void TransactionColumns::Step(uint64_t steps, uint32_t transaction) const {
-  deadline_->Step(steps, [&] {
+  budget_.Step(steps, [&] {
     return "at the transaction of event " + std::to_string(OperationOf(transaction).call);
   });
 }

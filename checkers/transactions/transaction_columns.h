@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/deadline.h"
+#include "checkers/budget.h"
 #include "harness/history/columns/column.h"
 #include "harness/history/history.h"
 
@@ -59,7 +59,7 @@ class TransactionColumns {
   const Operation& OperationOf(uint32_t transaction) const {
     return history.operations()[transactions[transaction].operation];
   }
-  /// Counts `steps` of work on a transaction against the deadline. Throws OutOfTime.
+  /// Counts `steps` of work on a transaction against the budget. Throws OverBudget.
   void Step(uint64_t steps, uint32_t transaction) const;
   /// "process 3's txn [[…]] (event 7)", or "process 3's write x 1 (event 7)".
   std::string NameOf(uint32_t transaction) const;
@@ -67,23 +67,23 @@ class TransactionColumns {
   std::string KeyText(uint32_t key) const;
 
  protected:
-  /// Has no transactions yet. `deadline` must outlive this object.
-  TransactionColumns(const History& history, Kind kind, Deadline* deadline);
+  /// Has no transactions yet, but room for the `expected` number.
+  TransactionColumns(const History& history, Kind kind, const Budget& budget, size_t expected);
   /// Adds the next operation. Operations must come in call order. Reads of a transaction that did
-  /// not return are left out, because they assert nothing. Throws OutOfTime, and
+  /// not return are left out, because they assert nothing. Throws OverBudget, and
   /// std::invalid_argument if the operation is not a transaction of this kind.
   void Take(uint32_t operation);
+  uint32_t Key(KeyId independent, ValueId name);
 
  private:
   void TakeSingle(uint32_t operation);
   [[noreturn]] void Refuse(uint32_t operation, const std::string& why) const;
-  uint32_t Key(KeyId independent, ValueId name);
   uint32_t FindKey(KeyId independent, ValueId name);
 
   const bool lists_;
   bool single_ = false;
   const ValueId write_word_, read_word_;
-  Deadline* deadline_;
+  const Budget budget_;
   boost::unordered_flat_map<uint64_t, uint32_t> key_of_name_;  // (independent key, name)
   struct Recent {
     uint64_t name = PackKeyValue(0, kNoValue);  // no key has this name

@@ -129,16 +129,11 @@ void AddShortProof(const AppendHistory& appends, ModelVerdict* verdict) {
   if (!cycle.empty()) verdict->Explain(ExplainCycle(appends, name, cycle));
 }
 
-AppendLook Look(AppendHistory* appends, const CheckOptions& options, ModelVerdict* verdict) {
+AppendLook Look(AppendHistory* appends, const Budget& budget, ModelVerdict* verdict) {
   AppendLook look;
   try {
     CheckObservations(appends, verdict);
-    if (const uint64_t memory = AppendOrder::Memory(*appends); memory > options.memory) {
-      look.undecided = "undecided: out of memory: the graph of the transactions takes up to " +
-                       std::to_string(memory) + " bytes, and " + std::to_string(options.memory) +
-                       " are allowed";
-      return look;
-    }
+    budget.Hold(AppendOrder::Memory(*appends), "the graph of the transactions");
     const AppendOrder order(*appends);
     const std::vector<uint32_t>& stuck = order.stuck();
     look.stuck = static_cast<size_t>(std::count_if(stuck.begin(), stuck.end(), [&](uint32_t node) {
@@ -153,7 +148,7 @@ AppendLook Look(AppendHistory* appends, const CheckOptions& options, ModelVerdic
     if (!stuck.empty() || !ordered) CheckUpdates(*appends, on_cycles, verdict);
     if (!stuck.empty()) LookForCycles(*appends, order, on_cycles, verdict, &look);
     AddShortProof(*appends, verdict);
-  } catch (const OutOfTime& late) {
+  } catch (const OverBudget& late) {
     look.undecided = std::string("undecided: ") + late.what();
   }
   return look;
@@ -171,18 +166,17 @@ NameSet HoldByCycles(const AppendLook& look, const CheckOptions& options, const 
 }
 
 /// Decides the models that were asked for and are not in `holds`, and adds those that hold.
-void DecideTheRest(const AppendHistory& appends, const CheckOptions& options, Deadline* deadline,
+void DecideTheRest(const AppendHistory& appends, const CheckOptions& options, const Budget& budget,
                    ModelVerdict* verdict, AppendLook* look, NameSet* holds) {
   NameSet open = verdict->asked();
   std::erase_if(open, [&](const std::string& model) { return holds->contains(model); });
   if (open.empty()) return;
   try {
-    std::optional<JudgedLevels> judged =
-        JudgeAppendLevels(appends, open, options, deadline, verdict);
+    std::optional<JudgedLevels> judged = JudgeAppendLevels(appends, open, options, budget, verdict);
     if (!judged) return;
     look->undecided = judged->undecided.empty() ? "" : "undecided: " + judged->undecided;
     holds->merge(judged->holds);
-  } catch (const OutOfTime& late) {
+  } catch (const OverBudget& late) {
     look->undecided = std::string("undecided: ") + late.what();
   }
 }
@@ -193,9 +187,9 @@ CheckResult CheckAppend(const History& history, const CheckOptions& options) {
   CheckResult result;
   result.checker = "append";
   ModelVerdict verdict(options, &result);
-  Deadline deadline(options.timeout);
-  AppendHistory appends(history, &deadline);
-  AppendLook look = Look(&appends, options, &verdict);
+  const Budget budget(options);
+  AppendHistory appends(history, budget);
+  AppendLook look = Look(&appends, budget, &verdict);
   const size_t reads = appends.reads();
   size_t ok = 0, happened = 0, ambiguous = 0, disordered = 0;
   for (uint32_t t = 0; t < appends.transactions.size(); ++t) {
@@ -226,7 +220,7 @@ CheckResult CheckAppend(const History& history, const CheckOptions& options) {
   }
   NameSet holds = HoldByCycles(look, options, verdict.found());
   if (searched && result.anomaly_count == 0) {
-    DecideTheRest(appends, options, &deadline, &verdict, &look, &holds);
+    DecideTheRest(appends, options, budget, &verdict, &look, &holds);
   }
   verdict.Conclude(holds, SearchedAnomalies(look.unsettled), look.undecided);
   if (result.verdict == Verdict::kValid && look.stuck == 0 && verdict.found().empty()) {

@@ -156,8 +156,8 @@ void AppendGraphPhase(benchmark::State& state) {
   const History history = AppendLoad({}).Run(state.range(0));
   for (auto _ : state) {
     state.PauseTiming();
-    Deadline deadline(std::chrono::minutes(10));
-    AppendHistory appends(history, &deadline);
+    const Budget budget(std::chrono::minutes(10));
+    AppendHistory appends(history, budget);
     CheckResult result;
     ModelVerdict verdict({}, &result);
     state.ResumeTiming();

@@ -22,7 +22,7 @@ struct AppendGraph {
 };
 
 /// Builds the edges among `nodes`, which are some nodes of `order`. These edges and real time have
-/// a cycle exactly if no order of these transactions explains what was read. Throws OutOfTime.
+/// a cycle exactly if no order of these transactions explains what was read. Throws OverBudget.
 /// O(transactions + micro-operations of `nodes` + elements of their keys' longest lists).
 AppendGraph BuildAppendGraph(const AppendHistory& appends, const AppendOrder& order,
                              const std::vector<uint32_t>& nodes);

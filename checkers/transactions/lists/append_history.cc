@@ -8,8 +8,8 @@
 
 namespace cleave {
 
-AppendHistory::AppendHistory(const History& h, Deadline* deadline)
-    : TransactionColumns(h, Kind::kAppend, deadline) {
+AppendHistory::AppendHistory(const History& h, const Budget& budget)
+    : TransactionColumns(h, Kind::kAppend, budget, h.operations().size()) {
   const auto count = static_cast<uint32_t>(history.operations().size());
   happened.resize(count);
   uses.reserve(2 * size_t{count});

@@ -46,7 +46,7 @@ constexpr uint32_t kNoVersion = INT32_MAX;
 class AppendHistory : public TransactionColumns {
  public:
   /// Throws as TransactionColumns::Take. O(elements of distinct reads + micro-operations).
-  AppendHistory(const History& history, Deadline* deadline);
+  AppendHistory(const History& history, const Budget& budget);
 
   std::vector<AppendKey> keys;
 
@@ -89,7 +89,7 @@ class AppendHistory : public TransactionColumns {
 };
 
 /// Reports the anomalies that are not cycles, and fixes the version orders. Keys whose lists
-/// contradict each other become ambiguous. Throws OutOfTime.
+/// contradict each other become ambiguous. Throws OverBudget.
 void CheckObservations(AppendHistory* appends, ModelVerdict* verdict);
 
 /// Reports the future reads that CheckObservations does not see: another transaction's element

@@ -75,7 +75,7 @@ void CiteListReaders(const AppendHistory& appends, const CommittedLists& committ
 }  // namespace
 
 std::optional<JudgedLevels> JudgeAppendLevels(const AppendHistory& appends, const NameSet& models,
-                                              const CheckOptions& options, Deadline* deadline,
+                                              const CheckOptions& options, const Budget& budget,
                                               ModelVerdict* verdict) {
   const std::optional<CommittedLists> committed = WithoutRollbacks(appends);
   if (!committed) return std::nullopt;
@@ -88,7 +88,7 @@ std::optional<JudgedLevels> JudgeAppendLevels(const AppendHistory& appends, cons
     history.known_order[key] = WritersOfList(appends, history, key, list.elements);
   }
   CheckResult evidence;
-  JudgedLevels judged = JudgeLevels(appends, &history, models, options, deadline, &evidence);
+  JudgedLevels judged = JudgeLevels(appends, &history, models, options, budget, &evidence);
   for (Anomaly& anomaly : evidence.anomalies) CiteListReaders(appends, *committed, &anomaly);
   verdict->Refute(judged.violated, std::move(evidence));
   return judged;

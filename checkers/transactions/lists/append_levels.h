@@ -11,9 +11,9 @@ namespace cleave {
 
 /// Judges `models` as for registers, with the orders of versions that the lists show, and tells
 /// `verdict` of violations. The observations must have been checked. Returns nothing if the
-/// committed appends to some key have no order. Throws OutOfTime.
+/// committed appends to some key have no order. Throws OverBudget.
 std::optional<JudgedLevels> JudgeAppendLevels(const AppendHistory& appends, const NameSet& models,
-                                              const CheckOptions& options, Deadline* deadline,
+                                              const CheckOptions& options, const Budget& budget,
                                               ModelVerdict* verdict);
 
 }  // namespace cleave

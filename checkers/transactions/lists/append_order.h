@@ -14,7 +14,7 @@ namespace cleave {
 class AppendOrder {
  public:
   /// The observations of `appends` must have been checked, and it must outlive this object. Throws
-  /// OutOfTime. O(micro-operations + events).
+  /// OverBudget. O(micro-operations + events).
   explicit AppendOrder(const AppendHistory& appends);
 
   /// The nodes that cannot be put in order, because dependencies and real time together have a

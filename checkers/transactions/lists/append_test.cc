@@ -81,7 +81,7 @@ TEST(Append, TheOrderOfAppendsIsProvenByItsReader) {
   EXPECT_THAT(result.anomalies[0].explanation, HasSubstr("(event 4) shows."));
 }
 
-/// More transactions than the deadline lets pass between two looks at the clock.
+/// More transactions than the budget lets pass between two looks at the clock.
 std::string Long() {
   std::string notation;
   for (int i = 0; i < 5000; ++i) notation += "p0: ax" + std::to_string(i) + " ok\n";

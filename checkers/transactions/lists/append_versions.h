@@ -9,7 +9,7 @@ namespace cleave {
 
 /// Sets the versions, the positions of appends and which transactions happened, except for the keys
 /// that it marks as suspect. Cycles are the only anomalies that the other keys can have. Returns
-/// whether some keys are suspect. Throws OutOfTime. O(elements of the longest lists +
+/// whether some keys are suspect. Throws OverBudget. O(elements of the longest lists +
 /// micro-operations).
 bool NumberVersions(AppendHistory* appends);
 

@@ -1,7 +1,7 @@
 // See online_append.h.
 #include "checkers/transactions/lists/online_append.h"
 
-#include "checkers/deadline.h"
+#include "checkers/budget.h"
 #include "checkers/online/online_keys.h"
 #include "checkers/promise.h"
 #include "checkers/transactions/lists/append.h"
@@ -186,7 +186,7 @@ class OnlineAppend : public OnlineChecker {
       const CheckResult result = CheckAppend(window, options_);
       if (result.verdict != Verdict::kInvalid || result.anomalies.empty()) return;
       violation_ = {result.anomalies.front().name, event.index, ""};
-    } catch (const OutOfTime&) {
+    } catch (const OverBudget&) {
       return;  // The check at the end of the run judges these events too.
     }
   }

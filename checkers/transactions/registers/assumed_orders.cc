@@ -216,10 +216,14 @@ InferenceCoverage CoverageOf(const IsolationHistory& history,
     for (uint32_t v = chain.first; chains.next(v) != kNone; v = chains.next(v)) {
       coverage.ordered += chains.owner(v) != IsolationHistory::kInitial;
     }
-    if (c < history.keys) continue;
+    if (orders.empty() && c < history.keys && chain.last != chain.first) {
+      coverage.ordered += !chains.ChainsOf(c).empty();  // they all follow the first chain
+    }
+    if (orders.empty() || c < history.keys) continue;
     priority[c] = history.transactions[chains.owner(chain.first)].call + 1;
     edges.push_back({chain.key, c, 1});
   }
+  if (orders.empty()) return coverage;
   for (const AssumedOrder& o : orders) {
     if (o.after == IsolationHistory::kInitial) continue;
     const auto between = chains.Between(o);

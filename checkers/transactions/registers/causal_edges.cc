@@ -9,7 +9,7 @@
 #include <numeric>
 #include <string>
 
-#include "checkers/out_of_memory.h"
+#include "checkers/budget.h"
 
 namespace cleave {
 namespace {
@@ -17,15 +17,12 @@ namespace {
 /// The clocks of transactions that are still needed. Rows that are free are used again.
 class ClockPool {
  public:
-  ClockPool(size_t chains, uint64_t memory) : chains_(chains), memory_(memory) {}
+  ClockPool(size_t chains, const Budget& budget) : chains_(chains), budget_(budget) {}
 
   uint32_t Take() {
     if (free_.empty()) {
       // A vector is in memory twice while it grows.
-      if (2 * (clocks_.size() + chains_) * sizeof(uint32_t) > memory_) {
-        throw OutOfMemory("out of memory while causes are traced along " + std::to_string(chains_) +
-                          " chains of transactions");
-      }
+      budget_.Hold(2 * (clocks_.size() + chains_) * sizeof(uint32_t), "the clocks of the causes");
       free_.push_back(static_cast<uint32_t>(clocks_.size() / chains_));
       clocks_.resize(clocks_.size() + chains_);
     }
@@ -39,7 +36,7 @@ class ClockPool {
 
  private:
   const size_t chains_;
-  const uint64_t memory_;
+  const Budget budget_;
   std::vector<uint32_t> clocks_, free_;
 };
 
@@ -65,8 +62,8 @@ class CausalEdges {
     CountUses();
   }
 
-  void Find(Deadline* deadline, uint64_t memory) {
-    ClockPool pool(chains_, memory);
+  void Find(const Budget& budget) {
+    ClockPool pool(chains_, budget);
     std::vector<uint32_t> row(n_, kNone);
     const std::vector<uint32_t> nothing(chains_, 0);
     const auto done_with = [&](uint32_t t) {
@@ -74,8 +71,8 @@ class CausalEdges {
     };
     for (const uint32_t t : order_->order()) {
       if (t == IsolationHistory::kInitial) continue;
-      deadline->Step(chains_ * (1 + h_.ReadsOf(t).size()) / 8,
-                     [] { return std::string("while causes are traced"); });
+      budget.Step(chains_ * (1 + h_.ReadsOf(t).size()) / 8,
+                  [] { return std::string("while causes are traced"); });
       row[t] = pool.Take();
       uint32_t* const clock = pool.Row(row[t]);
       const uint32_t before = order_->SessionPredecessor(t);
@@ -231,9 +228,9 @@ class CausalEdges {
 
 }  // namespace
 
-void ForceCausalEdges(const IsolationHistory& history, bool sessions, Deadline* deadline,
-                      uint64_t memory, CommitOrder* order) {
-  CausalEdges(history, sessions, order).Find(deadline, memory);
+void ForceCausalEdges(const IsolationHistory& history, bool sessions, const Budget& budget,
+                      CommitOrder* order) {
+  CausalEdges(history, sessions, order).Find(budget);
 }
 
 }  // namespace cleave

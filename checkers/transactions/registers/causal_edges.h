@@ -9,9 +9,8 @@ namespace cleave {
 /// Adds the forced edges to `order`, which must have been arranged: its order is the one in which
 /// the causes of each transaction are computed. `sessions` must be as `order` was made. An edge
 /// from t2 is left out if t2 happens before t1 anyway. Of each session only the latest t2 gets an
-/// edge. Complexity: see CheckWeakLevel. Throws OutOfTime, and OutOfMemory if the clocks would take
-/// more than `memory` bytes.
-void ForceCausalEdges(const IsolationHistory& history, bool sessions, Deadline* deadline,
-                      uint64_t memory, CommitOrder* order);
+/// edge. Complexity: see CheckWeakLevel. Throws OverBudget.
+void ForceCausalEdges(const IsolationHistory& history, bool sessions, const Budget& budget,
+                      CommitOrder* order);
 
 }  // namespace cleave

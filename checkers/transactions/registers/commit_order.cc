@@ -37,10 +37,10 @@ void JoinSessionSteps(std::vector<CommitEdge>* path) {
 
 }  // namespace
 
-CommitOrder::CommitOrder(const IsolationHistory& history, bool sessions, Deadline* deadline,
+CommitOrder::CommitOrder(const IsolationHistory& history, bool sessions, const Budget& budget,
                          uint32_t far_ahead)
     : history_(history),
-      deadline_(deadline),
+      budget_(budget),
       far_ahead_(far_ahead),
       before_in_session_(history.transactions.size(), 0) {
   const auto n = static_cast<uint32_t>(history.transactions.size());
@@ -149,8 +149,8 @@ void CommitOrder::InsideWindows(Visit visit) const {
 /// transaction.
 bool CommitOrder::FindRepairs() {
   if (before_initial_ != kNone) return false;
-  deadline_->Step(order_.size() + forced_.size(),
-                  [] { return std::string("while commits are put in order"); });
+  budget_.Step(order_.size() + forced_.size(),
+               [] { return std::string("while commits are put in order"); });
   FindWindows();
   return true;
 }

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "checkers/deadline.h"
+#include "checkers/budget.h"
 #include "checkers/no_index.h"
 #include "checkers/transactions/registers/isolation_history.h"
 
@@ -36,9 +36,9 @@ class CommitOrder {
   /// At first ArrangeWith leaves out edges that lead further ahead than this many transactions.
   static constexpr uint32_t kFarAhead = 1024;
 
-  /// `history` and `deadline` must outlive the order. Adds the edges of reads, of known or assumed
+  /// `history` must outlive the order. Adds the edges of reads, of known or assumed
   /// orders of versions and, if `sessions` is set, of sessions. O(size).
-  CommitOrder(const IsolationHistory& history, bool sessions, Deadline* deadline,
+  CommitOrder(const IsolationHistory& history, bool sessions, const Budget& budget,
               uint32_t far_ahead = kFarAhead);
 
   /// `from` commits before `to`: both wrote `key`, and `reader` saw `from` but read from `to`.
@@ -52,7 +52,7 @@ class CommitOrder {
       forced_.push_back({from, to, key, reader});
   }
 
-  /// Finds an order that respects all edges; returns false if there is none. Throws OutOfTime.
+  /// Finds an order that respects all edges; returns false if there is none. Throws OverBudget.
   /// O(transactions + edges), with sequential access except where the order must be repaired.
   bool Arrange();
 
@@ -106,7 +106,7 @@ class CommitOrder {
   bool Repair();
 
   const IsolationHistory& history_;
-  Deadline* deadline_;
+  const Budget budget_;
   const uint32_t far_ahead_;
   std::vector<uint32_t> before_in_session_;
   std::vector<Forced> forced_;

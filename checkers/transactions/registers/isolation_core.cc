@@ -11,12 +11,11 @@
 namespace cleave {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 using Type = IsolationRelation::Type;
 
 bool Violates(const IsolationHistory& history, const IsolationLevel& level,
-              const std::vector<uint32_t>& some, Clock::time_point until) {
-  return FindIsolationOrder(Restricted(history, some), level, until).decision ==
+              const std::vector<uint32_t>& some, const Budget& budget) {
+  return FindIsolationOrder(Restricted(history, some), level, budget).decision ==
          IsolationOrder::Decision::kViolated;
 }
 
@@ -64,12 +63,12 @@ IsolationHistory Restricted(const IsolationHistory& history, const std::vector<u
 }
 
 std::vector<uint32_t> SmallerCore(const IsolationHistory& history, const IsolationLevel& level,
-                                  std::vector<uint32_t> core, Clock::time_point until) {
+                                  std::vector<uint32_t> core, const Budget& budget) {
   std::sort(core.begin(), core.end());
   const auto violates = [&](const std::vector<uint32_t>& some) {
-    return Violates(history, level, some, until);
+    return Violates(history, level, some, budget);
   };
-  return violates(core) ? FewestThat(violates, std::move(core), until) : core;
+  return violates(core) ? FewestThat(violates, std::move(core), budget) : core;
 }
 
 std::vector<IsolationRelation> CertainRelations(const IsolationHistory& history,
@@ -141,7 +140,6 @@ struct CirclePlace {
 /// Where a relation leads from there; nothing if the level does not let it follow.
 std::optional<CirclePlace> Along(const IsolationRelation& r, CirclePlace at,
                                  IsolationLevel::Kind kind) {
-  if (r.from != at.transaction) return std::nullopt;
   const bool rw = r.type == Type::kRw;
   switch (kind) {
     case IsolationLevel::Kind::kUpdateAtomic:
@@ -173,6 +171,8 @@ std::vector<IsolationRelation> ShortestCircle(const std::vector<IsolationRelatio
     const IsolationRelation* relation = nullptr;
     uint32_t from = 0;
   };
+  std::vector<std::vector<const IsolationRelation*>> leaving(transactions);
+  for (const IsolationRelation& r : relations) leaving[r.from].push_back(&r);
   std::vector<IsolationRelation> best;
   const bool parallel = level.kind == IsolationLevel::Kind::kParallelSnapshot;
   for (uint32_t start = 0; start < 2 * transactions; ++start) {  // 2 · transaction + second
@@ -183,12 +183,12 @@ std::vector<IsolationRelation> ShortestCircle(const std::vector<IsolationRelatio
     while (!queue.empty() && via[end()].relation == nullptr) {
       const uint32_t at = queue.front();
       queue.pop_front();
-      for (const IsolationRelation& r : relations) {
-        const auto next = Along(r, {at / 2, at % 2 == 1}, level.kind);
+      for (const IsolationRelation* r : leaving[at / 2]) {
+        const auto next = Along(*r, {at / 2, at % 2 == 1}, level.kind);
         if (!next) continue;
         const uint32_t to = 2 * next->transaction + next->second;
         if (via[to].relation != nullptr) continue;
-        via[to] = {&r, at};
+        via[to] = {r, at};
         queue.push_back(to);
       }
     }

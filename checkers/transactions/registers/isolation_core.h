@@ -1,7 +1,6 @@
 // Finds the fewest transactions that violate a level by themselves, and how they are related.
 #pragma once
 
-#include <chrono>
 #include <optional>
 #include <vector>
 
@@ -16,11 +15,10 @@ namespace cleave {
 IsolationHistory Restricted(const IsolationHistory& history, const std::vector<uint32_t>& some);
 
 /// Leaves out transactions of `core` as long as the rest violates the level, until none can be left
-/// out or the time is over. If `core` itself cannot be shown to violate the level by `until`, it
+/// out or the time is over. If `core` itself cannot be shown to violate the level in time, it
 /// stays whole.
 std::vector<uint32_t> SmallerCore(const IsolationHistory& history, const IsolationLevel& level,
-                                  std::vector<uint32_t> core,
-                                  std::chrono::steady_clock::time_point until);
+                                  std::vector<uint32_t> core, const Budget& budget);
 
 /// Why one transaction precedes another under every order of versions.
 struct IsolationRelation {

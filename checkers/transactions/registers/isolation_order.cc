@@ -3,34 +3,43 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
+#include <chrono>
+#include <optional>
 
 #include "checkers/no_index.h"
 #include "checkers/transactions/registers/certain_edges.h"
 #include "checkers/transactions/registers/order_graph.h"
+#include "checkers/transactions/registers/serial_replay.h"
+#include "checkers/transactions/registers/surroundings.h"
 #include "checkers/transactions/registers/version_choices.h"
 #include "checkers/transactions/walk_graph.h"
 
 namespace cleave {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 using Level = IsolationLevel;
 
 // How many rw or missed writes become clauses before the solver chooses again: so many, and one
 // more for every few transactions, so that a long history needs no more rounds than a short one.
 constexpr size_t kCyclesARound = 200, kTransactionsACycle = 8;
-constexpr uint64_t kStepsBetweenLooks = 1'000'000, kStepsForAnRw = 200;
+constexpr uint64_t kStepsForAnRw = 200;
+
+/// An estimate of the memory that a search needs before it has learnt anything.
+uint64_t TableBytes(const IsolationHistory& history) {
+  return 64 * (history.transactions.size() + history.reads.size() + history.writes.size());
+}
 
 class OrderSearch {
  public:
-  OrderSearch(const IsolationHistory& history, const Level& level, Clock::time_point until)
+  OrderSearch(const IsolationHistory& history, const Level& level, const Budget& budget)
       : h_(history),
         level_(level),
-        until_(until),
+        budget_(budget),
         chains_(history, level.ForbidsLostUpdates()),
         edges_(history, chains_, level),
         choices_(history, chains_) {}
 
+  /// Throws OverBudget.
   IsolationOrder Run() {
     std::vector<OrderEdge> certain = edges_.Build();
     OrderGraph graph(edges_.nodes());
@@ -50,17 +59,16 @@ class OrderSearch {
     if (level_.IgnoresRw()) return Holds();  // the versions can follow this order
     moments_ = h_.real_time ? Moments(graph) : PlacesOfFirstWriters();
     choices_.Guess(moments_);
-    try {
-      do {
-        graph.SetChosen(Chosen());
-        const std::vector<OrderEdge> chosen_rw = edges_.TakeRw();
-        const bool acyclic =
-            graph.Mend(&order_, [&](const std::vector<OrderEdge>& cycle) { Learn(cycle); });
-        if (acyclic && !LearnRw(graph, chosen_rw) && !LearnMissedWrites()) return Holds();
-      } while (choices_.Choose(until_));
-    } catch (const OutOfTime&) {
-      return Late();
-    }
+    do {
+      Step(graph.nodes());
+      graph.SetChosen(Chosen());
+      const std::vector<OrderEdge> chosen_rw = edges_.TakeRw();
+      const bool acyclic =
+          graph.Mend(&order_, [&](const std::vector<OrderEdge>& cycle) { Learn(cycle); });
+      if (acyclic && !LearnRw(graph, chosen_rw) && !LearnMissedWrites()) return Holds();
+      budget_.Hold(TableBytes(h_) + choices_.MemoryUse() + sizeof(uint32_t) * suspects_.size(),
+                   "the cycles that were ruled out");
+    } while (choices_.Choose(budget_));
     SuspectConflict();
     return Violated();
   }
@@ -238,11 +246,10 @@ class OrderSearch {
     return a == b || a == key ? 0 : choices_.Literal(a, b);
   }
 
-  void Step(uint64_t steps) {
-    steps_ += steps;
-    if (steps_ < kStepsBetweenLooks) return;
-    steps_ = 0;
-    if (Clock::now() > until_) throw OutOfTime("out of time");
+  void Step(uint64_t steps) const {
+    budget_.Step(steps, [&] {
+      return "after " + std::to_string(out_.cycles) + " cycles between transactions were ruled out";
+    });
   }
 
   /// Forbids the choices of a cycle. Where it runs along several chains of one key, the order of
@@ -281,6 +288,7 @@ class OrderSearch {
   }
 
   void Forbid(std::span<const int32_t> literals, const std::vector<OrderEdge>& cycle) {
+    Step(cycle.size());
     Note(cycle);
     noted_.push_back({choices_.Forbid(literals), suspects_.size(), whole_chains_.size()});
   }
@@ -309,7 +317,7 @@ class OrderSearch {
 
   /// Keeps only the suspects of the clauses that contradict each other.
   void SuspectConflict() {
-    VersionChoices::Conflict conflict = choices_.Conflicting(until_);
+    VersionChoices::Conflict conflict = choices_.Conflicting(budget_);
     std::vector<uint32_t> suspects;
     Noted before{};
     for (const Noted& noted : noted_) {
@@ -359,15 +367,9 @@ class OrderSearch {
     return std::move(out_);
   }
 
-  IsolationOrder Late() {
-    out_.undecided = "out of time after " + std::to_string(out_.cycles) +
-                     " cycles between transactions were ruled out";
-    return std::move(out_);
-  }
-
   const IsolationHistory& h_;
   const Level level_;
-  const Clock::time_point until_;
+  const Budget budget_;
   const VersionChains chains_;
   CertainEdges edges_;
   VersionChoices choices_;
@@ -379,29 +381,54 @@ class OrderSearch {
   };
   std::vector<Noted> noted_;
   std::vector<uint64_t> moments_;  // by chain
-  uint64_t steps_ = 0;
   IsolationOrder out_;
 };
+
+/// Decides most long histories without a graph of the whole: a replay succeeds, or the violation is
+/// near the place where it got stuck.
+std::optional<IsolationOrder> ByReplay(const IsolationHistory& history, const Level& level,
+                                       const Budget& budget) {
+  constexpr size_t kLong = 256;
+  const KeyAssumptions& assumed = history.assumptions;
+  if (history.transactions.size() < kLong || !history.real_time ||
+      level.kind > Level::Kind::kPrefix || assumed.wfr || assumed.sequential ||
+      assumed.linearizable) {
+    return std::nullopt;
+  }
+  const SerialReplay replay = ReplaySerially(history, level.sessions, level.real_time, budget);
+  IsolationOrder found;
+  if (!replay.order) {
+    found.decision = IsolationOrder::Decision::kViolated;
+    found.core = Surroundings(history, replay.suspects).Core(level, budget);
+    return found.core.empty() ? std::nullopt : std::optional(std::move(found));
+  }
+  found.decision = IsolationOrder::Decision::kHolds;
+  if (level.kind == Level::Kind::kParallelSnapshot) return found;
+  const size_t times = level.kind == Level::Kind::kSerializable ? 1 : 2;
+  found.order.reserve(times * replay.order->size());
+  for (const uint32_t t : *replay.order) found.order.insert(found.order.end(), times, t);
+  return found;
+}
 
 }  // namespace
 
 IsolationOrder FindIsolationOrder(const IsolationHistory& history, const IsolationLevel& level,
-                                  Clock::time_point until) {
-  return OrderSearch(history, level, until).Run();
+                                  const Budget& budget) {
+  try {
+    budget.Step(history.transactions.size(), [] { return std::string("before the search"); });
+    budget.Hold(TableBytes(history), "the graph of the transactions");
+    std::optional<IsolationOrder> quick = ByReplay(history, level, budget);
+    return quick ? std::move(*quick) : OrderSearch(history, level, budget).Run();
+  } catch (const OverBudget& over) {
+    IsolationOrder none;
+    none.undecided = over.what();
+    return none;
+  }
 }
 
-Clock::time_point AfterATry(const IsolationHistory& history, Clock::time_point until) {
+Budget ForATry(const IsolationHistory& history, const Budget& budget) {
   const auto transactions = static_cast<int64_t>(history.transactions.size());
-  return std::min(
-      until, Clock::now() + std::chrono::seconds(2) + std::chrono::microseconds(10) * transactions);
-}
-
-bool CausalByAnOrder(const IsolationHistory& history, bool sessions, Clock::time_point until) {
-  constexpr size_t kManyChains = 1000;
-  if ((sessions ? history.sessions : history.transactions.size() / 10) < kManyChains) return false;
-  const Clock::time_point soon = AfterATry(history, Clock::now() + (until - Clock::now()) / 3);
-  return FindIsolationOrder(history, {Level::Kind::kPrefix, sessions}, soon).decision ==
-         IsolationOrder::Decision::kHolds;
+  return budget.Within(std::chrono::seconds(2) + std::chrono::microseconds(10) * transactions);
 }
 
 }  // namespace cleave

@@ -2,6 +2,8 @@
 // versions is unknown, or known only in part. Sound and complete for the history as given, within
 // bounds. The problem is NP-complete (Papadimitriou 1979; Biswas & Enea, OOPSLA 2019).
 //
+// A long history with real time is first replayed (serial_replay.h). If that decides nothing:
+//
 // 1. Guess an order of each key's versions, and look for a cycle. If there is none, any order of
 //    the graph is a certificate (as in Cobra, OSDI 2020, and Viper, EuroSys 2023).
 // 2. Otherwise each cycle shows that the choices which it rests on cannot all be right. This is a
@@ -14,12 +16,11 @@
 // source (see walk_graph.h).
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
 
-#include "checkers/deadline.h"
+#include "checkers/budget.h"
 #include "checkers/transactions/registers/isolation_history.h"
 
 namespace cleave {
@@ -85,18 +86,11 @@ struct IsolationOrder {
   uint64_t cycles = 0;  // how many cycles became clauses
 };
 
-/// `until` bounds the time of the decision.
+/// The decision is kUndecided if the budget is not enough.
 IsolationOrder FindIsolationOrder(const IsolationHistory& history, const IsolationLevel& level,
-                                  std::chrono::steady_clock::time_point until);
+                                  const Budget& budget);
 
-/// When to give up a search that is only worth a try. One that goes well ends long before.
-std::chrono::steady_clock::time_point AfterATry(const IsolationHistory& history,
-                                                std::chrono::steady_clock::time_point until);
-
-/// Tries to prove causal consistency by an order that shows prefix consistency, which is stronger.
-/// Vector clocks take time for each session, and every timeout begins a new one. So this is quicker
-/// for a long history, and only then is it tried. False says nothing.
-bool CausalByAnOrder(const IsolationHistory& history, bool sessions,
-                     std::chrono::steady_clock::time_point until);
+/// The part of the budget for a search that is only worth a try. One that goes well needs far less.
+Budget ForATry(const IsolationHistory& history, const Budget& budget);
 
 }  // namespace cleave

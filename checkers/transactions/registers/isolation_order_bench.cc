@@ -53,8 +53,7 @@ void Decide(benchmark::State& state, const OrderLoad& load, const IsolationLevel
   const IsolationHistory history = Serial(load);
   IsolationOrder found;
   for (auto _ : state) {
-    found = FindIsolationOrder(history, level,
-                               std::chrono::steady_clock::now() + std::chrono::minutes(2));
+    found = FindIsolationOrder(history, level, Budget(std::chrono::minutes(2)));
     if (found.decision != expected) return state.SkipWithError("another verdict was expected");
   }
   state.counters["txn_per_s"] =

@@ -4,11 +4,14 @@
 
 #include <gtest/gtest.h>
 
+#include <span>
+
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/isolation_oracle.h"
 #include "checkers/testing/random_history.h"
 #include "checkers/testing/tiny_isolation.h"
 #include "checkers/transactions/registers/isolation_core.h"
+#include "checkers/transactions/registers/serial_replay.h"
 
 namespace cleave {
 namespace {
@@ -177,8 +180,7 @@ bool IsPossible(const IsolationHistory& h, const IsolationLevel& level) {
 /// Checks that the smallest core is impossible, and that none of its transactions can be left out.
 void ExpectSmallest(const IsolationHistory& h, const IsolationLevel& level,
                     const std::vector<uint32_t>& suspects) {
-  const auto core =
-      SmallerCore(h, level, suspects, std::chrono::steady_clock::now() + std::chrono::minutes(1));
+  const auto core = SmallerCore(h, level, suspects, Budget(std::chrono::minutes(1)));
   EXPECT_FALSE(IsPossible(Restricted(h, core), level)) << IsolationText(h);
   for (size_t i = 0; i < core.size(); ++i) {
     std::vector<uint32_t> rest = core;
@@ -232,8 +234,7 @@ TEST(IsolationOrder, AgreesWithBothDefinitionsOfParallelSnapshotIsolationOnTinyH
       ++(expected ? holds : violated);
       EXPECT_EQ(OracleIsolation(h, IsolationAxiom::kParallelSnapshotIsolation, sessions), expected)
           << IsolationText(h);
-      const IsolationOrder found =
-          FindIsolationOrder(h, level, std::chrono::steady_clock::now() + std::chrono::minutes(1));
+      const IsolationOrder found = FindIsolationOrder(h, level, Budget(std::chrono::minutes(1)));
       EXPECT_EQ(found.decision, expected ? OrderDecision::kHolds : OrderDecision::kViolated)
           << IsolationText(h);
     }
@@ -256,8 +257,8 @@ TEST(IsolationOrder, AgreesWithTheAxioms) {
     for (const auto& [kind, name, axiom] : kOrderKinds) {
       const bool sessions = random.Below(2) == 0;
       const bool expected = OracleIsolation(h, axiom, sessions);
-      const IsolationOrder found = FindIsolationOrder(
-          h, {kind, sessions, false}, std::chrono::steady_clock::now() + std::chrono::minutes(1));
+      const IsolationOrder found =
+          FindIsolationOrder(h, {kind, sessions, false}, Budget(std::chrono::minutes(1)));
       ++(expected ? holds : violated);
       ASSERT_EQ(found.decision, expected ? OrderDecision::kHolds : OrderDecision::kViolated)
           << "history " << i << " " << name << "\n"
@@ -266,6 +267,42 @@ TEST(IsolationOrder, AgreesWithTheAxioms) {
   }
   EXPECT_GT(holds, HowManyOrders() / 5);
   EXPECT_GT(violated, HowManyOrders() / 5);
+}
+
+/// Whether the transactions can run in this order, which real time then leaves as the only one.
+bool RunsInOrder(IsolationHistory h, const std::vector<uint32_t>& order,
+                 const IsolationLevel& level) {
+  for (size_t i = 0; i < order.size(); ++i) {
+    for (const uint32_t later : std::span(order).subspan(i + 1)) {
+      const IsolationTransaction &a = h.transactions[order[i]], &b = h.transactions[later];
+      const bool bound = level.real_time || (level.sessions && a.session == b.session);
+      if (bound && b.ret != kNever && (level.real_time ? b.ret : b.call) < a.call) return false;
+    }
+  }
+  for (Position i = 0; i < order.size(); ++i) {
+    h.transactions[order[i]].call = h.transactions[order[i]].ret = i;
+  }
+  return order.size() + 1 == h.transactions.size() &&
+         IsPossible(h, {OrderKind::kSerializable, false, true});
+}
+
+TEST(SerialReplay, FindsOnlyRightOrdersAndEveryOneThatFollowsRealTime) {
+  TestRandom random(5);
+  uint64_t strict = 0, with_early_readers = 0;
+  for (uint64_t i = 0; i < HowManyOrders(); ++i) {
+    const IsolationHistory h =
+        RandomIsolation(&random, 2 + random.Below(5), 1 + random.Below(3), random.Below(3) == 0);
+    const IsolationLevel level{OrderKind::kSerializable, random.Below(2) == 0,
+                               random.Below(2) == 0};
+    const auto order =
+        ReplaySerially(h, level.sessions, level.real_time, Budget(std::chrono::minutes(1))).order;
+    const bool possible = IsPossible(h, {OrderKind::kSerializable, false, true});
+    ASSERT_TRUE(order ? RunsInOrder(h, *order, level) : !possible) << IsolationText(h);
+    strict += possible;
+    with_early_readers += order && !possible;
+  }
+  EXPECT_GT(strict, HowManyOrders() / 10);
+  EXPECT_GT(with_early_readers, 0u);
 }
 
 struct DecisionCounts {
@@ -277,8 +314,7 @@ struct DecisionCounts {
 void ExpectSameDecision(const IsolationHistory& h, const char* name, const IsolationLevel& level,
                         DecisionCounts* counts) {
   const bool expected = IsPossible(h, level);
-  const IsolationOrder found =
-      FindIsolationOrder(h, level, std::chrono::steady_clock::now() + std::chrono::minutes(1));
+  const IsolationOrder found = FindIsolationOrder(h, level, Budget(std::chrono::minutes(1)));
   ++(expected ? counts->holds : counts->violated);
   ASSERT_EQ(found.decision, expected ? OrderDecision::kHolds : OrderDecision::kViolated)
       << name << (level.sessions ? " sessions" : "") << (level.real_time ? " real time" : "")

@@ -163,18 +163,24 @@ Anomaly ExplainCore(const TransactionColumns& registers, const IsolationHistory&
                     const std::string& level_name) {
   const IsolationHistory small = Restricted(history, core);
   const CoreWords words(registers, small);
-  if (const auto lost = FindLostUpdate(small); lost && level.ForbidsLostUpdates())
+  // A core is this large if the time to shrink it has run out. Its cycles would take cubic time.
+  constexpr size_t kMostRelated = 500;
+  const bool related = core.size() <= kMostRelated;
+  if (const auto lost = related ? FindLostUpdate(small) : std::nullopt;
+      lost && level.ForbidsLostUpdates()) {
     return ExplainLostUpdate(registers, small, *lost);
+  }
   const bool repeatable =
       !level.IgnoresRw() && !level.Unfolded() && level.kind != IsolationLevel::Kind::kCursor;
   if (const auto fractured = FindFracturedRead(small); fractured && repeatable) {
     return ExplainFracturedRead(registers, small, *fractured);
   }
-  const auto relations = CertainRelations(small, level);
+  const auto relations =
+      related ? CertainRelations(small, level) : std::vector<IsolationRelation>();
   auto circle = ShortestCircle(relations, level, static_cast<uint32_t>(small.transactions.size()));
   Anomaly anomaly;
   anomaly.name = circle.empty() ? "non-" + level_name : ClassOf(circle);
-  if (circle.empty()) circle = CircleByVersions(small, level);
+  if (circle.empty() && related) circle = CircleByVersions(small, level);
   std::vector<uint32_t> named;  // of the small history
   for (const IsolationRelation& r : circle) named.push_back(r.from);
   if (circle.empty()) {

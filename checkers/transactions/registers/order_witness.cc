@@ -30,7 +30,7 @@ const OrderedModel* FindOrderedModel(std::string_view name) {
 
 void AddOrderWitnesses(const TransactionColumns& columns, const IsolationHistory& history,
                        const char* model, const CheckOptions& options, CheckResult* result) {
-  const auto until = std::chrono::steady_clock::now() + options.timeout;
+  const Budget budget(options);
   const NameSet models(options.consistency_models.begin(), options.consistency_models.end());
   for (const std::string& name : StrongestModels(models)) {
     const OrderedModel* ordered = FindOrderedModel(name);
@@ -40,7 +40,7 @@ void AddOrderWitnesses(const TransactionColumns& columns, const IsolationHistory
                                    "serializable or (strong-session-, strong-) snapshot-isolation";
       continue;
     }
-    const IsolationOrder found = FindIsolationOrder(history, ordered->level, until);
+    const IsolationOrder found = FindIsolationOrder(history, ordered->level, budget);
     if (found.decision != IsolationOrder::Decision::kHolds) {
       result->data["no-witness"] = "no order that shows " + name + " was found: " + found.undecided;
       continue;

@@ -3,15 +3,39 @@
 
 #include <algorithm>
 
+#include "checkers/no_index.h"
+#include "checkers/object/fast_columns.h"
+#include "checkers/register/register_accesses.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/words.h"
 
 namespace cleave {
 
-RegisterHistory::RegisterHistory(const History& h, Deadline* deadline, const std::string& first)
-    : TransactionColumns(h, Kind::kRegister, deadline) {
+RegisterHistory::RegisterHistory(const History& h, const Budget& budget, const std::string& first)
+    : TransactionColumns(h, Kind::kRegister, budget, h.operations().size()) {
   initial = FindJsonText(h.values(), first);
   for (uint32_t i = 0; i < history.operations().size(); ++i) Take(i);
+  IndexWrites();
+}
+
+RegisterHistory::RegisterHistory(const ObjectHistory& object, ValueId first, const Budget& budget)
+    : TransactionColumns(*object.history, Kind::kRegister, budget, object.ops.size()) {
+  initial = first;
+  const RegisterAccesses accesses(history.values());
+  for (const ModelOp& op : object.ops) {
+    const auto begin = static_cast<uint32_t>(mops.size());
+    accesses.ForEach(op, [&](bool writes, ValueId key, ValueId value) {
+      mops.push_back({writes, Key(object.key, key) & INT32_MAX, value});
+    });
+    const Outcome outcome = op.crashed() ? Outcome::kInfo : Outcome::kOk;
+    transactions.push_back({op.operation, outcome, begin, static_cast<uint32_t>(mops.size())});
+  }
+  IndexWrites();
+}
+
+void RegisterHistory::IndexWrites() {
+  const size_t values = history.values().size();
+  if (WorthATable(values, mops.size())) by_value_.assign(values, kNone);
   happened_.resize(transactions.size());
   ambiguous_.resize(names.size());
   for (uint32_t t = 0; t < transactions.size(); ++t) {
@@ -28,12 +52,25 @@ void RegisterHistory::AddWrite(uint32_t transaction, uint32_t mop) {
   const bool now = transactions[transaction].outcome != Outcome::kFail;
   // It would not be known whether a read returned this write or the initial value.
   if (now && m.value == initial) ambiguous_[m.key] = true;
-  const auto [it, fresh] =
-      writes_.try_emplace(PackKeyValue(m.key, m.value), Write{transaction, mop});
-  if (fresh) return;
-  const bool before = transactions[it->second.transaction].outcome != Outcome::kFail;
+  const uint32_t place = PlaceOf(m.key, m.value);
+  if (place == kNone) {
+    const bool first = m.value < by_value_.size() && by_value_[m.value] == kNone;
+    (first ? by_value_[m.value] : by_key_and_value_[PackKeyValue(m.key, m.value)]) =
+        static_cast<uint32_t>(writes_.size());
+    return writes_.push_back({transaction, mop});
+  }
+  const bool before = transactions[writes_[place].transaction].outcome != Outcome::kFail;
   if (before && now) ambiguous_[m.key] = true;
-  if (!before) it->second = {transaction, mop};
+  if (!before) writes_[place] = {transaction, mop};
+}
+
+uint32_t RegisterHistory::PlaceOf(uint32_t key, ValueId value) const {
+  if (value < by_value_.size()) {
+    const uint32_t first = by_value_[value];
+    if (first == kNone || mops[writes_[first].mop].key == key) return first;
+  }
+  const auto other = by_key_and_value_.find(PackKeyValue(key, value));
+  return other == by_key_and_value_.end() ? kNone : other->second;
 }
 
 /// A transaction of unknown outcome happened if one that happened read one of its writes. If it is
@@ -71,8 +108,8 @@ std::string RegisterHistory::Ambiguity() const {
 }
 
 const RegisterHistory::Write* RegisterHistory::Find(uint32_t key, ValueId value) const {
-  const auto it = writes_.find(PackKeyValue(key, value));
-  return it == writes_.end() ? nullptr : &it->second;
+  const uint32_t place = PlaceOf(key, value);
+  return place == kNone ? nullptr : &writes_[place];
 }
 
 namespace {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/object/model.h"
 #include "checkers/transactions/consistency_models.h"
 #include "checkers/transactions/transaction_columns.h"
 
@@ -21,7 +22,10 @@ class RegisterHistory : public TransactionColumns {
   };
   /// `initial` is the value before any write, as JSON text. Throws what TransactionColumns::Take
   /// throws.
-  RegisterHistory(const History& history, Deadline* deadline, const std::string& initial = "null");
+  RegisterHistory(const History& history, const Budget& budget,
+                  const std::string& initial = "null");
+  /// The operations of a multi-register. Transaction i is operation i of the object.
+  RegisterHistory(const ObjectHistory& object, ValueId first, const Budget& budget);
 
   /// The write of a value. If there are several, one that did not certainly fail is preferred.
   /// nullptr if there is none.
@@ -35,10 +39,16 @@ class RegisterHistory : public TransactionColumns {
   size_t writes() const { return writes_.size(); }
 
  private:
+  void IndexWrites();
   void AddWrite(uint32_t transaction, uint32_t mop);
   void FindHappened();
+  uint32_t PlaceOf(uint32_t key, ValueId value) const;
 
-  boost::unordered_flat_map<uint64_t, Write> writes_;  // (key, value)
+  Column<Write> writes_;  // one for each key and value
+  /// Where a write is in writes_, for the first key with its value. A read mostly follows its write
+  /// soon, so this table is in the cache where a hash table is not. Empty if it would be sparse.
+  BigVector<uint32_t> by_value_;
+  boost::unordered_flat_map<uint64_t, uint32_t> by_key_and_value_;  // all others
   std::vector<bool> happened_, ambiguous_;
 };
 

@@ -111,8 +111,8 @@ void Conclude(const RegisterHistory& registers, const RwFigures& figures, const 
 CheckResult CheckRwRegister(const History& history, const CheckOptions& options) {
   CheckResult result;
   result.checker = "rw-register";
-  Deadline deadline(options.timeout);
-  const RegisterHistory registers(history, &deadline, options.initial);
+  const Budget budget(options);
+  const RegisterHistory registers(history, budget, options.initial);
   const RwFigures figures = Count(registers);
   result.data = {{"transactions", registers.transactions.size()},
                  {"ok", figures.ok},
@@ -132,9 +132,9 @@ CheckResult CheckRwRegister(const History& history, const CheckOptions& options)
   try {
     if (CheckObservations(registers, options, &result, &observed)) {
       dependencies = MakeIsolationHistory(registers);
-      judged = JudgeLevels(registers, &dependencies, outcome.asked, options, &deadline, &result);
+      judged = JudgeLevels(registers, &dependencies, outcome.asked, options, budget, &result);
     }
-  } catch (const OutOfTime& late) {
+  } catch (const OverBudget& late) {
     judged.undecided = late.what();
   }
   Combine(observed.found, judged, &outcome);

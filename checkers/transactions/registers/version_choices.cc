@@ -3,7 +3,7 @@
 
 #include <numeric>
 
-#include "checkers/deadline.h"
+#include "checkers/budget.h"
 #include "checkers/transactions/registers/order_graph.h"
 
 namespace cleave {
@@ -23,10 +23,11 @@ void KeepPhases(CaDiCaL::Solver* solver) {
 }
 
 /// Returns 0 if the time ran out.
-int SolveUntil(CaDiCaL::Solver* solver, std::chrono::steady_clock::time_point until) {
+int SolveWithin(CaDiCaL::Solver* solver, const Budget& budget) {
+  constexpr int kConflicts = 2000;
   int status = 0;
-  while (status == 0 && std::chrono::steady_clock::now() <= until) {
-    solver->limit("conflicts", 20'000);
+  while (status == 0 && !budget.Over(kConflicts)) {
+    solver->limit("conflicts", kConflicts);
     status = solver->solve();
   }
   return status;
@@ -75,11 +76,13 @@ size_t VersionChoices::Forbid(std::span<const int32_t> literals) {
   return begin_.size() - 2;
 }
 
-bool VersionChoices::Choose(Clock::time_point until) {
+bool VersionChoices::Choose(const Budget& budget) {
   while (true) {
-    const int status = SolveUntil(&*solver_, until);
+    const int status = SolveWithin(&*solver_, budget);
     if (status == kUnsatisfiable) return false;
-    if (status != kSatisfiable) throw OutOfTime("out of time");
+    if (status != kSatisfiable)
+      throw OverBudget("out of time after " + std::to_string(begin_.size() - 1) +
+                       " cycles between transactions were ruled out");
     satisfied_ = begin_.size() - 1;
     for (int32_t& literal : chosen_) {
       const int32_t variable = std::abs(literal);
@@ -118,7 +121,7 @@ void VersionChoices::FollowKey(uint32_t k, std::vector<std::vector<int32_t>>* ci
   for (uint32_t i = 0; i < order.size(); ++i) place_[order[i]] = i;
 }
 
-VersionChoices::Conflict VersionChoices::Conflicting(Clock::time_point until) const {
+VersionChoices::Conflict VersionChoices::Conflicting(const Budget& budget) const {
   const size_t count = begin_.size() - 1;
   // Groups of clauses by union-find. The latest clause of a group is its root.
   std::vector<size_t> root(count), latest_with(pairs_.size(), count);
@@ -156,7 +159,7 @@ VersionChoices::Conflict VersionChoices::Conflicting(Clock::time_point until) co
         }
         solver.add(0);
       }
-      status = SolveUntil(&solver, until);
+      status = SolveWithin(&solver, budget);
     }
     if (status == kSatisfiable) continue;
     if (status == kUnsatisfiable) conflict.clauses.assign(count, false);

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cadical.hpp>
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "checkers/budget.h"
 #include "checkers/transactions/registers/isolation_history.h"
 #include "checkers/transactions/registers/version_chains.h"
 
@@ -19,8 +19,6 @@ namespace cleave {
 
 class VersionChoices {
  public:
-  using Clock = std::chrono::steady_clock;
-
   /// `chains` must outlive this object.
   VersionChoices(const IsolationHistory& history, const VersionChains& chains);
 
@@ -39,8 +37,11 @@ class VersionChoices {
   /// Adds the clause that these literals are not all true, and returns its number.
   size_t Forbid(std::span<const int32_t> literals);
   /// Changes the orders so that they satisfy all clauses. Returns false if no orders do. Throws
-  /// OutOfTime.
-  bool Choose(Clock::time_point until);
+  /// OverBudget.
+  bool Choose(const Budget& budget);
+
+  /// An estimate of the bytes of the clauses and variables, here and in the solver.
+  uint64_t MemoryUse() const { return 32 * literals_.size() + 256 * pairs_.size(); }
 
   struct Conflict {
     std::vector<bool> clauses;     // by number: whether it takes part
@@ -48,7 +49,7 @@ class VersionChoices {
   };
   /// After Choose has failed: clauses that contradict each other. It leaves out those that share no
   /// variable with them, which in a long history are nearly all.
-  Conflict Conflicting(Clock::time_point until) const;
+  Conflict Conflicting(const Budget& budget) const;
 
  private:
   void FollowKey(uint32_t k, std::vector<std::vector<int32_t>>* circles);

@@ -41,11 +41,11 @@ class ReadCommittedEdges {
         reader_(history.transactions.size(), kNone),
         next_(history.keys, kNone) {}
 
-  void Find(Deadline* deadline) {
+  void Find(const Budget& budget) {
     for (uint32_t t = 1; t < h_.transactions.size(); ++t) {
       const IsolationTransaction& txn = h_.transactions[t];
       if (txn.reads_end - txn.reads_begin < 2) continue;
-      deadline->Step(txn.reads_end - txn.reads_begin, WhereInEdges);
+      budget.Step(txn.reads_end - txn.reads_begin, WhereInEdges);
       FirstReads(t);
       Backwards(t);
     }
@@ -103,15 +103,15 @@ class ReadAtomicEdges {
         reader_(history.transactions.size(), kNone),
         read_(history.keys, kNone) {}
 
-  void Find(Deadline* deadline) {
+  void Find(const Budget& budget) {
     const size_t size = h_.transactions.size() + h_.reads.size() + h_.writes.size();
     // written_ has the latest writer of each key in each session. If that would be larger than the
     // history, it has the keys of one session at a time.
     wide_ = !sessions_ || h_.sessions * h_.keys <= size;
     if (sessions_)
       written_.resize(wide_ ? h_.sessions * h_.keys : h_.keys, IsolationHistory::kInitial);
-    for (const uint32_t t : wide_ ? std::vector<uint32_t>() : BySession()) One(t, deadline);
-    for (uint32_t t = 1; wide_ && t < h_.transactions.size(); ++t) One(t, deadline);
+    for (const uint32_t t : wide_ ? std::vector<uint32_t>() : BySession()) One(t, budget);
+    for (uint32_t t = 1; wide_ && t < h_.transactions.size(); ++t) One(t, budget);
   }
 
  private:
@@ -125,9 +125,9 @@ class ReadAtomicEdges {
     return by_session;
   }
 
-  void One(uint32_t t, Deadline* deadline) {
+  void One(uint32_t t, const Budget& budget) {
     const IsolationTransaction& txn = h_.transactions[t];
-    deadline->Step(1 + txn.reads_end - txn.reads_begin, WhereInEdges);
+    budget.Step(1 + txn.reads_end - txn.reads_begin, WhereInEdges);
     const size_t row = wide_ ? txn.session * h_.keys : 0;
     const auto valid = [&](uint32_t read) {
       return read >= txn.reads_begin && read < txn.reads_end;
@@ -192,20 +192,17 @@ std::vector<CommitEdge> HowSeen(const IsolationHistory& h, bool sessions, const 
 
 }  // namespace
 
-WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, Deadline* deadline,
-                           uint64_t memory, uint32_t far_ahead) {
+WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, const Budget& budget,
+                           uint32_t far_ahead) {
   using Kind = WeakLevel::Kind;
-  CommitOrder order(history, level.sessions, deadline, far_ahead);
+  budget.Step(history.transactions.size(), WhereInEdges);
+  CommitOrder order(history, level.sessions, budget, far_ahead);
   const auto force = [&] {
     switch (level.kind) {
       case Kind::kNoG1c: break;
-      case Kind::kReadCommitted: ReadCommittedEdges(history, &order).Find(deadline); break;
-      case Kind::kReadAtomic:
-        ReadAtomicEdges(history, level.sessions, &order).Find(deadline);
-        break;
-      case Kind::kCausal:
-        ForceCausalEdges(history, level.sessions, deadline, memory, &order);
-        break;
+      case Kind::kReadCommitted: ReadCommittedEdges(history, &order).Find(budget); break;
+      case Kind::kReadAtomic: ReadAtomicEdges(history, level.sessions, &order).Find(budget); break;
+      case Kind::kCausal: ForceCausalEdges(history, level.sessions, budget, &order); break;
     }
   };
   if (order.Arrange() && (level.kind == Kind::kNoG1c || order.ArrangeWith(force))) return {};

@@ -47,9 +47,9 @@ struct WeakVerdict {
 /// outcome that their process survived. Read committed and read atomic take O(n^1.5). Causal takes
 /// O(n·k), at worst times log n for the search for older writes, and a clock of k words for each
 /// transaction that is still to be read. Without sessions, k is the number of chains of writers
-/// that read from each other, up to n. Throws OutOfTime, and OutOfMemory if the clocks would take
-/// more than `memory` bytes. `far_ahead`: see CommitOrder; only tests have a reason to choose it.
-WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, Deadline* deadline,
-                           uint64_t memory, uint32_t far_ahead = CommitOrder::kFarAhead);
+/// that read from each other, up to n. Throws OverBudget. `far_ahead`: see CommitOrder; only
+/// tests have a reason to choose it.
+WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, const Budget& budget,
+                           uint32_t far_ahead = CommitOrder::kFarAhead);
 
 }  // namespace cleave

@@ -66,9 +66,8 @@ IsolationHistory SerializableTransactions(uint32_t count) {
 void JudgeWeakLevel(benchmark::State& state, WeakLevel level) {
   const IsolationHistory history = SerializableTransactions(static_cast<uint32_t>(state.range(0)));
   for (auto _ : state) {
-    Deadline deadline(std::chrono::minutes(10));
-    if (!CheckWeakLevel(history, level, &deadline, uint64_t{4} << 30).holds)
-      state.SkipWithError("not valid");
+    const Budget budget(std::chrono::minutes(10), uint64_t{4} << 30);
+    if (!CheckWeakLevel(history, level, budget).holds) state.SkipWithError("not valid");
   }
   state.SetComplexityN(state.range(0));
   state.counters["txn/s"] = benchmark::Counter(static_cast<double>(state.range(0)),

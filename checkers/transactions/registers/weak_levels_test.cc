@@ -14,8 +14,8 @@ namespace cleave {
 namespace {
 
 IsolationHistory IsolationOf(const History& history) {
-  Deadline deadline(std::chrono::minutes(1));
-  const RegisterHistory registers(history, &deadline);
+  const Budget budget(std::chrono::minutes(1));
+  const RegisterHistory registers(history, budget);
   CheckResult result;
   EXPECT_TRUE(CheckObservations(registers, {}, &result));
   return MakeIsolationHistory(registers);
@@ -23,8 +23,8 @@ IsolationHistory IsolationOf(const History& history) {
 
 /// Judges a level with sessions.
 WeakVerdict JudgeWeak(const IsolationHistory& history, WeakLevel::Kind kind) {
-  Deadline deadline(std::chrono::minutes(1));
-  return CheckWeakLevel(history, {kind, true}, &deadline, uint64_t{1} << 30);
+  const Budget budget(std::chrono::minutes(1));
+  return CheckWeakLevel(history, {kind, true}, budget);
 }
 
 /// The strongest of the levels that holds, as AWDIT's folders name them.
