@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <optional>
+#include <span>
 
 #include "harness/base/json_reader.h"
 #include "harness/base/random.h"
@@ -35,14 +37,22 @@ struct StrikeTurn {
   bool overlaps = false;
 };
 
-/// One fault leaves a quorum, which hides most mistakes. So some come while a link is held, and
-/// some hold all links, so that the requests of several nodes time out together.
-constexpr StrikeTurn kStrikeTurns[] = {
-    {kHoldPair, true}, {kCrash},          {kHoldInbound},    {kHoldAll},      {kLoseAnswer},
-    {kHoldOutbound},   {kHoldLink, true}, {kHoldLink},       {kHoldAll},      {kCrash},
-    {kAbsence},        {kStall},          {kHoldPair, true}, {kHoldOutbound}, {kHoldAll},
-    {kIsolate},        {kLoseAnswer},     {kHoldPair, true}, {kCrash},        {kHoldAll},
-    {kCrashAll}};
+/// One fault leaves a quorum, which hides most mistakes. So many come while two nodes are apart,
+/// and some hold all links, so that the requests of several nodes time out together.
+constexpr StrikeTurn kTurnsAgainstQuorums[] = {
+    {kHoldPair, true}, {kCrash},        {kHoldInbound},    {kHoldAll},        {kHoldPair, true},
+    {kLoseAnswer},     {kHoldOutbound}, {kHoldPair, true}, {kCrash},          {kHoldAll},
+    {kHoldPair, true}, {kHoldLink},     {kAbsence},        {kHoldPair, true}, {kCrash},
+    {kStall},          {kHoldAll},      {kHoldPair, true}, {kHoldOutbound},   {kIsolate},
+    {kHoldPair, true}, {kCrash},        {kHoldAll},        {kHoldPair},       {kCrashAll}};
+
+/// Without a quorum, one fault stops a request. Its rivals need the other links to overtake it.
+constexpr StrikeTurn kTurnsAgainstSingleCopies[] = {
+    {kHoldLink},   {kCrash},    {kHoldLink},     {kLoseAnswer},  {kHoldPair},
+    {kAbsence},    {kHoldLink}, {kCrash},        {kHoldInbound}, {kHoldLink},
+    {kCrashAll},   {kStall},    {kHoldLink},     {kAbsence},     {kHoldAll},
+    {kLoseAnswer}, {kHoldLink}, {kHoldOutbound}, {kCrash},       {kHoldLink},
+    {kAbsence},    {kIsolate},  {kHoldLink},     {kCrash},       {kLoseAnswer}};
 
 /// Shares of the longest timeout, after which the store gives a request up. A fault should outlast
 /// an inner timeout, such as that of a retry or of a lock, but mostly not the request. Such
@@ -52,7 +62,9 @@ constexpr int kMostMessagesOfRequest = 8;
 
 std::vector<StrikeTurn> TurnsOn(const StrikeGround& ground) {
   std::vector<StrikeTurn> turns;
-  for (const StrikeTurn& turn : kStrikeTurns) {
+  using Turns = std::span<const StrikeTurn>;
+  for (const StrikeTurn& turn :
+       ground.needs_each_link ? Turns(kTurnsAgainstSingleCopies) : Turns(kTurnsAgainstQuorums)) {
     const bool alone = turn.kind == kStall || turn.kind == kCrash;
     if (!RequestStrike{.kind = turn.kind}.DoesWithout(ground.without)) continue;
     if (alone || !ground.pairs.empty()) turns.push_back(turn);
@@ -64,14 +76,14 @@ std::vector<StrikeTurn> TurnsOn(const StrikeGround& ground) {
 int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint64_t place,
                        Random& random) {
   // What expires or is collected while a node is away outlasts several requests.
-  constexpr double kFewestTimeoutsAway = 2.5, kMostTimeoutsAway = 4, kLongestAbsence = 15'000;
+  constexpr double kFewestTimeoutsAway = 3, kMostTimeoutsAway = 4, kLongestAbsence = 15'000;
   const auto longest = static_cast<double>(ground.timeouts_ms.back());
   if (turn.kind == kAbsence) {
     const double times = std::lerp(kFewestTimeoutsAway, kMostTimeoutsAway, random.Unit());
     return std::llround(std::min(times * longest, kLongestAbsence));
   }
   if (turn.kind == kLoseAnswer || turn.kind == kCrashAll) return 0;
-  constexpr double kJustLonger = 1.4, kShareOfHiddenTimeout = 0.4, kShareOfFirstFault = 0.5;
+  constexpr double kJustLonger = 1.4, kShareOfHiddenTimeout = 0.5, kShareOfFirstFault = 0.5;
   double length = kSharesOfTimeout[place % kSharesOfTimeout.size()] * longest;
   if (const size_t inner = ground.timeouts_ms.size() - 1; length == 0 && inner > 0) {
     length = kJustLonger * static_cast<double>(ground.timeouts_ms[random.Below(inner)]);
@@ -80,8 +92,18 @@ int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint6
   }
   // The request that a crash has met should mostly be open still when its link opens again.
   if (turn.kind == kCrash) length /= 2;
-  if (turn.overlaps) length = std::max(length, kShareOfFirstFault * longest);
+  if (turn.kind == kHoldPair) length = std::max(length, kShareOfFirstFault * longest);
   return std::max<int64_t>(1, std::llround(length * (0.85 + 0.3 * random.Unit())));
+}
+
+/// While two nodes are apart, all depends on the links from the others to those two.
+std::vector<Link> LinksOfStrike(const StrikeGround& ground, const std::optional<Link>& apart) {
+  std::vector<Link> links;
+  const auto is_apart = [&](int node) { return node == apart->first || node == apart->second; };
+  for (const Link& link : ground.pairs) {
+    if (apart && !is_apart(link.first) && is_apart(link.second)) links.push_back(link);
+  }
+  return links.empty() ? ground.pairs : links;
 }
 
 size_t ReadNameOfStrike(const JsonReader& in, const std::string& key,
@@ -166,7 +188,7 @@ std::string RequestStrike::When() const {
 
 std::string RequestStrike::What() const {
   const std::string from = NameOfStruckNode(sender()), to = NameOfStruckNode(receiver());
-  const std::string time = " for " + Duration(ms * kMillisecond);
+  const std::string length = Duration(ms * kMillisecond), time = " for " + length;
   const std::string died = death == kKill ? " was killed" : " lost power";
   switch (kind) {
     case kHoldLink: return "the link from " + from + " to " + to + " was held" + time;
@@ -178,7 +200,7 @@ std::string RequestStrike::What() const {
     case kLoseAnswer: return "the answer of " + to + " was lost";
     case kStall: return from + " was paused" + time;
     case kCrashAll: return "every node" + died + ", and restarted";
-    case kAbsence: return from + died + ", and stayed down" + time;
+    case kAbsence: return from + died + ", and stayed down for up to " + length;
     case kCrash: break;
   }
   if (from == to || ms == 0) return from + died + ", and restarted";
@@ -193,7 +215,12 @@ RequestStrike DrawStrike(const StrikeGround& ground, int64_t number) {
   const std::vector<StrikeTurn> turns = TurnsOn(ground);
   // A run may end within the first cycle, so it begins anywhere.
   const uint64_t place = first.Below(turns.size()) + number, cycle = place / turns.size();
-  const StrikeTurn& turn = turns[place % turns.size()];
+  const bool probes = number == 0 && !ground.pairs.empty();
+  const StrikeTurn turn = probes ? StrikeTurn{kHoldPair} : turns[place % turns.size()];
+  std::optional<Link> apart;
+  if (number > 1 && turns[(place - 1) % turns.size()].overlaps && !turn.overlaps) {
+    apart = DrawStrike(ground, number - 1).pair;
+  }
   // The offsets shift with each cycle, so that every kind meets every link, message and length.
   const auto shifted = [&] { return first.Below(1 << 20) + place % turns.size() + cycle; };
   RequestStrike strike = {.number = number, .kind = turn.kind, .overlaps = turn.overlaps};
@@ -202,7 +229,8 @@ RequestStrike DrawStrike(const StrikeGround& ground, int64_t number) {
   const uint64_t link = shifted();
   if (!ground.pairs.empty()) {
     // The turn is that of the message's link, whichever node has the request.
-    strike.pair = ground.pairs[link % ground.pairs.size()];
+    const std::vector<Link> links = LinksOfStrike(ground, apart);
+    strike.pair = apart ? links[random.Below(links.size())] : links[link % links.size()];
     if (strike.message % 2 == 0) std::swap(strike.pair.first, strike.pair.second);
   }
   strike.ms = LengthOfStrike(ground, turn, shifted(), random);

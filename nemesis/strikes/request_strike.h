@@ -63,9 +63,12 @@ struct StrikeGround {
   std::vector<Link> pairs = {};           // of nodes that talk to each other; none on a single node
   std::vector<int64_t> timeouts_ms = {};  // of the store; ascending, and at least one
   std::set<std::string> without = {};     // see kStormIngredients
+  /// Requests wait for any link that is held, as with shards, and find no way around it.
+  bool needs_each_link = false;
 };
 
 /// The kinds, the links, the messages and the lengths take turns, each in a cycle of its own.
+/// Strike 0 holds a pair of links alone, which shows whether the store needs each link.
 RequestStrike DrawStrike(const StrikeGround& ground, int64_t number);
 
 /// The distinct timeouts behind the times after which held requests ended; ascending.

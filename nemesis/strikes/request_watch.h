@@ -24,6 +24,7 @@ class RequestWatch {
     const auto call = open_.extract(event.process);
     const Service service = ServiceOf(event);
     answers_ += service != Service::kAway;
+    served_ += event.type == EventType::kOk;
     if (call.empty()) return 0;
     const int64_t wait = event.time - call.mapped();
     if (IsService(service) && !listening_) usual_ += (wait - usual_) / 8;
@@ -34,14 +35,15 @@ class RequestWatch {
   bool HasClients(const std::string& node) const { return asked_.contains(node); }
   bool AnyClients() const { return !asked_.empty(); }
   int64_t answers() const { return answers_; }
+  int64_t served() const { return served_; }
   /// About how long a request takes.
   int64_t usual() const { return usual_; }
 
   /// From now on, it notes how long the requests wait.
   void Listen() { listening_ = true; }
-  /// Whether a request that began before this time is still open.
-  bool OpenSince(int64_t time) const {
-    return std::ranges::any_of(open_, [time](const auto& call) { return call.second < time; });
+  /// How many requests that began before this time are still open.
+  int64_t OpenSince(int64_t time) const {
+    return std::ranges::count_if(open_, [time](const auto& call) { return call.second < time; });
   }
   /// No request takes this long unless it waits for a timeout.
   int64_t LongWait() const { return std::max(4 * usual_, 30 * kMillisecond); }
@@ -54,7 +56,7 @@ class RequestWatch {
   std::map<int32_t, int64_t> open_;  // by process
   std::set<std::string> asked_;      // nodes
   std::vector<int64_t> waits_ms_;
-  int64_t answers_ = 0, usual_ = 0;
+  int64_t answers_ = 0, served_ = 0, usual_ = 0;
   bool listening_ = false;
 };
 

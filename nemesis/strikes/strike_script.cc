@@ -92,7 +92,9 @@ void StrikeScript::AddEvidence(Evidence* evidence) const {
     (*evidence)[name] = count;
     if (count > 0 && name != "rounds" && name != "at-messages") (*evidence)["effective"] = true;
   }
-  if (!ground_.timeouts_ms.empty()) (*evidence)["timeouts-ms"] = ground_.timeouts_ms;
+  if (ground_.timeouts_ms.empty()) return;
+  (*evidence)["timeouts-ms"] = ground_.timeouts_ms;
+  (*evidence)["needs-each-link"] = ground_.needs_each_link;
 }
 
 asio::awaitable<void> StrikeScript::Play() {
@@ -130,7 +132,7 @@ asio::awaitable<void> StrikeScript::LearnTimeouts() {
   const Json line = {{"time", TimeInHistory()}, {"round", 1}, {"story", step.text}};
   rounds_file_ << DumpJson(line) << '\n';
   co_await Wait(requests_.AnyClients() ? 2 * requests_.LongWait() : patience / 2);
-  const std::function<bool()> ended = [&] { return !requests_.OpenSince(held_before); };
+  const std::function<bool()> ended = [&] { return requests_.OpenSince(held_before) == 0; };
   co_await Wait(began + patience - NowInStrikes(), ended);
   gate_->Open();
   Mark({.kind = StormStep::kRelease, .round = strike.number});
@@ -176,7 +178,12 @@ asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
     // The requests on the other links must first get past those that are held.
     if (strike.overlaps) co_return co_await Wait(strike.ms * kMillisecond / 10);
   }
+  const bool alone = strike.kind == RequestStrike::kHoldPair && releases_.size() == 1;
+  const int64_t middle = TimeInHistory() + strike.ms * kMillisecond / 2;
   if (!releases_.empty()) co_await Wait(releases_.rbegin()->first - NowInStrikes());
+  // With a quorum, at most the clients of one node wait, because it has lost its leader.
+  const int of_one_node = context_.strikes->clients / context_.StoreNodes() + 1;
+  if (alone) ground_.needs_each_link = requests_.OpenSince(middle) > of_one_node + 1;
   co_await Rest();
   gate_->Open();
 }
@@ -264,7 +271,7 @@ asio::awaitable<void> StrikeScript::Crash(const RequestStrike& strike, std::vect
     claim.reset();
     ++counts_["absences"];
     context_.strikes->patience = std::max(strike.ms * kMillisecond / 24, requests_.LongWait());
-    co_await Wait(until - NowInStrikes());
+    co_await StayAway(until);
     context_.strikes->patience = 0;
     while (OtherFaultWorks() && !ending_) co_await Sleep(kPollOfStrikes);
     if (!ending_) claim = ClaimServers();
@@ -286,6 +293,19 @@ asio::awaitable<void> StrikeScript::Crash(const RequestStrike& strike, std::vect
       if (ready || !node->Running()) break;
     }
   }
+}
+
+asio::awaitable<void> StrikeScript::StayAway(int64_t until) {
+  if (ground_.needs_each_link) {
+    // If every request needs this node, nothing happens without it.
+    const int64_t soon =
+        std::min(until - NowInStrikes(), ground_.timeouts_ms.back() * kMillisecond);
+    co_await Wait(soon / 2);
+    const int64_t served = requests_.served();
+    co_await Wait(soon / 2);
+    if (requests_.served() == served) co_return;
+  }
+  co_await Wait(until - NowInStrikes());
 }
 
 asio::awaitable<void> StrikeScript::Rest() {

@@ -39,6 +39,7 @@ class StrikeScript : public std::enable_shared_from_this<StrikeScript> {
   asio::awaitable<bool> SpringAfterWrite(const RequestStrike& strike, int64_t least_wait);
   asio::awaitable<void> Stall(const RequestStrike& strike);
   asio::awaitable<void> Crash(const RequestStrike& strike, std::vector<Node*> victims, Claim claim);
+  asio::awaitable<void> StayAway(int64_t until);
   /// Until the store serves again.
   asio::awaitable<void> Rest();
 

@@ -17,16 +17,30 @@ StrikeGround GroundOfThreeNodes(uint64_t seed, std::vector<int64_t> timeouts_ms)
 TEST(RequestStrikes, EveryKindMeetsEveryLinkAndEveryMessage) {
   constexpr size_t kKinds = RequestStrike::kAbsence + 1;
   for (uint64_t seed = 0; seed < 10; ++seed) {
+    StrikeGround ground = GroundOfThreeNodes(seed, {1000});
+    ground.needs_each_link = seed % 2 == 0;
     std::set<std::pair<int, Link>> links;
     std::set<std::pair<int, int>> messages;
-    for (int64_t number = 0; number < 200; ++number) {
-      const RequestStrike strike = DrawStrike(GroundOfThreeNodes(seed, {1000}), number);
+    for (int64_t number = 0; number < 1000; ++number) {
+      const RequestStrike strike = DrawStrike(ground, number);
       links.insert({strike.kind, {strike.sender(), strike.receiver()}});
       messages.insert({strike.kind, strike.message});
     }
     EXPECT_EQ(links.size(), 6 * kKinds);
     EXPECT_EQ(messages.size(), 8 * (kKinds - 2) + 2);  // Two follow an acknowledgement.
   }
+}
+
+TEST(RequestStrikes, WhileTwoNodesAreApartTheNextOneMeetsTheThird) {
+  int overlaps = 0;
+  for (int64_t number = 0; number < 300; ++number) {
+    const StrikeGround ground = GroundOfThreeNodes(number / 30, {1000});
+    const RequestStrike first = DrawStrike(ground, number), next = DrawStrike(ground, number + 1);
+    if (!first.overlaps) continue;
+    ++overlaps;
+    EXPECT_EQ(next.sender(), 3 - first.pair.first - first.pair.second) << next.What();
+  }
+  EXPECT_GT(overlaps, 50);
 }
 
 TEST(RequestStrikes, TheirLengthsFollowTheStoresTimeouts) {

@@ -213,7 +213,8 @@ class Explorer : public RunSearch {
       return true;
     }
     constexpr int kMostClients = 20;  // Those of `api` follow the nodes, and are no dimension.
-    if (option.Sets(&TestOptions::concurrency)) return std::stoi(given.text) <= kMostClients;
+    if (option.Sets(&TestOptions::concurrency) && std::stoi(given.text) <= kMostClients)
+      return true;
     const auto allowed = [&](const std::string& value) {
       if (option.Sets(&TestOptions::sequences)) {
         if (value == kMovesSequence || FirstTurnIn(value)) return space_.Has("order", kMovesKind);

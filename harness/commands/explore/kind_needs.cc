@@ -11,6 +11,7 @@
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm/storm.h"
 #include "workloads/registry.h"
+#include "workloads/types/data_types.h"
 
 namespace cleave {
 
@@ -48,6 +49,11 @@ TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
   options.Add(TestOptionNamed("storm-without"),
               Join(std::vector(avoided.begin(), avoided.end()), ","));
   return options;
+}
+
+bool SendsKeyedTransactions(const std::string& workload) {
+  return TraitsOfWorkload(workload).keyed &&
+         std::ranges::any_of(FindWorkload(workload)->make({}).functions, OnlySomeCallsWrite);
 }
 
 bool CanStrikeMoves(const SearchSpace& space) {

@@ -18,6 +18,9 @@ const FaultSequence& SequenceNamed(const std::string& name);
 TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
                            const std::vector<std::string>& companions = {});
 
+/// Whether the workload's transactions choose among --key-count keys.
+bool SendsKeyedTransactions(const std::string& workload);
+
 /// Whether the search may use a move of the target, and the faults that strike it.
 bool CanStrikeMoves(const SearchSpace& space);
 

@@ -125,7 +125,9 @@ const RunKind& RunKindNamed(const std::string& name) {
        .clients = {20},
        .timeouts = {"2s"},
        .keys = {3, 6},
-       .keys_of_transactions = {12, 6, 24}},
+       // Transactions on hot keys abort or wait for locks, so few would be amid their commit.
+       .keys_of_transactions = {192, 192, 96, 192, 48},
+       .clients_of_transactions = {30}},
       // A follower needs a snapshot only if the log grows while it is away.
       {.name = kMixedStormKind,
        .workloads = {kKeepsWrites},

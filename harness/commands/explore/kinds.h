@@ -28,8 +28,8 @@ inline constexpr char kLastReplicaKind[] = "last-replica", kLateRequestsKind[] =
 /// Each is also the selector of its storm.
 inline constexpr char kLeadersKind[] = "leaders", kSnapshotsKind[] = "snapshots",
                       kStrikesKind[] = "strikes";
-inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast",
-                      kBurstLoad[] = "bursts", kIdleLoad[] = "idle";
+inline constexpr char kSteadyLoad[] = "steady", kBallastLoad[] = "ballast", kBurstLoad[] = "bursts",
+                      kIdleLoad[] = "idle";
 
 /// Refused operations count too, so a key needs so many to outlast the absence of a node.
 inline constexpr char kOpsOfLastingKey[] = "200";
@@ -66,14 +66,15 @@ struct RunKind {
   InTurn<int> clients;  // empty: one for each node
   InTurn<std::string> timeouts;
   InTurn<std::string> loads = {kSteadyLoad};
-  InTurn<std::string> faults = {};  // of which each run has one
-  double slow_disk = 0;             // the chance that a run has this fault too
+  InTurn<std::string> faults = {};     // of which each run has one
+  double slow_disk = 0;                // the chance that a run has this fault too
   std::vector<bool> stalls = {false};  // at log lines; the list repeats in its order
   InTurn<int> value_sizes = {};        // bytes; empty: the workload's own values
-  /// Of a workload with keys, for operations on one key, and for transactions on several.
-  InTurn<int> keys = {}, keys_of_transactions = {};
-  std::string workload = "register";   // the preferred one, if `workloads` is empty
-  std::string patience = {};           // a timeout that takes the place of `timeouts`
+  InTurn<int> keys = {};               // of a workload with keys
+  /// If there are any, transactions get these in place of `keys` and `clients`, and no hot key.
+  InTurn<int> keys_of_transactions = {}, clients_of_transactions = {};
+  std::string workload = "register";  // the preferred one, if `workloads` is empty
+  std::string patience = {};          // a timeout that takes the place of `timeouts`
   /// The faults beside the first storms of this kind. Later storms draw theirs.
   InTurn<std::vector<std::string>> companions = {};
 
@@ -92,8 +93,8 @@ struct RunLength {
   double work_per_overhead;           // Starting, stopping and judging are the overhead.
   size_t sequences, composed;         // in one run, at least
   double seconds_of_strikes;
-  double share_of_strikes;            // of the time, on a store without a leader
-  int rounds;                         // of a storm of leaders
+  double share_of_strikes;  // of the time, on a store without a leader
+  int rounds;               // of a storm of leaders
 };
 
 /// The chances of a mixed storm's ingredients.

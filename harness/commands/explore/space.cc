@@ -51,7 +51,7 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   AddOption("concurrency", {"5", "10", "20"});
   AddOption("op-timeout", {"500ms", "2s", "10s"});
   // Races between clients need keys that are contended, or that are just being made.
-  AddOption("key-count", {"0", "3", "6", "12", "24"});
+  AddOption("key-count", {"0", "3", "6"});
   AddOption("ops-per-key", {"0", "8", kOpsOfLastingKey});
   AddWorkloads();
   AddRequests();

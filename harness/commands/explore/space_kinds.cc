@@ -1,5 +1,6 @@
 // The kinds of run and the sequences of a search's space: see space.h.
 #include <algorithm>
+#include <set>
 
 #include "harness/base/suggest.h"
 #include "harness/commands/explore/kind_needs.h"
@@ -91,6 +92,21 @@ void SearchSpace::AddStrikes() {
                           IsAvoided(role.store->avoid, "hold", "one"));
   });
   AddKind(kStrikesKind, survived && strikes && !spares_role && Refusal(storm).empty());
+  const auto has_transactions = [](const auto& workload) {
+    return SendsKeyedTransactions(workload.first);
+  };
+  if (!Has("order", kStrikesKind) || !(SendsKeyedTransactions(base_.options.workload) ||
+                                       std::ranges::any_of(Values("workload"), has_transactions))) {
+    return;
+  }
+  const RunKind& kind = RunKindNamed(kStrikesKind);
+  for (const int keys :
+       std::set(kind.keys_of_transactions.begin(), kind.keys_of_transactions.end()))
+    AddOption("key-count", {std::to_string(keys)});
+  for (const int clients : kind.clients_of_transactions)
+    AddOption("concurrency", {std::to_string(clients)});
+  AddOption("key-skew", {"0"});
+  AddOption("max-txn-length", {"8"});
 }
 
 void SearchSpace::AddFocusedKinds() {

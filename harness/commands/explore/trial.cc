@@ -59,12 +59,16 @@ class Trial {
     const auto suits = [&](const std::string& nodes) { return MayHaveNodes(variant, nodes); };
     if (nodes_.empty()) nodes_ = PickOption("nodes", InDecimal(kind.nodes), faults, suits);
     if (load != kIdleLoad) PickOption("rate", InDecimal(kind.rates), faults);
+    const bool spread =
+        !kind.keys_of_transactions.empty() && SendsKeyedTransactions(ChosenWorkload());
     if (ChosenWorkload() == kApiWorkload && !space_.base().target->api.empty()) {
       Set("concurrency", std::to_string(ClientsOfRequests(*space_.base().target, Nodes())));
     } else if (kind.clients.empty()) {
       Set("concurrency", std::to_string(Nodes()));
     } else {
-      PickOption("concurrency", InDecimal(kind.clients), faults);
+      const bool crowd = spread && !turns_.IsStrained();
+      PickOption("concurrency", InDecimal(crowd ? kind.clients_of_transactions : kind.clients),
+                 faults);
     }
     // Operations that time out show nothing.
     const InTurn<std::string> patient = {"2s"};
@@ -82,9 +86,13 @@ class Trial {
       Set("ops-per-key", turns_.PickListed(space_, "ops-per-key", {"0", "8"}));
     }
     if (workload.keyed && !kind.keys.empty()) {
-      const bool one_key = ChosenWorkload() == TestOptions().workload;
-      PickOption("key-count", InDecimal(one_key ? kind.keys : kind.keys_of_transactions), faults);
-      if (!one_key) PickOption("ops-per-key", {kOpsOfLastingKey}, faults);
+      PickOption("key-count", InDecimal(spread ? kind.keys_of_transactions : kind.keys), faults);
+      if (spread) {
+        PickOption("key-skew", {"0"}, faults);
+        PickOption("max-txn-length", {"8"}, faults);  // Only writes to several shards can tear.
+      }
+      if (ChosenWorkload() != TestOptions().workload)
+        PickOption("ops-per-key", {kOpsOfLastingKey}, faults);
     }
     if (!kind.value_sizes.empty()) PickOption("value-size", InDecimal(kind.value_sizes), faults);
     PickSettings();
