@@ -117,6 +117,8 @@ class DirectoryJudge {
                                  CountOf(record_.findings.size(), "cause");
       summary_.anomaly = 1;
       summary_.consequence = "T" + reason.substr(1) + ".";
+      if (test_.options.keep_going && !record_.complete)
+        summary_.consequence += " The time was over before all crashes had their turn.";
       return End(Verdict::kInvalid, record_.findings[0].headline, reason);
     }
     if (const std::optional<CrashFinding>& state = record_.undecided) {

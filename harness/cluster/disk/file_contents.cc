@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/cluster/disk/file_system.h"
+#include "harness/cluster/disk/newer_protocol.h"
 
 namespace cleave {
 
@@ -75,7 +76,7 @@ void FileSystem::Release(fuse_req_t request, fuse_ino_t inode, fuse_file_info* h
     // Linux may evict clean pages at any time. If it does so now, a server that has ended after a
     // failed sync recovers from what is on the disk. The kernel drops its pages at the next open.
     if (unsynced_.Has(*file) && unsynced_.Of(file).EvictFailed()) {
-      fuse_lowlevel_notify_inval_inode(session_, inode, -1, 0);
+      InvalidateAttributes(fuse_session_fd(session_), inode);
     }
     file->CloseContents();
   }

@@ -40,6 +40,14 @@ void AnswerInit(int fuse, const fuse_in_header& header, const fuse_init_in& offe
 
 }  // namespace
 
+void InvalidateAttributes(int fuse, uint64_t inode) {
+  const struct {
+    fuse_out_header header;
+    fuse_notify_inval_inode_out what;
+  } notice = {{sizeof notice, FUSE_NOTIFY_INVAL_INODE, 0}, {inode, -1, 0}};
+  (void)!write(fuse, &notice, sizeof notice);
+}
+
 void AdaptRequest(int fuse, void* request) {
   auto* const header = static_cast<fuse_in_header*>(request);
   if (header->opcode == FUSE_INIT) {

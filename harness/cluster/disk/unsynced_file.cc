@@ -87,6 +87,7 @@ void UnsyncedFile::WillWrite(ByteRange range) {
 }
 
 void UnsyncedFile::Resized(off_t before) {
+  last_change_ = std::chrono::steady_clock::now();
   set_size_ = SizeNow();
   lowest_size_ = std::min(lowest_size_, set_size_);
   if (file_->recorder() && set_size_ != before) file_->recorder()->Resized(*file_);
@@ -213,12 +214,12 @@ uint64_t UnsyncedFile::LosePower(bool torn, Random& random, Json* shown) {
   const bool undoes_cut = lowest_size_ < size_ && (!torn || random.Below(2) == 0);
   const off_t old_end = undoes_cut ? size_ : lowest_size_;
   const off_t size = torn && !undoes_cut ? TornSize(old_end, random) : size_;
-  const bool resized = size != size_ || old_end != size_;
+  kept_new_size_ = size != size_ || old_end != size_;
   uint64_t lost = static_cast<uint64_t>(std::max<off_t>(0, now - size)) + RestoreFailed(size);
   for (const auto& page : dirty_) {
     const off_t end = std::min(page.first + kDiskPage, old_end);
     for (off_t begin = page.first; begin < end; begin += step) {
-      if (resized && begin + step > old_end) continue;  // This sector came with the new size.
+      if (kept_new_size_ && begin + step > old_end) continue;  // This sector came with that size.
       const bool beyond_cut = undoes_cut && begin + step > lowest_size_;
       if (torn && !beyond_cut && random.Below(2) == 0) continue;
       lost += Restore(page, {begin, std::min(begin + step, end)});

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "harness/base/json.h"
@@ -47,6 +48,10 @@ class UnsyncedFile {
   const Inode& file() const { return *file_; }
   const InodePtr& shared_file() const { return file_; }
   std::chrono::steady_clock::time_point since() const { return since_; }
+  /// After LosePower: the time of its last change, if it has kept a size that was not durable.
+  std::optional<std::chrono::steady_clock::time_point> KeptNewSize() const {
+    return kept_new_size_ ? std::optional(last_change_) : std::nullopt;
+  }
 
  private:
   /// By offset: what the disk has there, without the zeros at its end.
@@ -76,6 +81,7 @@ class UnsyncedFile {
   Pages failed_;  // no sync writes them, until they are changed again
   bool remapped_ = false;
   bool last_sync_failed_ = false;
+  bool kept_new_size_ = false;
   std::chrono::steady_clock::time_point since_ = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point first_change_ = since_, last_change_ = since_;
   std::vector<ByteRange> restored_;  // by the power loss

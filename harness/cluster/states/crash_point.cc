@@ -38,6 +38,7 @@ class DamagedFile {
 
   /// Whether a size was lost, and with it all later ones.
   bool stuck() const { return stuck_; }
+  void LoseLaterSizes() { stuck_ = true; }
 
   void Resize(const Recording::Change& change, bool lost) {
     stuck_ = stuck_ || lost;
@@ -129,13 +130,21 @@ TreeNode CrashPoint::DurableNode(FileId id) const {
   return node;
 }
 
+size_t CrashPoint::EndOfJournal(const Loss& loss) const {
+  const auto is_lost = [&loss](size_t call) { return !PartsOf(loss, call).empty(); };
+  const auto first = std::ranges::find_if(pending_names_, is_lost);
+  return rules_ == CrashRules::kExt4 && first != pending_names_.end() ? *first : Recording::kNever;
+}
+
 FileTree CrashPoint::FileAfter(FileId id, const Loss& loss, Loss* all) const {
   const auto node = std::make_shared<TreeNode>(DurableNode(id));
   const auto changes = changes_.find(id);
   if (changes == changes_.end()) return node;
   DamagedFile file(&node->bytes);
   size_t last_call = Recording::kNever;
+  const size_t end_of_journal = EndOfJournal(loss);
   for (const Recording::Change* change : changes->second) {
+    if (change->call > end_of_journal) file.LoseLaterSizes();
     const PartsOfCall lost = PartsOf(loss, change->call);
     const bool sets_size = change->resizes || change->range.end > change->size_before;
     if (all != nullptr && file.stuck() && sets_size && lost.empty() &&
@@ -193,6 +202,11 @@ FileTree CrashPoint::Leave(const Loss& loss, Loss* all) const {
     const FileId id = recording_.calls()[part.call].file;
     if (!sizes_before_.contains(part.call) || damaged.contains(id)) continue;
     damaged[id] = FileAfter(id, loss, all);
+  }
+  const size_t end_of_journal = EndOfJournal(loss);
+  for (const auto& [id, changes] : changes_) {
+    if (changes.back()->call > end_of_journal && !damaged.contains(id))
+      damaged[id] = FileAfter(id, loss, all);
   }
   if (all != nullptr) std::ranges::stable_sort(*all, {}, &LostPart::call);
   return Build(kRootFolder, names, damaged);

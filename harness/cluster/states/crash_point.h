@@ -26,12 +26,14 @@ class CrashPoint {
   CrashPoint(const Recording& recording, CrashRules rules, size_t point);
 
   const Recording& recording() const { return recording_; }
+  CrashRules rules() const { return rules_; }
   /// The calls that the crash can lose, the oldest first.
   const std::vector<size_t>& pending() const { return pending_; }
   /// The size of the file before a pending write.
   off_t SizeBefore(size_t call) const { return sizes_before_.at(call); }
 
-  /// A lost name takes all later names along, and a lost size the later sizes of its file.
+  /// A lost name takes all later names along, and on ext4 all later sizes. A lost size takes the
+  /// later sizes of its file.
   /// `all` gets the loss together with those. Calls that are not pending are not lost.
   FileTree Leave(const Loss& loss, Loss* all = nullptr) const;
   /// Nothing is lost, and the file has the bytes that programs see at a later point.
@@ -43,6 +45,8 @@ class CrashPoint {
 
   void Rename(const LoggedCall& call, Names* names) const;
   Names NamesAfter(const Loss& loss, Loss* all) const;
+  /// The first lost name, if the rules have a journal; otherwise Recording::kNever.
+  size_t EndOfJournal(const Loss& loss) const;
   TreeNode DurableNode(FileId id) const;
   FileTree FileAfter(FileId id, const Loss& loss, Loss* all) const;
   FileTree Build(FileId id, const Names& names, const Nodes& damaged) const;

@@ -251,6 +251,16 @@ void TellIgnoredError(const Crash& crash, const CrashTeller& teller, CrashFindin
     if (calls[i].file == calls[failed].file && calls[i].kind == LoggedCall::kWrite) break;
     repeated = calls[i].file == calls[failed].file && calls[i].kind == LoggedCall::kSync;
   }
+  const auto goes_on = [](const LoggedCall& call) { return call.kind != LoggedCall::kEvict; };
+  if (std::none_of(calls.begin() + failed + 1, calls.begin() + crash.point, goes_on)) {
+    finding->name = "torn-write";
+    finding->cause = "stop at a failed " + KindOfCall(*crash.recording, failed);
+    finding->headline = "The check fails on what a failed sync of " + file + " leaves.";
+    finding->advice =
+        "The program was right to stop. But the file can keep its new size, with zeros or older "
+        "bytes in the unsaved pages. Let the recovery detect that, as with a checksum.";
+    return;
+  }
   finding->name = "ignored-sync-error";
   finding->cause = "go on after a failed " + KindOfCall(*crash.recording, failed);
   const std::string then = teller.last().kind == LoggedCall::kLine

@@ -38,13 +38,15 @@ const std::vector<TestOption>& TestOptionTable() {
        "register, or the first that the target offers)"},
       {"Workload", "run", &O::run, "", kSecret, 41,
        "your own test or load as the workload: a shell line that finds the store by $STORE_URL, "
-       "and starts again until the time limit; without --check, its failure is the anomaly",
+       "and starts again until the time limit; without --check, its failure is the anomaly. The "
+       "target directory records it once, with its files in {data}",
        "LINE"},
       {"Workload", "setup", &O::setup, "", kSecret, 40,
        "shell line that runs once before --run, to make its tables or data", "LINE"},
       {"Workload", "check", &O::check, "", kSecret, 42,
        "shell line that judges the data before the faults, after them, and after the audit's "
-       "restart: 0 passes, 1 is an anomaly, and any other code means to try again",
+       "restart: 0 passes, 1 is an anomaly, and any other code means to try again. The target "
+       "directory runs it after each crash, on {data} and the printed {lines}",
        "LINE"},
       {"Workload", "folder", &O::folder, "", kPath, 43,
        "where these three run (default: the working directory)", "DIR"},

@@ -103,6 +103,24 @@ class Causes(Case):
         self.assertIn("Not tried: other file systems", said)
         self.directory(1, line, KEPT, "--nemesis", "crash-point:power-loss-strict")
 
+    def test_only_the_strict_rules_have_states_that_ext4_rules_out(self):
+        for setup, line, check in [
+            ("echo old > {data}/f", ": > {data}/lock; : > {data}/f",
+             "test -e {data}/lock || test -s {data}/f"),
+            (": > {data}/f", ": > {data}/lock; echo new >> {data}/f",
+             "test -e {data}/lock || test ! -s {data}/f"),
+            (": > {data}/f", "for i in 1 2; do printf %016d $i >> {data}/f; done",
+             "test $(($(wc -c < {data}/f) % 16)) = 0"),
+        ]:
+            self.directory(0, line, check, "--setup", setup, "--nemesis", "crash-point:power-loss")
+            self.directory(1, line, check, "--setup", setup, "--nemesis", "crash-point")
+
+    def test_a_program_that_stops_at_a_failed_sync_has_ignored_nothing(self):
+        said = self.directory(1, "echo a >> {data}/f && sync {data}/f && echo saved",
+                              "! tr '\\0' z < {data}/f | grep -q z", "--setup", ": > {data}/f")
+        self.assertIn("torn-write: The check fails on what a failed sync of `f` leaves", said)
+        self.assertNotIn("ignored-sync-error", said)
+
     def test_a_large_directory_gets_the_same_answers(self):
         self.variables["ENTRIES"] = "3"
         large = ["--setup", "head -c 6000000 /dev/urandom > {data}/ballast"]
