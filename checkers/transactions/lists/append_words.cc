@@ -116,8 +116,14 @@ class CycleWords {
       return FirstOp(a_, t,
                      [&](const MicroOp& m) { return on_key(m, true) && m.value == element; });
     };
-    const auto read = [&](uint32_t t) {
-      return FirstOp(a_, t, [&](const MicroOp& m) { return on_key(m, false); });
+    // A transaction may read one key several times, with different results.
+    const auto read = [&](uint32_t t, ValueId value, bool among) {
+      return FirstOp(a_, t, [&](const MicroOp& m) {
+        if (!on_key(m, false)) return false;
+        const auto list = a_.Elements(m.value);
+        return among ? std::ranges::count(list, value) > 0
+                     : std::ranges::equal(list, a_.Elements(value));
+      });
     };
     switch (e.type) {
       case EdgeType::kWw:
@@ -128,12 +134,12 @@ class CycleWords {
       case EdgeType::kWr:
         edge.type = "wr";
         edge.from_op = append(e.from, e.a);
-        edge.to_op = read(e.to);
+        edge.to_op = read(e.to, e.a, /*among=*/true);
         break;
       case EdgeType::kRw:
       case EdgeType::kUpdate:
         edge.type = "rw";
-        edge.from_op = read(e.from);
+        edge.from_op = read(e.from, e.a, /*among=*/false);
         edge.to_op = append(e.to, e.b);
         break;
       case EdgeType::kProcess: edge.type = "process"; return edge;

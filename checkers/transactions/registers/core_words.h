@@ -37,18 +37,17 @@ class CoreWords {
     edge.key = r_.names[r.key].name;
     edge.from_op = OpOn(r.from, r.key, r.type != RelationType::kRw);
     edge.to_op = OpOn(r.to, r.key, r.type != RelationType::kWr);
+    // A transaction may read one key several times, with different results.
+    if (r.type == RelationType::kWr) edge.to_op = ReadOf(r.to, r.key, r.from);
+    if (r.type == RelationType::kRw && r.read_from != kNone)
+      edge.from_op = ReadOf(r.from, r.key, r.read_from);
     return edge;
   }
   /// The edge from `writer` to the read in which `reader` got that version of `key`.
   PictureEdge PicturedRead(uint32_t reader, uint32_t reader_place, uint32_t writer,
                            uint32_t writer_place, uint32_t key) const {
-    PictureEdge edge = Pictured({writer, reader, RelationType::kWr, key}, writer_place,
-                                reader_place, std::string());
-    const std::string value = Version(writer, key);
-    edge.to_op = FirstOp(r_, core_.transactions[reader].transaction, [&](const MicroOp& m) {
-      return !m.write && m.key == key && Text(m.value) == value;
-    });
-    return edge;
+    return Pictured({writer, reader, RelationType::kWr, key}, writer_place, reader_place,
+                    std::string());
   }
   /// Indices into RegisterHistory::transactions, or kInitialState.
   std::vector<uint32_t> Transactions(const std::vector<uint32_t>& named) const {
@@ -136,6 +135,23 @@ class CoreWords {
   }
 
  private:
+  /// The first read in which `reader` got that version. Without one, its first read of the key.
+  uint32_t ReadOf(uint32_t reader, uint32_t key, uint32_t writer) const {
+    const uint32_t written = OpOn(writer, key, true);
+    const ValueId version = written == kNone
+                                ? r_.initial
+                                : r_.MopsOf(core_.transactions[writer].transaction)[written].value;
+    const ValueTable& values = r_.history.values();
+    const auto has_version = [&](const MicroOp& m) {
+      if (m.write || m.key != key) return false;
+      if (!r_.lists()) return m.value == version;
+      if (!values.IsList(m.value) || values.Elements(m.value).empty()) return written == kNone;
+      return values.Elements(m.value).back() == version;
+    };
+    const uint32_t read = FirstOp(r_, core_.transactions[reader].transaction, has_version);
+    return read != kNone ? read : OpOn(reader, key, false);
+  }
+
   /// The first read of a key, or the last write.
   uint32_t OpOn(uint32_t t, uint32_t key, bool write) const {
     if (t == IsolationHistory::kInitial) return kNone;

@@ -13,6 +13,7 @@ namespace {
 /// Two transactions that both read one version of a key, and both replaced it.
 struct LostUpdate {
   uint32_t a, b, key;
+  uint32_t writer;  // of the version that both have read
 };
 
 std::optional<LostUpdate> FindLostUpdate(const IsolationHistory& core) {
@@ -26,7 +27,7 @@ std::optional<LostUpdate> FindLostUpdate(const IsolationHistory& core) {
       for (const ExternalRead& x : core.ReadsOf(a)) {
         for (const ExternalRead& y : core.ReadsOf(b)) {
           const bool same = x.key == y.key && x.writer == y.writer;
-          if (same && replaces(a, x) && replaces(b, y)) return LostUpdate{a, b, x.key};
+          if (same && replaces(a, x) && replaces(b, y)) return LostUpdate{a, b, x.key, x.writer};
         }
       }
     }
@@ -96,12 +97,15 @@ Anomaly ExplainLostUpdate(const TransactionColumns& registers, const IsolationHi
   const CoreWords words(registers, core);
   const std::string key = registers.KeyText(lost.key);
   const auto replaced = [&](const std::string& name, uint32_t t) {
-    return name + " read " + key + " as " + words.Read(t, lost.key) + " and replaced it by " +
-           words.Written(t, lost.key) + ".";
+    return name + " read " + key + " as " + words.Version(lost.writer, lost.key) +
+           " and replaced it by " + words.Written(t, lost.key) + ".";
+  };
+  const auto misses = [&](uint32_t from, uint32_t to) {
+    return IsolationRelation{from, to, RelationType::kRw, lost.key, std::nullopt, lost.writer};
   };
   const std::vector<PictureEdge> edges = {
-      words.Pictured({lost.a, lost.b, RelationType::kRw, lost.key}, 0, 1, replaced("T1", lost.a)),
-      words.Pictured({lost.b, lost.a, RelationType::kRw, lost.key}, 1, 0, replaced("T2", lost.b))};
+      words.Pictured(misses(lost.a, lost.b), 0, 1, replaced("T1", lost.a)),
+      words.Pictured(misses(lost.b, lost.a), 1, 0, replaced("T2", lost.b))};
   Anomaly anomaly;
   anomaly.name = "lost-update";
   anomaly.explanation = "Two " + registers.noun() + " replaced the same version of " + key +
