@@ -147,6 +147,59 @@ const probe = async () => {
 probe();
 </script>)";
 
+/// Follows a time of the story, and goes on with the keyboard.
+constexpr char kJumpProbe[] = R"(<script>
+const probe = async () => {
+  const root = document.documentElement, frame = () => new Promise(done => setTimeout(done, 60));
+  while (!root.dataset.ready && !root.dataset.error) await frame();
+  addEventListener('error', event => { root.dataset.error = event.message; });
+  const one = selector => document.querySelector(selector);
+  const press = key =>
+      document.activeElement.dispatchEvent(new KeyboardEvent('keydown', {key, bubbles: true}));
+  const find = text => {
+    one('#search-text').value = text;
+    one('#search').requestSubmit();
+    return one('#search-result').textContent.split(' ')[0];
+  };
+  root.dataset.quoted = find('key "k3"') + find('"k3"');
+  [...document.querySelectorAll('#first [data-time]')].at(-1).click();
+  const seconds = parseFloat(/Called([\d.]+) s/.exec(one('#details').textContent)?.[1]);
+  root.dataset.focus = document.activeElement.id;
+  root.dataset.selected = seconds > 0;
+  root.dataset.unfiltered = one('#key-filter').hidden;
+  root.dataset.counted = /^Anomaly \d+ of \d+$/.test(one('#search-result').textContent);
+  for (const key of ['Home', ...'++++++++']) press(key);
+  const ticks = [];
+  one('#timeline-canvas').getContext('2d').fillText = text => {
+    if (/^[\d.]+ s$/.test(text)) ticks.push(parseFloat(text));
+  };
+  dispatchEvent(new Event('beforeprint'));
+  dispatchEvent(new Event('afterprint'));
+  root.removeAttribute('class');
+  const step = ticks[1] - ticks[0];
+  root.dataset.kept = ticks[0] - step < seconds && seconds < ticks.at(-1) + step;
+  one('#log-lines').focus();
+  for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) press(key);
+  root.dataset.opened = document.activeElement.matches('#log-lines p:not(.fold)');
+  const row = one('#log-lines .event[data-place]') ?? one('#log-lines [data-place]:not(.fold)');
+  const shown = row.querySelector('b').textContent + ' ' + row.lastChild.lastChild.textContent;
+  one('#log-search').value = `"${shown.split('"')[0].trim()}"`;
+  one('#log-search').dispatchEvent(new Event('input'));
+  root.dataset.searched = one('#log-lines [data-place]') !== null;
+  root.dataset.restored = [...document.querySelectorAll('[data-outcome], #log-level, #log-search')]
+      .some(control => control.getAttribute('autocomplete') !== 'off');
+};
+probe();
+</script>)";
+
+/// Looks for pictures and tables that a phone cuts off.
+constexpr char kWholeProbe[] = R"(<script>
+for (const fold of document.querySelectorAll('details')) fold.open = true;
+const boxes = [...document.querySelectorAll('.cycle, #faults .scroll')];
+document.documentElement.dataset.whole =
+    boxes.length > 1 && boxes.every(box => box.scrollWidth <= box.clientWidth + 1);
+</script>)";
+
 class Browser : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -249,6 +302,21 @@ TEST_F(Browser, AHundredThousandLogLinesCanBeSelectedSearchedAndFiltered) {
                               R"(data-warnings="1,000" data-others="800 false" data-found="156" )"
                               R"(data-hostile="4" data-elements="0" data-address="true" )"
                               R"(data-shared="1.5 term" data-fits="true")"));
+}
+
+TEST_F(Browser, AJumpTakesTheFocusAndTheSelectionAlongAndZoomKeepsIt) {
+  const std::string root =
+      Load({.operations = 5000, .verdict = "invalid", .log_lines = 500}, kJumpProbe);
+  EXPECT_THAT(root, Not(HasSubstr("data-error")));
+  EXPECT_THAT(root, HasSubstr(R"(data-quoted="EventEvent" data-focus="timeline-canvas" )"
+                              R"(data-selected="true" data-unfiltered="true" data-counted="true" )"
+                              R"(data-kept="true" data-opened="true" data-searched="true" )"
+                              R"(data-restored="false")"));
+}
+
+TEST_F(Browser, APhoneShowsCyclesAndTheTableOfFaultsWhole) {
+  EXPECT_THAT(Load({.operations = 3000, .verdict = "invalid"}, kWholeProbe, 390),
+              HasSubstr("data-whole=\"true\""));
 }
 
 TEST_F(Browser, FitsAPhone) {

@@ -139,6 +139,12 @@ std::string TableOfKnown(const Row& header, const std::vector<Row>& rows,
   return Table(known, cells, caption);
 }
 
+std::string AsCards(const std::string& table) { return "<div class=\"cards\">" + table + "</div>"; }
+
+std::string Labelled(const std::string& heading, const std::string& html) {
+  return html.empty() ? "" : "<span data-label=\"" + Escape(heading) + "\"></span>" + html;
+}
+
 std::string FoldedJson(const std::string& summary, const Json& json, size_t most_bytes) {
   return "<details><summary>" + summary + "</summary><pre tabindex=\"0\">" +
          Escape(Shorten(DumpJson(json, 1), most_bytes)) + "</pre></details>";

@@ -37,6 +37,11 @@ std::string Table(const Row& header, const std::vector<Row>& rows, std::string_v
 /// A table without the columns that are empty in every row. "–" counts as empty.
 std::string TableOfKnown(const Row& header, const std::vector<Row>& rows, std::string_view caption);
 
+/// On a phone, each row of the table is a card, so that no column is out of sight.
+std::string AsCards(const std::string& table);
+/// A cell that begins with its column's heading when it is in a card.
+std::string Labelled(const std::string& heading, const std::string& html);
+
 /// JSON as it is, folded under a summary, which is HTML.
 std::string FoldedJson(const std::string& summary, const Json& json, size_t most_bytes = 20'000);
 

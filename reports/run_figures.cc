@@ -115,23 +115,21 @@ std::string Shares(const std::map<std::string, size_t>& counts, size_t runs) {
 
 }  // namespace
 
-bool FaultFigures::never_alone() const {
-  return std::none_of(strikes.begin(), strikes.end(),
-                      [](const StrikeFigures& strike) { return strike.alone; });
+bool FaultFigures::overlapped() const {
+  return !std::ranges::all_of(strikes, &StrikeFigures::alone);
 }
 
 std::vector<double> FaultFigures::Unserved() const {
   std::vector<double> times;
-  for (const StrikeFigures& strike : strikes) {
-    if (strike.alone || never_alone()) times.push_back(strike.unserved);
-  }
+  times.reserve(strikes.size());
+  for (const StrikeFigures& strike : strikes) times.push_back(strike.unserved);
   return times;
 }
 
 std::vector<double> FaultFigures::Unwritten() const {
   std::vector<double> times;
   for (const StrikeFigures& strike : strikes) {
-    if ((strike.alone || never_alone()) && strike.unwritten >= 0) times.push_back(strike.unwritten);
+    if (strike.unwritten >= 0) times.push_back(strike.unwritten);
   }
   return times;
 }
@@ -139,7 +137,7 @@ std::vector<double> FaultFigures::Unwritten() const {
 std::vector<double> FaultFigures::Recovery() const {
   std::vector<double> times;
   for (const StrikeFigures& strike : strikes) {
-    if ((strike.alone || never_alone()) && strike.recovery >= 0) times.push_back(strike.recovery);
+    if (strike.recovery >= 0) times.push_back(strike.recovery);
   }
   return times;
 }

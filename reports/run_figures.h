@@ -30,9 +30,8 @@ struct FaultFigures {
   std::vector<StrikeFigures> strikes;
   LatencyFigures latency;
 
-  /// Whether another fault was in force each time, so that nobody knows which one did what.
-  bool never_alone() const;
-  /// Of the strikes that were alone; of all if none was.
+  /// Whether another fault was ever in force too, so that it may have caused a figure.
+  bool overlapped() const;
   std::vector<double> Unserved() const;
   std::vector<double> Unwritten() const;
   std::vector<double> Recovery() const;  // without those that the run did not show

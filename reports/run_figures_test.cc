@@ -40,19 +40,18 @@ Json Register(const Json& holds) {
   return {{"checker", "linearizable"}, {"verdict", "valid"}, {"data", {{"holds", holds}}}};
 }
 
-TEST(RunFigures, FaultsThatWereAloneSpeakForTheirKind) {
+TEST(RunFigures, EveryStrikeCountsAndAnOverlapIsMarked) {
   const RunFigures figures =
       FiguresOf(Results("valid", Register({"linearizable"}),
                         {Struck("kill", 300, 900, true), Struck("kill", 7000, 8000, false),
                          Struck("kill", 500, nullptr, true), Struck("pause", 40, 50, false)}));
   const FaultFigures& kill = *figures.Find("kill");
   EXPECT_EQ(kill.strikes.size(), 3u);
-  EXPECT_FALSE(kill.never_alone());
-  EXPECT_THAT(kill.Unserved(), ElementsAre(300, 500));
-  EXPECT_THAT(kill.Recovery(), ElementsAre(900));  // the run ended before the other one
+  EXPECT_TRUE(kill.overlapped());
+  EXPECT_THAT(kill.Unserved(), ElementsAre(300, 7000, 500));
+  EXPECT_THAT(kill.Recovery(), ElementsAre(900, 8000));  // the run ended before the third one
   EXPECT_THAT(kill.latency.slowest, ElementsAre(80.0));
   const FaultFigures& pause = *figures.Find("pause");
-  EXPECT_TRUE(pause.never_alone());
   EXPECT_THAT(pause.Unserved(), ElementsAre(40));
   EXPECT_THAT(pause.latency.median, IsEmpty());
   EXPECT_THAT(figures.answers_per_second, ElementsAre(750.0));

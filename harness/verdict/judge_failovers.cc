@@ -128,7 +128,7 @@ std::string NoteOnOutage(const Failover& longest, std::optional<int64_t> timed) 
   std::string words;
   if (!timed || *timed < longest.writes.length) {
     words += "; the longest outage began at " + Duration(longest.writes.begin);
-    words += ", and no row has it";
+    words += ", and the table of failovers has none that is as long";
   }
   const bool reads_went_on = longest.reads.length < longest.writes.length / 10 * 9;
   return words + (reads_went_on ? "; some reads succeeded during that outage" : "");

@@ -152,7 +152,7 @@ TEST(LongestOutage, IsToldApartFromThoseThatTheTableShows) {
       nemesis: invoke start-kill {} | nemesis: info start-kill {}
       nemesis: info leader {"node":"n3"} | p0@n3: w4 ok | p0@n3: w5 ok)");
   EXPECT_THAT(reason, testing::ContainsRegex("up to 2[.0-9]* s; the longest outage began at 3.. "
-                                             "ms, and no row has it$"));
+                                             "ms, and the table of failovers has none"));
 }
 
 TEST(UnchangedLeader, IsNotClaimedAfterAFaultHasHitIt) {

@@ -139,7 +139,8 @@ class WriteStory {
       case WriteFate::kCameBack: return "The read was behind: the value came back.";
       case WriteFate::kUntold: break;
     }
-    return "No later read tells whether the write was lost.";
+    return std::string(fate_.seen_before ? "Another read saw the write. " : "") +
+           "No read that began after the wrong answer tells whether the write was lost.";
   }
 
   std::string Headline(bool lost) const {

@@ -110,7 +110,8 @@ const describe = i => {
   let text = page.functions[run.function[i]];
   if (key) text += ' ' + withShortKeys(key);
   if (input && input !== 'null') text += ' ' + input;
-  if (run.outcome[i] === 0 && output && output !== input) text += ' = ' + output;
+  const reads = ['read', 'get'].includes(page.functions[run.function[i]]);
+  if (run.outcome[i] === 0 && output && (reads || output !== input)) text += ' = ' + output;
   return text;
 };
 

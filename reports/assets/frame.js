@@ -2,11 +2,23 @@
 // links into folded parts, the view of wide diagrams, and the filter of a list of tests.
 const themeButton = document.getElementById('theme');
 themeButton.hidden = false;
+// The next page begins with the same theme, unless the browser forbids storage.
+const withStorage = use => {
+  try {
+    use(localStorage);
+  } catch {  // The theme then lasts for this page.
+  }
+};
+withStorage(storage => {
+  const theme = storage.getItem('cleave-theme');
+  if (theme) document.documentElement.dataset.theme = theme;
+});
 themeButton.addEventListener('click', () => {
   const {dataset} = document.documentElement;
   const dark =
       dataset.theme ? dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
   dataset.theme = dark ? 'light' : 'dark';
+  withStorage(storage => storage.setItem('cleave-theme', dataset.theme));
 });
 
 for (const source of document.querySelectorAll('.command pre, .next code')) {
@@ -66,9 +78,12 @@ const testFilter = document.getElementById('filter');
 if (testFilter instanceof HTMLInputElement) {
   testFilter.hidden = false;
   const items = [...document.querySelectorAll(
-      ':is(#changes, #tests, #grid) tbody tr, .failing, .test-charts')].map(item => {
+      ':is(#changes, #tests, #grid) tbody tr, .failing, .test-charts, #findings article, .promise')].map(item => {
     const anomaly = item.closest('article')?.querySelector('h3')?.textContent ?? '';
-    return {item, text: `${anomaly} ${item.textContent}`.toLowerCase()};
+    // A cell of the grid has only a sign for its result.
+    const results = [['.valid', 'passed'], ['.invalid', 'failed']]
+        .filter(([style]) => item.closest('#grid') && item.querySelector(style)).map(([, word]) => word);
+    return {item, text: `${anomaly} ${item.textContent} ${results.join(' ')}`.toLowerCase()};
   });
   testFilter.addEventListener('input', () => {
     const words = testFilter.value.toLowerCase().split(' ').filter(word => word);

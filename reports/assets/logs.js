@@ -9,6 +9,11 @@ const logWindow = 200, shortestFold = 8, leadershipBit = 16;
 const kindOf = i => logs.kind[i] & (leadershipBit - 1);
 const sourceOf = i => page.sources[logs.source[i]];
 
+const shownText = i => {
+  const {node, file} = sourceOf(i), text = logs.text[i];
+  return !file ? withShortKeys(text) : text.startsWith(node + ' ') ? text.slice(node.length + 1) : text;
+};
+
 const loadLogs = (column, bytes) => {
   logs.time = column('log-time').map(microseconds => microseconds * 1e3);
   logs.source = Uint32Array.from(column('log-source'));
@@ -46,7 +51,9 @@ const findNotable = () => {
 // A row is a line, or a fold of the `folded` lines that begin with it. Cleave's events pass every level.
 const filterLogs = () => {
   const folds = logs.level === 'fold' && logs.words.length === 0, least = +logs.level || 0;
-  if (logs.words.length > 0) logs.lower ??= logs.text.map(text => text.toLowerCase());
+  // A reader types what a row shows, or what the file has.
+  const searched = (text, i) => [`${sourceOf(i).node} ${shownText(i)}`, text].join('\n').toLowerCase();
+  if (logs.words.length > 0) logs.lower ??= logs.text.slice(0, logs.count).map(searched);
   const shown = page.sources.map(({node, file}) => !logs.hidden.has(file ? node : ''));
   const rows = logs.rows = [];
   let routine = [], count = 0;
@@ -86,12 +93,12 @@ const logElement = (style, time, node, text) => {
 
 const rowElement = place => {
   const {line, folded, last} = logs.rows[place], {node, file} = sourceOf(line), kind = lineKinds[kindOf(line)];
-  const text = file && logs.text[line].startsWith(node + ' ') ? logs.text[line].slice(node.length + 1) : logs.text[line];
-  const [head, ...traceback] = text.split(' ⏎ ');
+  const text = shownText(line), [head, ...traceback] = text.split(' ⏎ ');
   const row = folded
     ? logElement('fold', logs.time[line], '', `${grouped(folded)} routine lines, until ${moment(logs.time[last])}`)
-    : logElement(kind + (file ? '' : ' event'), logs.time[line], node, file ? head : withShortKeys(head));
+    : logElement(kind + (file ? '' : ' event'), logs.time[line], node, head);
   row.dataset.place = place;
+  row.tabIndex = -1;
   if (folded) return row;
   if (traceback.length > 0) {
     row.lastChild.appendChild(document.createElement('samp')).textContent = '\n' + traceback.join('\n');
@@ -113,6 +120,8 @@ const rowElement = place => {
 
 const placeOfCursor = () => firstPlace(0, logs.rows.length, place => logs.time[logs.rows[place].line] <= timeline.cursor);
 
+const rowAt = place => logs.list.querySelector(`[data-place="${place}"]`);
+
 // Puts the rows around `place` into the list, and scrolls so that this row is `offset` pixels below its top.
 const listRows = (place, offset) => {
   const list = logs.list, cursor = placeOfCursor(), rows = [];
@@ -121,8 +130,10 @@ const listRows = (place, offset) => {
   for (let i = logs.begin; i < logs.end; ++i) rows.push(rowElement(i));
   const mark = logElement('cursor', timeline.cursor, '', logs.label), anchor = rows[place - logs.begin] ?? mark;
   if (cursor >= logs.begin && cursor <= logs.end) rows.splice(cursor - logs.begin, 0, mark);
+  const focused = list.contains(document.activeElement) && document.activeElement.dataset.place;
   list.replaceChildren(...rows);
   list.scrollTop = anchor.offsetTop - offset;
+  if (focused) (rowAt(focused) ?? list).focus({preventScroll: true});
 };
 const listAroundCursor = () => listRows(placeOfCursor(), logs.list.clientHeight / 2);
 
@@ -168,7 +179,16 @@ const onLogClick = event => {
     redraw();
   }
   listRows(place, offset);
-  logs.list.querySelector(`[data-place="${place}"]`).classList.toggle('whole', whole);
+  rowAt(place).classList.toggle('whole', whole);
+};
+
+const onLogKey = event => {
+  const by = {ArrowUp: -1, ArrowDown: 1}[event.key], {place} = event.target.dataset;
+  if (event.key === 'Enter') return onLogClick(event);
+  if (!by) return;
+  event.preventDefault();
+  const inView = [...logs.list.children].find(row => row.dataset.place && offsetInList(row) >= 0);
+  (place === undefined ? inView : rowAt(+place + by))?.focus();
 };
 
 const startLogs = () => {
@@ -198,6 +218,7 @@ const startLogs = () => {
   });
   logs.list.addEventListener('scroll', onLogScroll, {passive: true});
   logs.list.addEventListener('click', onLogClick);
+  logs.list.addEventListener('keydown', onLogKey);
   findNotable();
   refresh();
 };

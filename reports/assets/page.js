@@ -27,10 +27,11 @@ const otherLane = (i, by) => {
   }
   return i;
 };
+// Or the first after the selected time, if that is in view.
 const firstInView = () => {
   let best = -1;
   for (const lane of timeline.lanes) {
-    const place = placeAt(lane, view.from);
+    const place = placeAt(lane, timeline.cursor > view.from && timeline.cursor < view.to ? timeline.cursor : view.from);
     if (place < lane.used && (best < 0 || run.call[lane.operations[place]] < run.call[best])) {
       best = lane.operations[place];
     }
@@ -144,7 +145,7 @@ const setKeyFilter = key => {
 const search = text => {
   const where = run.index ? ' in this page. The history file has the operations that were left out.' : '.';
   const process = /^p(?:rocess)?\s*(-?\d+)$/i.exec(text), event = /^(?:e(?:vent)?\s*)?(\d[\d,]*)$/i.exec(text);
-  const key = /^k(?:ey)?\s+(.+)$/i.exec(text);
+  const key = /^k(?:ey)?\s+"?(.+?)"?$/i.exec(text) ?? /^"?(k(?:\u2026|\.\.\.)?\d+|(?<=").+(?="))"?$/.exec(text);
   if (event) {
     const wanted = +event[1].replaceAll(',', ''), i = operationAtEvent(wanted);
     if (i < run.count && run.position[i] === wanted) return found(i);
@@ -201,9 +202,10 @@ const startControls = () => {
   for (const link of document.querySelectorAll('[data-anomaly], [data-operation], [data-time]')) {
     link.addEventListener('click', event => {
       event.preventDefault();  // the link's own address would replace the selected time
+      timeline.canvas.focus({preventScroll: true});
       document.getElementById('timeline').scrollIntoView();
       const {anomaly, operation, time} = link.dataset;
-      if (time !== undefined) return showTime(+time);
+      if (time !== undefined) return showMoment(+time);
       if (anomaly !== undefined) return showAnomaly(+anomaly);
       const i = placeInPage(+operation);
       if (i < 0) return;
@@ -217,6 +219,16 @@ const showTime = time => {
   const span = view.to - view.from;
   if (time < view.from || time > view.to) show(time - span / 2, time + span / 2);
   selectTime(time);
+};
+
+// A moment of a story may be the call or the answer of an operation that an anomaly cites.
+const showMoment = time => {
+  for (const number of [timeline.anomaly, ...page.anomalies.keys()]) {
+    const cited = page.anomalies[number]?.operations.find(i => run.call[i] === time || endOf(i) === time);
+    if (cited !== undefined) return showAnomaly(number, cited);
+  }
+  select(-1, false);
+  showTime(time);
 };
 
 // The address keeps the selected time and the search, so that a reader can share a moment.

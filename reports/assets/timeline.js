@@ -224,8 +224,7 @@ const outline = (context, i, width, shape, colour) => {
   context.lineWidth = 1;
   if (stormRounds.length === 0 || colour !== palette.warn) return;
   // Among the requests of a storm, it has no room for its usual label.
-  const empty = run.outcome[i] === 0 && page.functions[run.function[i]] === 'read' && !describe(i).includes('=');
-  const text = describe(i) + (empty ? ' = null' : ''), wide = context.measureText(text).width + 8;
+  const text = describe(i), wide = context.measureText(text).width + 8;
   const left = to + 4 + wide < width ? to + 4 : from - 4 - wide, top = Math.min(y, shape.tops.at(-1) - 15);
   context.fillStyle = colour;
   context.fillRect(left, top, wide, 15);
@@ -395,13 +394,15 @@ const zoomTo = operations => {
   show(from - margin, to + margin);
 };
 
-const showAnomaly = number => {
+const showAnomaly = (number, operation) => {
   const anomaly = page.anomalies[number];
   if (!anomaly) return;
   timeline.anomaly = number;  // even if it cites no operation, so that the next step continues from here
+  document.getElementById('search-result').textContent = `Anomaly ${number + 1} of ${page.anomalies.length}`;
   if (anomaly.operations.length === 0) return redraw();
+  if (anomaly.operations.some(i => run.key[i] !== timeline.key)) setKeyFilter(0);
   zoomTo(anomaly.operations);
-  select(anomaly.operations[0], true);
+  select(operation ?? anomaly.operations[0], true);
 };
 
 // Shows the details of an operation. They consist of text nodes, so text from clients and servers is never

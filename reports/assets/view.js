@@ -32,7 +32,10 @@ const show = (from, to) => {
   view.to = start + span;
   redraw();
 };
-const zoom = (factor, centre = (view.from + view.to) / 2) =>
+// The selected time keeps its place on the screen.
+const pivot = () => timeline.cursor > view.from && timeline.cursor < view.to && timeline.cursor > 0
+  ? timeline.cursor : (view.from + view.to) / 2;
+const zoom = (factor, centre = pivot()) =>
   show(centre - (centre - view.from) * factor, centre + (view.to - centre) * factor);
 const pan = part => {
   const by = (view.to - view.from) * part;

@@ -169,7 +169,7 @@ void AddFaultRows(const std::string& name, Rows* rows) {
   rows->Add("injected", [&](const RunFigures& f) {
     const FaultFigures fault = of(f);
     if (fault.strikes.empty()) return std::string("–");
-    return std::to_string(fault.strikes.size()) + " ×" + (fault.never_alone() ? " *" : "");
+    return std::to_string(fault.strikes.size()) + " ×" + (fault.overlapped() ? " *" : "");
   });
   const auto unserved = [&](const RunFigures& f) { return of(f).Unserved(); };
   const auto recovery = [&](const RunFigures& f) { return of(f).Recovery(); };
@@ -192,7 +192,7 @@ void AddDowntimeRow(const std::string& name, Rows* rows) {
   rows->Add(name, [&name](const RunFigures& figures) {
     const FaultFigures* fault = figures.Find(name);
     if (fault == nullptr || fault->Unserved().empty()) return std::string("–");
-    return ShortTime(Longest(fault->Unserved())) + (fault->never_alone() ? " *" : "");
+    return ShortTime(Longest(fault->Unserved())) + (fault->overlapped() ? " *" : "");
   });
 }
 
@@ -215,7 +215,7 @@ void AddRows(Comparison* comparison, bool brief) {
     several = several || column.runs.size() > 1;
     failovers = failovers || !column.figures.failover_times.empty();
     for (const FaultFigures& fault : column.figures.faults) {
-      shared = shared || fault.never_alone();
+      shared = shared || fault.overlapped();
       if (std::find(faults.begin(), faults.end(), fault.fault) != faults.end()) continue;
       faults.push_back(fault.fault);
     }
@@ -239,7 +239,7 @@ void AddRows(Comparison* comparison, bool brief) {
   for (const std::string& fault : faults) (brief ? AddDowntimeRow : AddFaultRows)(fault, &rows);
   if (shared) {
     comparison->notes.emplace_back(
-        "*: other faults were in force at the same time, and may have caused this as well.");
+        "*: other faults were in force at least once at the same time, and may have caused this.");
   }
 }
 

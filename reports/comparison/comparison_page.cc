@@ -55,12 +55,13 @@ std::string RunTable(const Comparison& comparison, const std::vector<ComparedRun
       const ComparedRun& run = runs[i];
       const std::string name = Escape(run.name);
       rows.push_back(
-          {Escape(Join(column.title)), std::to_string(run.test.options.seed),
+          {Escape(Join(column.title)), Labelled("Seed", std::to_string(run.test.options.seed)),
            VerdictBadge(run.results.Word("not judged")),
            run.link.empty() ? name : "<a href=\"" + Escape(run.link) + "\">" + name + "</a>"});
     }
   }
-  return Table({"Column", "Seed", "Verdict", "Report"}, rows, "The runs that were compared");
+  return AsCards(
+      Table({"Column", "Seed", "Verdict", "Report"}, rows, "The runs that were compared"));
 }
 
 }  // namespace

@@ -130,9 +130,11 @@ Length LengthOf(int (*)(GVC_t*, Agraph_t*, const char*, char**, Length*));
 /// Owns a graph while it is drawn. Graphviz has global state, so only one may exist at a time.
 class Graph {
  public:
-  Graph() : graph_(agopen(const_cast<char*>("g"), Agdirected, nullptr)) {
+  /// An `upright` graph has its transactions below each other, and its edges at their sides.
+  explicit Graph(bool upright)
+      : graph_(agopen(const_cast<char*>("g"), Agdirected, nullptr)), upright_(upright) {
     Set(graph_, "bgcolor", "transparent");
-    Set(graph_, "rankdir", "LR");
+    Set(graph_, "rankdir", upright ? "TB" : "LR");
     Set(graph_, "ranksep", "0.3");
   }
   ~Graph() { agclose(graph_); }
@@ -146,7 +148,8 @@ class Graph {
     if (!fresh) return;
     it->second =
         agnode(graph_, const_cast<char*>(("n" + std::to_string(nodes_.size())).c_str()), 1);
-    Set(it->second, "label", RecordLabel(transaction, shown));
+    const std::string label = RecordLabel(transaction, shown);
+    Set(it->second, "label", upright_ ? "{" + label + "}" : label);
     Set(it->second, "shape", "record");
     Set(it->second, "fontname", kGraphFont);
     Set(it->second, "fontsize", kFontSize);
@@ -162,11 +165,13 @@ class Graph {
     for (const char* known : {"ww", "wr", "rw", "process", "realtime", "first"}) {
       if (type == known) Set(drawn, "class", type);  // the style sheet defines its colour
     }
-    Set(drawn, "label", Label(number + Wrapped(type + (key.empty() ? "" : " " + key), 24)));
+    const size_t columns = upright_ ? 2 : 24;
+    Set(drawn, "label", Label(number + Wrapped(type + (key.empty() ? "" : " " + key), columns)));
     Set(drawn, "fontname", kGraphFont);
     Set(drawn, "fontsize", kFontSize);
-    if (edge.contains("from-op")) Set(drawn, "tailport", Port(edge, "from-op"));
-    if (edge.contains("to-op")) Set(drawn, "headport", Port(edge, "to-op"));
+    const char* side = !upright_ ? "" : AGSEQ(from->second) < AGSEQ(to->second) ? ":e" : ":w";
+    if (edge.contains("from-op")) Set(drawn, "tailport", Port(edge, "from-op") + side);
+    if (edge.contains("to-op")) Set(drawn, "headport", Port(edge, "to-op") + side);
   }
 
   std::string Render() {
@@ -179,7 +184,7 @@ class Graph {
       gvFreeRenderData(data);
     }
     gvFreeLayout(Context(), graph_);
-    return svg;
+    return svg.substr(std::min(svg.find("<svg"), svg.size()));
   }
 
  private:
@@ -188,15 +193,16 @@ class Graph {
   }
 
   Agraph_t* graph_;
+  const bool upright_;
   std::map<std::string, Agnode_t*> nodes_;
   size_t edges_ = 0;
 };
 
 /// Draws all micro-operations, or those that matter. Returns "" if Graphviz cannot draw.
-std::string DrawGraph(const Json& transactions, const Json& edges, bool all) {
+std::string GraphAsSvg(const Json& transactions, const Json& edges, bool all, bool upright) {
   static std::mutex graphviz;
   const std::lock_guard<std::mutex> lock(graphviz);
-  Graph graph;
+  Graph graph(upright);
   for (size_t i = 0; i < transactions.size() && i < kMaxTransactions; ++i) {
     if (!HasEdge(TextAt(transactions[i], "name"), edges)) continue;
     std::set<size_t> shown = ThoseThatMatter(transactions[i], edges);
@@ -209,12 +215,35 @@ std::string DrawGraph(const Json& transactions, const Json& edges, bool all) {
     const bool explained = !TextAt(edges[i], "text").empty();
     graph.Edge(edges[i], explained ? std::to_string(++number) + " · " : "");
   }
-  const std::string svg = graph.Render();
-  const size_t start = svg.find("<svg");
-  if (start == std::string::npos) return "";
+  return graph.Render();
+}
+
+/// A graph that is wider than a phone gets a second form, which the style sheet shows there.
+std::string DrawGraph(const Json& transactions, const Json& edges, bool all) {
+  constexpr int kPointsOfPhone = 280;
+  std::string svg = GraphAsSvg(transactions, edges, all, false);
+  if (svg.empty()) return "";
+  if (std::stoi(svg.substr(svg.find('"') + 1)) > kPointsOfPhone) {  // <svg width="412pt"
+    svg += "<div class=\"upright\">" + GraphAsSvg(transactions, edges, all, true) + "</div>";
+  }
   return "<div class=\"scroll cycle\" tabindex=\"0\" role=\"region\" aria-label=\"Dependencies of "
          "the transactions\">" +
-         svg.substr(start) + "</div>";
+         svg + "</div>";
+}
+
+/// Explains the kinds of edge that occur.
+std::string LegendOfEdges(const Json& edges) {
+  constexpr std::pair<const char*, const char*> kMeanings[] = {
+      {"ww", "the second write follows the first"},
+      {"wr", "the read sees the write"},
+      {"rw", "the read misses the write"}};
+  std::string words;
+  for (const auto& meaning : kMeanings) {
+    const auto is_one = [&](const Json& edge) { return TextAt(edge, "type") == meaning.first; };
+    if (std::none_of(edges.begin(), edges.end(), is_one)) continue;
+    words += std::string(words.empty() ? "" : " ") + meaning.first + ": " + meaning.second + ".";
+  }
+  return words.empty() ? "" : "<p class=\"quiet\">" + words + "</p>";
 }
 
 }  // namespace
@@ -228,7 +257,8 @@ std::string DependencyGraph(const Json& detail) {
     const std::string text = TextAt(edges[i], "text");
     if (!text.empty()) sentences += "<li>" + Escape(text) + "</li>";
   }
-  if (!sentences.empty()) html += "<ol class=\"edges\">" + sentences + "</ol>";
+  if (!sentences.empty())
+    html += "<div><ol class=\"edges\">" + sentences + "</ol>" + LegendOfEdges(edges) + "</div>";
   const bool shortened =
       std::any_of(transactions.begin(), transactions.end(), [&](const Json& transaction) {
         return HasEdge(TextAt(transaction, "name"), edges) &&

@@ -28,6 +28,15 @@ Json Pair(const std::string& text) {
          {"text", text}}}}};
 }
 
+/// Without the second forms for phones.
+std::string WideGraph(const Json& detail) {
+  std::string html = DependencyGraph(detail);
+  for (size_t at = 0; (at = html.find("<div class=\"upright\">")) != std::string::npos;) {
+    html.erase(at, html.find("</div>", at) - at);
+  }
+  return html;
+}
+
 /// How often `part` occurs in `text`.
 size_t Times(const std::string& text, const std::string& part) {
   size_t times = 0;
@@ -51,7 +60,7 @@ TEST(DependencyGraph, MarkupAndEscapesStayText) {
     EXPECT_THAT(html, Not(HasSubstr("<script"))) << text;
     // Each micro-operation is one field, whatever it looks like: two of them and two "…" in the
     // first picture, all four in the second. Both have two names and an edge.
-    EXPECT_EQ(Times(html, "<text"), 14u) << html;
+    EXPECT_EQ(Times(WideGraph(Pair(text)), "<text"), 14u) << html;
   }
 }
 
@@ -81,7 +90,7 @@ TEST(DependencyGraph, ShowsTheOperationsWithEdgesOfALongTransaction) {
   for (int i = 0; i < 40; ++i) many.push_back("op" + std::to_string(i));
   detail["transactions"][0]["operations"] = many;
   detail["edges"][0]["from-op"] = 33;
-  std::string html = DependencyGraph(detail);
+  std::string html = WideGraph(detail);
   html.resize(html.find("<details>"));
   EXPECT_THAT(html, HasSubstr(">op33</text>"));
   EXPECT_THAT(html, Not(HasSubstr(">op20</text>")));

@@ -130,7 +130,8 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
   if (!last.contains("longest-absence")) {
     AddLinks(last, &sentences);
   } else {
-    sentences.push_back("It had " + CountOf(CountAt(last, "rounds"), "round") + " and " +
+    sentences.push_back("It finished " + CountOf(CountAt(last, "rounds"), "round") +
+                        ", and made " +
                         CountOf(CountAt(last, "kills") + CountAt(last, "power-losses"), "restart") +
                         ", " + Grouped(CountAt(last, "power-losses")) + " after a power loss.");
   }

@@ -1,6 +1,7 @@
 // The section "Faults" is one table of all injected faults and what they did. The section "Schedule
 // and saved data" has what repeats them.
 #include "harness/base/words.h"
+#include "harness/history/run_course.h"
 #include "harness/record/data_folder.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -31,7 +32,9 @@ std::string Effect(const FaultSpan& fault) {
 }
 
 /// The slowest node to recover, and the nodes that never answered again.
-std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, const Clock& clock) {
+/// `next` is the time of the first fault that began after its healing.
+std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, const Clock& clock,
+                         int64_t next, bool overlapped) {
   if (!fault.healed) return fault.refused ? "" : Span("mark bad", "✕ never healed");
   int64_t slowest = kNoTime;
   std::string who, never;
@@ -46,7 +49,7 @@ std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, co
   std::string text;
   if (slowest != kNoTime) {
     text = clock.has_times() ? Duration(slowest - clock.At(fault.healed)) : clock.Text(slowest);
-    text += " (" + who + " last)";
+    text += (overlapped || next < slowest ? " * (" : " (") + who + " last)";
   }
   if (!never.empty()) text += (text.empty() ? "" : "; ") + ("no answer: " + never);
   return Escape(text);
@@ -62,11 +65,20 @@ std::map<uint64_t, const Json*> OutagesOf(const Judgement& results) {
 }
 
 std::string OutageCell(const Json& outage, const char* figure) {
-  if (!At(outage, figure).is_number() || !At(outage, "longest-gap-ms").is_number()) return "–";
+  if (!At(outage, figure).is_number() || !At(outage, "longest-gap-ms").is_number()) return "";
   const char* shared = At(outage, "alone") == false ? " *" : "";
   // Among overlapping faults the two figures have different ends, but no answer means no write.
   const Json& longest = std::max(At(outage, figure), At(outage, "longest-gap-ms"));
   return Span("mark", ShortTime(longest.get<double>()) + shared);
+}
+
+/// A store that nobody asks has no downtime.
+std::string LengthCell(const FaultSpan& fault, const Clock& clock, int64_t clients_stopped) {
+  if (!fault.stopped || !clock.has_times()) return "";
+  const int64_t began = clock.At(fault.asked), ended = clock.At(fault.stopped);
+  if (clients_stopped <= began || clients_stopped >= ended) return Escape(Duration(ended - began));
+  return Escape(Duration(ended - began) + ", but the clients stopped after " +
+                Duration(clients_stopped - began));
 }
 
 /// The effect, which unfolds to what the injector has recorded.
@@ -149,11 +161,12 @@ std::string RenderFaults(const ReportInput& input) {
   const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
   const std::map<uint64_t, const Json*> outages = OutagesOf(input.results);
   const Json no_outage;
+  const int64_t stopped = input.history.course().phases.clients_stopped;
+  const int64_t clients_stopped = stopped == kNoTime ? INT64_MAX : clock.At({0, stopped});
   std::vector<Row> rows;
   for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
     const FaultSpan& fault = faults[i];
     const int64_t began = clock.At(fault.asked);
-    const bool lasted = fault.stopped && clock.has_times();
     // A power loss is dated to before the event that the checker knows it by.
     const auto next = outages.lower_bound(fault.asked.position);
     const auto own = std::find_if(next, outages.end(), [&fault](const auto& one) {
@@ -161,24 +174,33 @@ std::string RenderFaults(const ReportInput& input) {
     });
     const bool measured = own != outages.end() && own->first <= fault.last();
     const Json& outage = measured ? *own->second : no_outage;
+    const auto later = std::find_if(faults.begin() + std::ptrdiff_t(i), faults.end(), [&](auto& f) {
+      return !f.refused && f.asked.position > fault.last();
+    });
+    const std::string recovery =
+        RecoveryText(fault, recoveries[i], clock,
+                     later == faults.end() ? INT64_MAX : clock.At(later->asked),
+                     At(outage, "alone") == false);
     rows.push_back({LinkToMoment(clock, began),
                     "<span class=\"chip " + Kind(fault.fault) + "\">" +
                         WithCode(Shorten(Describe(fault), 320)) + "</span>",
-                    lasted ? Escape(Duration(clock.At(fault.stopped) - began)) : "–",
-                    EffectWithEvidence(fault), OutageCell(outage, "longest-gap-ms"),
-                    OutageCell(outage, "write-gap-ms"), RecoveryText(fault, recoveries[i], clock),
-                    Destroyed(fault)});
+                    Labelled("Lasted", LengthCell(fault, clock, clients_stopped)),
+                    EffectWithEvidence(fault),
+                    Labelled("Downtime", OutageCell(outage, "longest-gap-ms")),
+                    Labelled("Writes down", OutageCell(outage, "write-gap-ms")),
+                    Labelled("Recovery time", recovery), Destroyed(fault)});
   }
   if (rows.empty()) return "";  // The banner says that there was none.
   const std::string note = RowsNote(faults.size(),
                                     "first the faults before an anomaly and those that went wrong, "
                                     "then a sample of the others. The history file has all");
   return note +
-         TableOfKnown({"Injected", "Fault", "Lasted", "Effect", "Downtime", "Writes down",
-                       "Recovery time", "Damage"},
-                      rows,
-                      "Downtime: the longest time without any answer. Recovery time: from "
-                      "healing until every node had answered. *: another fault was active too.");
+         AsCards(TableOfKnown({"Injected", "Fault", "Lasted", "Effect", "Downtime", "Writes down",
+                               "Recovery time", "Damage"},
+                              rows,
+                              "Downtime: the longest time without any answer, also after healing. "
+                              "Recovery time: from healing until every node had answered. "
+                              "*: another fault was active in that time."));
 }
 
 std::string RenderKeptFiles(const ReportInput& input) {

@@ -15,16 +15,16 @@ std::string Button(const char* action, const char* text, const char* label) {
 
 std::string OutcomeFilter(const char* outcome, const char* meaning) {
   return std::string("<label class=\"outcome ") + outcome + "\" title=\"" + meaning +
-         "\"><input type=\"checkbox\" checked data-outcome=\"" + outcome + "\"> " + outcome +
-         "</label>";
+         "\"><input type=\"checkbox\" checked autocomplete=\"off\" data-outcome=\"" + outcome +
+         "\"> " + outcome + "</label>";
 }
 
 std::string LogPanel(bool failed) {
   return std::string(
              "<div id=\"log-panel\" hidden><div class=\"toolbar\" role=\"toolbar\" "
-             "aria-label=\"Logs\"><input type=\"search\" id=\"log-search\" "
+             "aria-label=\"Logs\"><input type=\"search\" id=\"log-search\" autocomplete=\"off\" "
              "aria-label=\"Search the logs\" placeholder=\"Search the logs: term -heartbeat\">"
-             "<select id=\"log-level\" class=\"button\" aria-label=\"Level\">"
+             "<select id=\"log-level\" class=\"button\" autocomplete=\"off\" aria-label=\"Level\">"
              "<option value=\"fold\">Fold routine lines</option>"
              "<option value=\"0\">All lines</option><option value=\"1\">Info and above</option>"
              "<option value=\"2\">Warnings and errors</option><option value=\"3\">Errors</option>"
@@ -71,7 +71,8 @@ std::string RenderTimeline(const ReportInput& input) {
          "wheel alone zooms. Double-click to zoom in. Keys: ← → select the previous or next "
          "operation of a process, ↑ ↓ select another process, + − zoom, Shift + ← → move, Page Up "
          "and Page Down scroll the rows, Home shows the whole run, Enter zooms to the operation, "
-         "N and P go to the next or previous anomaly, Esc clears the selection.</p></details>";
+         "N and P go to the next or previous anomaly, Esc clears the selection. In the logs, ↑ ↓ "
+         "select a line, and Enter opens it.</p></details>";
 }
 
 }  // namespace cleave

@@ -183,7 +183,7 @@ void ExpectFaults(const PlainRun& run, const RunFigures& figures) {
     ExpectLatency(run, kind.latency, [&](int64_t call) {
       return std::ranges::any_of(run.faults, [&](const Fault& f) {
         return f.name == fault.name && f.begun <= call && call < f.healed &&
-               (run.Alone(f) || kind.never_alone());
+               (run.Alone(f) || std::ranges::none_of(kind.strikes, &StrikeFigures::alone));
       });
     });
   }

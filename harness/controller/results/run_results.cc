@@ -56,7 +56,7 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
     }
   }
   if (others == 0) return;
-  untried->push_back(CountOf(others, "other workload") + " (--workload)");
+  untried->push_back(CountOf(others, "other workload") + " (see cleave list workloads)");
 }
 
 }  // namespace

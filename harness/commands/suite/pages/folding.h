@@ -11,7 +11,7 @@ namespace cleave {
 
 /// The script of the frame shows it, and hides the rows and failures that lack the typed words.
 inline constexpr char kFilterOfTests[] =
-    R"(<input type="search" id="filter" hidden aria-label="Filter the tests")"
+    R"(<input type="search" id="filter" hidden autocomplete="off" aria-label="Filter the tests")"
     R"( placeholder="Filter by name, result or anomaly">)";
 
 /// `summary` is text, and `body` is HTML.
@@ -33,16 +33,6 @@ std::string InParts(const std::vector<Item>& items, size_t open, const Render& r
     html += begin == 0 ? part : Fold(title, part, "part");
   }
   return html;
-}
-
-/// On a phone, each row of the table is a card, so that no column is out of sight.
-inline std::string AsCards(const std::string& table) {
-  return "<div class=\"cards\">" + table + "</div>";
-}
-
-/// A cell that begins with its column's heading when it is in a card.
-inline std::string Labelled(const std::string& heading, const std::string& html) {
-  return html.empty() ? "" : "<span data-label=\"" + Escape(heading) + "\"></span>" + html;
 }
 
 /// A table with a row for each test.

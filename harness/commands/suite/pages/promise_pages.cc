@@ -18,7 +18,7 @@ std::string PromisesHtml(const NightDigest& digest) {
   constexpr const char* kBadges[] = {"badge invalid", "badge unknown", "badge valid", "badge"};
   std::string html;
   for (const PromiseResult& one : digest.promises) {
-    html += "<p class=\"why\">" +
+    html += "<p class=\"why promise\">" +
             Span(kBadges[static_cast<size_t>(one.state)], PromiseStateName(one.state)) + " <b>" +
             Escape(one.promise->test) + "</b><br>" + Escape(one.promise->words) + "<br>" +
             Span(one.state == PromiseState::kBroken ? "" : "quiet", one.evidence);

@@ -234,9 +234,9 @@ std::string TrendPage(std::vector<TrendNight> nights, size_t left_out) {
   frame.body =
       "<div class=\"banner " + std::string(VerdictName(last.verdict)) + "\"><p class=\"what\">" +
       Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) + "</p><h1>" +
-      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" + older +
-      TrendFindings(findings, nights) + kFilterOfTests +
-      "<section id=\"grid\"><h2>Tests and nights</h2>" + TrendGrid(nights) +
+      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" + older + kFilterOfTests +
+      TrendFindings(findings, nights) + "<section id=\"grid\"><h2>Tests and nights</h2>" +
+      TrendGrid(nights) +
       "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
       "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
       "verdict. Times are medians over the runs of a suite run, with bars between the "

@@ -219,6 +219,10 @@ NightGaps GapsOfNight(const NightDigest& digest) {
     gaps.lines.push_back("Not run: " + CountOf(night.skipped, "test") + ", because of --only.");
   std::vector<std::string> entries = gaps.unused_entries = UnusedEntries(digest);
   if (entries.empty()) return gaps;
+  constexpr std::string_view kOption = "--known ";
+  for (std::string& entry : entries) {
+    if (entry.starts_with(kOption)) entry.erase(0, kOption.size());
+  }
   if (entries.size() > kMostEntries) {
     entries.resize(kMostEntries);
     entries.push_back(Grouped(gaps.unused_entries.size() - kMostEntries) + " more");
