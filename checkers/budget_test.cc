@@ -142,6 +142,23 @@ TEST(Budget, EveryLevelOfTransactionsKeepsAnyLimit) {
   }
 }
 
+/// The general search keeps every request that has timed out open, and gives up on these.
+TEST(Budget, TimeoutsDoNotMakeOrdinaryObjectsHard) {
+  for (const char* name : {"owner-mutex", "reentrant-mutex", "fenced-mutex", "versioned-register",
+                           "multi-register", "linearizable-set, removes"}) {
+    for (const bool violation : {false, true}) {
+      const OrdinaryHistory& row = OrdinaryRow(name);
+      const History history = OrdinaryOf(
+          row, {.operations = 4000, .timeout_percent = 10, .violation = violation, .seed = 2});
+      CheckOptions options;
+      options.timeout = milliseconds(history.operations().size() / 5);  // 200 steps for each
+      const CheckResult result = CountedCheck(row.checker, history, options).result;
+      EXPECT_EQ(result.verdict, violation ? Verdict::kInvalid : Verdict::kValid)
+          << name << ": " << result.reason;
+    }
+  }
+}
+
 /// Each timeout begins a session, and a pass over the history for each of them is quadratic.
 TEST(Budget, OneStaleReadAmongManySessionsTakesAFewPasses) {
   const ordinary::Load load{.operations = 8000, .timeout_percent = 30, .violation = true};

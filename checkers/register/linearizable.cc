@@ -236,7 +236,7 @@ void AppendWitness(const History& history, const ByKey& keys, size_t i, ValueId 
 std::vector<std::string> WhatHolds(const History& history, const CheckOptions& options,
                                    const Budget& budget) {
   // The note would cost a long history many times as much as its verdict.
-  constexpr size_t kMostOperations = 300'000, kBytesAnOperation = 400;
+  constexpr size_t kMostOperations = 500'000, kBytesAnOperation = 400;
   const size_t operations = history.operations().size();
   if (operations > kMostOperations || !budget.Fits(operations * kBytesAnOperation)) return {};
   return StrongestConsistency(history, options, budget.Within(std::chrono::seconds(2)))

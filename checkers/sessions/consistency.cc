@@ -120,7 +120,7 @@ class SessionLevels {
       if (!open[session]) return true;
       open[session] = false;
       budget_.Step(history_.transactions.size(), Where);
-      const IsolationHistory seen = SeenBy([&](uint32_t other) { return other == session; });
+      const IsolationHistory seen = ViewOf(session);
       return HasOrder(seen, CheckCausalLevel(seen, true, budget_), info, result);
     };
     const Budget for_all = budget_.Within(budget_.Left() / 4);
@@ -148,6 +148,23 @@ class SessionLevels {
       if (step.edge.reason == CommitReason::kForced) readers.push_back(step.edge.reader);
     }
     return readers;
+  }
+
+  /// What matters to one session. Unless the order of versions is constrained, the writes that follow
+  /// the last one that it reads from each session can come last, and so are left out.
+  IsolationHistory ViewOf(uint32_t session) const {
+    IsolationHistory seen = SeenBy([&](uint32_t other) { return other == session; });
+    if (columns_.lists() || seen.assumptions.Any()) return seen;
+    std::vector<uint32_t> last(seen.sessions, IsolationHistory::kInitial), kept;
+    for (const ExternalRead& read : seen.reads) {
+      uint32_t& of_writer = last[seen.transactions[read.writer].session];
+      of_writer = std::max(of_writer, read.writer);
+    }
+    last[session] = UINT32_MAX;
+    for (uint32_t t = 1; t < seen.transactions.size(); ++t) {
+      if (t <= last[seen.transactions[t].session]) kept.push_back(t);
+    }
+    return Restricted(seen, kept);
   }
 
   /// The history with only the reads of the sessions that `looks` accepts.

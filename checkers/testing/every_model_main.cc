@@ -62,7 +62,7 @@ class ModelTimes {
     std::printf("| model | %ld | %ld | %ld | with a violation |\n|---|---|---|---|---|\n",
                 most / 100, most / 10, most);
     for (const OrdinaryHistory& row : OrdinaryHistories()) {
-      if (!row.Name().starts_with(options_["--only"])) continue;
+      if (!options_["--only"].empty() && row.Name() != options_["--only"]) continue;
       std::string line = "| " + row.Name();
       for (const bool violation : {false, true}) {
         std::string cells, cell = "-";

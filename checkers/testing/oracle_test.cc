@@ -5,8 +5,13 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <set>
+#include <utility>
+
 #include "checkers/register/linearizable.h"
 #include "checkers/register/register_frontier.h"
+#include "checkers/register/register_zones.h"
 #include "checkers/set/set.h"
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
@@ -147,6 +152,54 @@ TEST(Oracle, TheFrontierGivesTheSameVerdictWithAnyBeam) {
         << "history number " << i << "\n"
         << Text(history);
   }
+}
+
+/// Tries every order of the operations that are not `done`.
+bool OracleOfRegisterOps(const std::vector<RegisterOp>& ops, uint32_t done, uint32_t value,
+                         std::set<std::pair<uint32_t, uint32_t>>* failed) {
+  Position horizon = kNever;
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    if ((done >> i & 1) == 0) horizon = std::min(horizon, ops[i].ret);
+  }
+  if (horizon == kNever) return true;
+  if (!failed->emplace(done, value).second) return false;
+  for (uint32_t i = 0; i < ops.size(); ++i) {
+    const RegisterOp& op = ops[i];
+    if ((done >> i & 1) != 0 || op.call > horizon) continue;
+    if (op.demands() && (op.a == value) == (op.kind == RegisterOp::Kind::kDiffer)) continue;
+    if (OracleOfRegisterOps(ops, done | 1U << i, op.changes() ? op.b : value, failed)) return true;
+  }
+  return false;
+}
+
+TEST(Oracle, FailedCasThatTheZonesPlaceAreLinearizable) {
+  const uint64_t count = HowMany();
+  TestRandom random(100);
+  std::vector<uint32_t> scratch;
+  uint64_t possible = 0, placed = 0, impossible = 0;
+  for (uint64_t i = 0; i < 4 * count; ++i) {
+    RandomRegisterOptions options;
+    options.operations = 4 + random.Below(9);
+    options.concurrency = 1 + random.Below(5);
+    options.unique = true;
+    options.crash_percent = random.Below(4) * 15;
+    options.spoilt = random.Below(3);
+    const History history = RandomRegisterHistory(&random, options);
+    RegisterKey key = ExtractRegister(history, ByKey(history), 0, kNull, &scratch);
+    for (RegisterOp& op : key.ops) {  // a read that says the opposite is hard to place
+      const bool turns = op.kind == RegisterOp::Kind::kRead && random.Below(3) == 0;
+      if (turns) op.kind = RegisterOp::Kind::kDiffer;
+    }
+    const ZoneResult zones = CheckZones(key, 1);
+    if (!zones.ignored_mismatch || zones.count > 0) continue;
+    std::set<std::pair<uint32_t, uint32_t>> failed;
+    const bool holds = OracleOfRegisterOps(key.ops, 0, RegisterKey::kInitial, &failed);
+    ASSERT_TRUE(holds || !zones.mismatches_fit) << "history number " << i << "\n" << Text(history);
+    ++(holds ? possible : impossible);
+    placed += zones.mismatches_fit;
+  }
+  EXPECT_GT(placed, possible * 3 / 4);
+  EXPECT_GT(impossible, possible / 10);
 }
 
 /// Whether the fast replay alone puts all transactions in order. Otherwise the checker takes

@@ -138,8 +138,7 @@ class OrderCollector {
 }  // namespace
 
 std::vector<AssumedOrder> AssumedOrders(const IsolationHistory& history) {
-  const KeyAssumptions& a = history.assumptions;
-  if (!a.wfr && !a.sequential && !a.linearizable) return {};
+  if (!history.assumptions.Any()) return {};
   return OrderCollector(history).Run();
 }
 

@@ -38,6 +38,8 @@ struct KeyAssumptions {
   bool sequential = false;
   /// No transaction meets a version older than one that a transaction which returned earlier met.
   bool linearizable = false;
+
+  bool Any() const { return wfr || sequential || linearizable; }
 };
 
 struct IsolationHistory {

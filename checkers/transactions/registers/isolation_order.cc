@@ -389,10 +389,8 @@ class OrderSearch {
 std::optional<IsolationOrder> ByReplay(const IsolationHistory& history, const Level& level,
                                        const Budget& budget) {
   constexpr size_t kLong = 256;
-  const KeyAssumptions& assumed = history.assumptions;
   if (history.transactions.size() < kLong || !history.real_time ||
-      level.kind > Level::Kind::kPrefix || assumed.wfr || assumed.sequential ||
-      assumed.linearizable) {
+      level.kind > Level::Kind::kPrefix || history.assumptions.Any()) {
     return std::nullopt;
   }
   const SerialReplay replay = ReplaySerially(history, level.sessions, level.real_time, budget);
