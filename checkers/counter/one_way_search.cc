@@ -5,6 +5,7 @@
 // crashed adds that led there. That keeps the dead ends few, but may miss an order.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -59,7 +60,12 @@ class OneWaySearch {
 
   const ModelOp& op(uint32_t i) const { return object_.ops[i]; }
   uint32_t End() const { return static_cast<uint32_t>(object_.ops.size()); }
-  uint64_t State() const { return done_hash_ ^ MixBits(~static_cast<uint64_t>(sum_)); }
+  bool AfterCompletedAdd() const {
+    return !order_.empty() && op(order_.back()).function != kRead && !op(order_.back()).crashed();
+  }
+  uint64_t State() const {
+    return (done_hash_ ^ MixBits(~static_cast<uint64_t>(sum_))) + AfterCompletedAdd();
+  }
 
   /// Returns false if this search is not for the object.
   bool Decode(ValueId initial) {
@@ -129,11 +135,7 @@ class OneWaySearch {
     const Position horizon = Horizon();
     const int64_t room = amounts_[reads_[next_read_]] - sum_;
     choices_.push_back({order_.size(), moves_.size()});
-    for (const auto& [amount, adds] : crashed_) {
-      if (amount > room) break;
-      const bool ready = adds.used < adds.ops.size() && op(adds.ops[adds.used]).call < horizon;
-      if (ready) moves_.push_back(adds.ops[adds.used]);
-    }
+    ListCrashed(room, horizon);
     const size_t first = moves_.size();
     for (uint32_t i = next_[End()]; i != End() && op(i).call < horizon; i = next_[i]) {
       if (amounts_[i] > room) continue;
@@ -151,6 +153,21 @@ class OneWaySearch {
               [&](uint32_t a, uint32_t b) { return op(a).ret > op(b).ret; });
     budget_.Step(1 + moves_.size() - choices_.back().moves,
                  [&] { return "near event " + std::to_string(horizon); });
+  }
+
+  /// A crashed add that is spent may be missed much later, so this spares them. It comes only after
+  /// all sums of completed adds have failed, and the amount with the oldest spare add comes first.
+  void ListCrashed(int64_t room, Position horizon) {
+    const bool late = AfterCompletedAdd() && next_read_ > 0;
+    const Position earliest = late ? op(reads_[next_read_ - 1]).call : 0;
+    const auto first = std::ssize(moves_);
+    for (const auto& [amount, adds] : crashed_) {
+      if (amount > room) break;
+      if (adds.used == adds.ops.size()) continue;
+      const uint32_t add = adds.ops[adds.used];
+      if (earliest <= op(add).call && op(add).call < horizon) moves_.push_back(add);
+    }
+    std::sort(moves_.begin() + first, moves_.end(), std::greater<>());
   }
 
   void Do(uint32_t add) {

@@ -150,8 +150,8 @@ class SessionLevels {
     return readers;
   }
 
-  /// What matters to one session. Unless the order of versions is constrained, the writes that follow
-  /// the last one that it reads from each session can come last, and so are left out.
+  /// What matters to one session. Unless the order of versions is constrained, each other session
+  /// can do last whatever follows the last write that this one reads from it. That is left out.
   IsolationHistory ViewOf(uint32_t session) const {
     IsolationHistory seen = SeenBy([&](uint32_t other) { return other == session; });
     if (columns_.lists() || seen.assumptions.Any()) return seen;
