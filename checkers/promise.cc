@@ -28,12 +28,12 @@ struct PromiseRow {
     kExactIfFresh = 2,  // without stale reads, it decides linearizability
   };
 
-  /// Those that it can judge, before InWordsOf gives them its own names.
+  /// The levels that the checker can judge. InWordsOf translates their names.
   NameSet levels = {"linearizable"};
   uint8_t traits = 0;
-  /// What it asks, if that is one consequence of a promise, and not all of it.
+  /// The property that it checks, if that is only one consequence of the promise.
   std::string proves = {};
-  /// The checkers that take its place if the promise forbids stale reads, or allows them.
+  /// The checkers that replace it: `fresh` if the promise forbids stale reads, otherwise `lagging`.
   std::string fresh = {}, lagging = {};
 };
 

@@ -66,7 +66,7 @@ void FinalSweep::Begin() {
     reader.gave_up = false;
     reader.failing_since = -1;
   }
-  // A refusal that passed for an answer here may have been throttling, so its node is asked anew.
+  // A refusal has counted as an answer. It may have been throttling, so the node is asked again.
   const auto done = [](const Reader& reader) { return reader.groups.empty(); };
   if (how_.by_refusal && std::ranges::all_of(readers_, done)) readers_.clear();
   if (!readers_.empty()) return;

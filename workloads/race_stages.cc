@@ -141,7 +141,7 @@ class GroupOfRacers : public Generator {
     answers_.Add(event);
     key_->changed = event.time;
     if (ok) key_->held = racer->stores;
-    // The runner doubles the pause of a thread until the store serves it, and the group would wait.
+    // Drops the thread's other moves. The runner now backs off, and would hold up the whole group.
     if (!ok && !event.served) racer->moves = {RaceMove::kRead};
   }
 

@@ -116,7 +116,8 @@ class OneWaySearch {
     before_[End()] = last;
   }
 
-  /// The first return of an operation that is not done. Only those called before it may come next.
+  /// The earliest return among the operations that are not in the order yet. Only an operation that
+  /// was called before it may come next.
   Position Horizon() const {
     Position horizon = first_return_[next_read_];
     for (uint32_t i = next_[End()]; i != End() && op(i).call < horizon; i = next_[i]) {
@@ -125,7 +126,7 @@ class OneWaySearch {
     return horizon;
   }
 
-  /// Does the reads of the sum, and lists the adds that may follow.
+  /// Appends the reads of the current sum to the order, and lists the adds that may follow.
   void Arrive() {
     while (next_read_ < reads_.size() && amounts_[reads_[next_read_]] == sum_ &&
            op(reads_[next_read_]).call < Horizon()) {
@@ -139,7 +140,7 @@ class OneWaySearch {
     const size_t first = moves_.size();
     for (uint32_t i = next_[End()]; i != End() && op(i).call < horizon; i = next_[i]) {
       if (amounts_[i] > room) continue;
-      // Of equal adds, the one that returns first may as well come first.
+      // Among adds of the same amount, it is enough to try the one that returns first.
       const auto equal =
           std::find_if(moves_.begin() + static_cast<ptrdiff_t>(first), moves_.end(),
                        [&](uint32_t other) { return amounts_[other] == amounts_[i]; });
@@ -155,8 +156,8 @@ class OneWaySearch {
                  [&] { return "near event " + std::to_string(horizon); });
   }
 
-  /// A crashed add that is spent may be missed much later, so this spares them. It comes only after
-  /// all sums of completed adds have failed, and the amount with the oldest spare add comes first.
+  /// Lists the crashed adds. They are tried after all completed adds, because a much later read may
+  /// need them. The amount whose unused add is oldest comes first.
   void ListCrashed(int64_t room, Position horizon) {
     const bool late = AfterCompletedAdd() && next_read_ > 0;
     const Position earliest = late ? op(reads_[next_read_ - 1]).call : 0;

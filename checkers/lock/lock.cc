@@ -53,7 +53,7 @@ class LockSweep {
     const Holding* largest_over = nullptr;
     std::vector<const Holding*> held;
     for (const Holding& holding : holdings_) {
-      // The answer may have come so late that the lock was already another's again.
+      // The answer may have come after the lease had ended, when another client held the lock.
       if (LeaseEnded(holding, holding)) {
         ++figures_.outlived;
         continue;

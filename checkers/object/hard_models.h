@@ -1,4 +1,4 @@
-// What helps if a model has no fast path for a history, whose general search may never end.
+// The fallbacks of models whose general search may never end, for histories without a fast path.
 #pragma once
 
 #include <string_view>
@@ -13,7 +13,7 @@ struct HardModel {
   GuidedResult (*search)(const ObjectHistory&, ValueId initial, const Budget&) = nullptr;
   /// A checker whose violations are violations of the model too, for a search that finds none.
   std::string_view refuter = {};
-  bool refutes_first = false;  // because the search is slow to give up
+  bool refutes_first = false;  // because the search would take long to give up
 };
 
 /// nullptr if nothing helps.

@@ -160,7 +160,8 @@ class ObjectJudge {
     return KeyTurn::End::kViolation;
   }
 
-  /// Nothing if the general search must decide. That explains a short history better.
+  /// Returns nullopt if the general search must decide. Short histories go there too, because its
+  /// explanations are better.
   std::optional<KeyTurn::End> JudgeByGuide(const ObjectHistory& object, const Budget& budget) {
     constexpr size_t kShort = 16;
     if (object.ops.size() <= kShort || hard_ == nullptr || hard_->search == nullptr)

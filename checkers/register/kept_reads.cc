@@ -8,7 +8,8 @@
 namespace cleave {
 namespace {
 
-/// Two reads of one such time could differ without any cas being wrong, so it has only one.
+/// Returns the last read of each interval in which no change was under way. Two reads of one
+/// interval could differ although no cas is wrong, so only one is kept.
 std::set<uint32_t> ReadsAtRest(const RegisterKey& key) {
   std::vector<Position> calls, all_over = {0};  // all_over[n]: when the first n changes had ended
   for (const RegisterOp& op : key.ops) {

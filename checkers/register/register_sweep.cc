@@ -159,7 +159,7 @@ class RegisterSweep {
 }  // namespace
 
 std::vector<SweptKey> SweepRegisters(const History& history, ValueId initial) {
-  // A cas rules its key out. If that leaves none, the tables are not worth making.
+  // The sweep cannot judge a key that has a cas. If every key has one, no tables are built.
   std::vector<SweptKey> keys(history.keys().size() + 1);
   std::vector<uint8_t> ruled_out(keys.size());
   for (const Operation& op : history.operations()) {

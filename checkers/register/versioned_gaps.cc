@@ -31,7 +31,7 @@ class VersionGaps {
   }
 
   std::optional<UnfilledGap> Fill() {
-    // The floors rise with the calls, so the first updates must suffice for the first gaps.
+    // Later calls have higher floors, so the k-th crashed update must be in time for the k-th gap.
     for (size_t k = 0; k < gaps_.size(); ++k) {
       if (k == crashed_.size() || ops_[crashed_[k]].floor >= gaps_[k]) return {{gaps_[k], true}};
     }
@@ -57,7 +57,7 @@ class VersionGaps {
     return std::nullopt;
   }
 
-  /// Spends first those updates that would fit nowhere else.
+  /// Fills the gaps whose values are unknown. It first uses the updates that fit no other gap.
   std::optional<UnfilledGap> FillUnknown() {
     boost::unordered_flat_map<uint32_t, Candidates> by_version, by_old;
     Candidates anywhere;

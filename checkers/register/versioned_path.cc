@@ -171,7 +171,7 @@ class VersionedPath {
     return "Version " + std::to_string(v) + " of the register" + words_.OfKey();
   }
 
-  /// The second line lists the evidence.
+  /// The explanation is `what`, and then a line that lists the evidence.
   FastResult Violation(const std::string& what, std::vector<uint32_t> evidence) const {
     constexpr size_t kMostListed = 16;
     std::erase(evidence, kNone);
@@ -236,7 +236,7 @@ class VersionedPath {
   std::vector<RegisterVersion> versions_;
   BigVector<uint32_t> returns_;
   uint32_t updates_ = 0;
-  uint32_t highest_ = 0;     // that an operation needs which has returned
+  uint32_t highest_ = 0;     // the highest version that a returned operation needs
   uint32_t filled_ = kNone;  // in the second sweep: the last version that has a writer
 };
 

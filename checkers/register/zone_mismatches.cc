@@ -88,7 +88,7 @@ class LazyRegister {
     return true;
   }
 
-  /// Spends the change that is of least use later.
+  /// Changes the register's value, with the write that later operations are least likely to need.
   bool Replace() {
     if (block_ != kNone && Next(value_) != kNone) {
       const ValueFacts& facts = facts_[value_];
@@ -108,7 +108,8 @@ class LazyRegister {
     return value_ != old;
   }
 
-  /// The most urgent block whose write is open, and of these one that can be left at once.
+  /// Among the blocks whose write is open, returns the one that must come soonest. It prefers a
+  /// block whose operations have all been called.
   uint32_t OpenBlock() {
     constexpr uint32_t kMostTried = 32;
     while (waiting_ < blocks_.size() && values_[blocks_[waiting_].root].reached) ++waiting_;

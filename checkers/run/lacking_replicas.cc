@@ -133,7 +133,7 @@ std::optional<CheckResult> FinalTable::Divergence() const {
       lacked, {}, [](const LackedWrite& one) { return one.write.value_or(KeyChange()).operation; });
   if (!lacked.empty()) return ResultOfLackedWrites(history_, rules_.form, lacked);
   if (!differing.empty()) return ResultOfDifferences(history_, rules_.form, differing);
-  // With fresh reads, the checker has said what there is to say.
+  // If the store promises fresh reads, the model's checker has already judged the early reads.
   if (early.empty() || rules_.later == LaterWrites::kByTime) return std::nullopt;
   return ResultOfEarlyReads(early.front());
 }

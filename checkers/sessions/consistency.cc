@@ -82,7 +82,7 @@ class SessionLevels {
 
   static std::string Where() { return "while the views of the sessions are compared"; }
 
-  /// Three levels ask for this.
+  /// The result is cached, because three levels need it.
   const WeakVerdict& Causal() {
     if (!causal_) causal_ = CheckCausalLevel(history_, true, budget_);
     return *causal_;
@@ -111,9 +111,9 @@ class SessionLevels {
            });
   }
 
-  /// Each session needs an order of all writes and its own reads. One order serves all sessions
-  /// whose reads are sequential together. So only those that prevent such an order get a look of
-  /// their own, unless that order is harder to find.
+  /// PRAM asks, for each session, for an order of all writes and that session's reads. One order
+  /// suffices for sessions whose reads are sequentially consistent together. So only the sessions
+  /// that prevent a common order are checked one by one, unless that order is hard to find.
   bool IsPram(const ConsistencyLevelInfo& info, CheckResult* result) {
     std::vector<bool> open(history_.sessions, true);
     const auto holds_for = [&](uint32_t session) {
@@ -150,8 +150,9 @@ class SessionLevels {
     return readers;
   }
 
-  /// What matters to one session. Unless the order of versions is constrained, each other session
-  /// can do last whatever follows the last write that this one reads from it. That is left out.
+  /// The part of the history that can affect this session. Another session's operations after the
+  /// last write that this one reads from it can be ordered last, so they are left out. That does
+  /// not hold if the order of versions is constrained.
   IsolationHistory ViewOf(uint32_t session) const {
     IsolationHistory seen = SeenBy([&](uint32_t other) { return other == session; });
     if (columns_.lists() || seen.assumptions.Any()) return seen;

@@ -131,7 +131,7 @@ class LazySet {
     return true;
   }
 
-  /// Whether open changes lead to the read, and should do so before operation i.
+  /// Whether the open adds and removes can produce what the read saw, before operation i.
   bool MayPrecede(const OpenRead& read, uint32_t i) {
     const auto returning = std::ranges::find(reads_, i, &OpenRead::op);
     if (returning == reads_.end() && read.Differs(Number(op(i).input))) return false;

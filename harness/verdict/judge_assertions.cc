@@ -39,8 +39,8 @@ Anomaly AnomalyOfAssertion(const RecordedAssertion& failed) {
   return anomaly;
 }
 
-/// An assertion that several have failed is listed once for each, because a doubt about one node
-/// must not excuse the others.
+/// An assertion that failed on several nodes is listed once for each, because a fault that excuses
+/// one node must not excuse the others.
 void AddFailures(const Assertions& all, CheckResult* result) {
   for (const RecordedAssertion& one : all) {
     if (one.news != RecordedAssertion::kFailed) continue;

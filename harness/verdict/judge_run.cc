@@ -119,7 +119,7 @@ std::optional<CheckResult> JudgeCutFinal(const RunFacts& facts) {
                          "the end of " + Grouped(recovery.keys - recovery.keys_read) + " of " +
                              CountOf(recovery.keys, "key"),
                          "`final` did not finish within --recovery-time"};
-  // A user's check may miss an operation that never came, whichever operations it cites.
+  // A user's check may complain of an operation that never ran, so all its anomalies are in doubt.
   const auto covers = [own = facts.run.workload->HasOwnCheck()](const CheckResult& result,
                                                                 const Anomaly&) {
     return own && result.judged_data;

@@ -149,7 +149,7 @@ void Cues::Done() {
 void Cues::Take(const Event& event) {
   if (guided()) {
     guide_->Take(event);
-    // Such a step ends only with its completion, which names the node that an action has chosen.
+    // A step of a sequence ends with its completion, which names the node that an action chose.
     const bool completes = event.process == kNemesis && event.type != EventType::kInvoke;
     if (aimed_ && completes && IsNext(event.f))
       guide_->Completed(EndStep(event.time), event, steps_);

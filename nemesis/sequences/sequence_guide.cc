@@ -54,7 +54,7 @@ class SequenceGuide : public StepGuide {
     return steps;
   }
 
-  /// An answer to a question is no event, so it is looked for soon.
+  /// The answer to a pending question raises no event, so the guide polls for it more often.
   int64_t Poll() const override { return answer_ != nullptr ? kPollOfAnswer : pace_.Poll(); }
 
   void Take(const Event& event) override {

@@ -37,8 +37,8 @@ struct StrikeTurn {
   bool overlaps = false;
 };
 
-/// One fault leaves a quorum, which hides most mistakes. So many come while two nodes are apart,
-/// and some hold all links, so that the requests of several nodes time out together.
+/// A single fault leaves a quorum, which hides most bugs. So many strikes come while two nodes are
+/// cut off from each other, and some hold all links, so that several requests time out together.
 constexpr StrikeTurn kTurnsAgainstQuorums[] = {
     {kHoldPair, true}, {kCrash},        {kHoldInbound},    {kHoldAll},        {kHoldPair, true},
     {kLoseAnswer},     {kHoldOutbound}, {kHoldPair, true}, {kCrash},          {kHoldAll},
@@ -46,7 +46,8 @@ constexpr StrikeTurn kTurnsAgainstQuorums[] = {
     {kStall},          {kHoldAll},      {kHoldPair, true}, {kHoldOutbound},   {kIsolate},
     {kHoldPair, true}, {kCrash},        {kHoldAll},        {kHoldPair},       {kCrashAll}};
 
-/// Without a quorum, one fault stops a request. Its rivals need the other links to overtake it.
+/// Without replicas, one fault stops a request. The other links stay open, so that competing
+/// requests can overtake it.
 constexpr StrikeTurn kTurnsAgainstSingleCopies[] = {
     {kHoldLink},   {kCrash},    {kHoldLink},     {kLoseAnswer},  {kHoldPair},
     {kAbsence},    {kHoldLink}, {kCrash},        {kHoldInbound}, {kHoldLink},
@@ -54,9 +55,9 @@ constexpr StrikeTurn kTurnsAgainstSingleCopies[] = {
     {kLoseAnswer}, {kHoldLink}, {kHoldOutbound}, {kCrash},       {kHoldLink},
     {kAbsence},    {kIsolate},  {kHoldLink},     {kCrash},       {kLoseAnswer}};
 
-/// Shares of the longest timeout, after which the store gives a request up. A fault should outlast
-/// an inner timeout, such as that of a retry or of a lock, but mostly not the request. Such
-/// timeouts need not show, and 0 stands for just outlasting one that has.
+/// The lengths of strikes, as shares of the store's longest timeout, which ends a request. A strike
+/// should outlast an inner timeout, such as that of a retry or a lock, but usually not the request.
+/// Most inner timeouts are not visible. 0 means: just longer than one that was observed.
 constexpr std::array kSharesOfTimeout = {0.0, 0.4, 0.12, 0.0, 0.7, 0.35, 0.0, 0.5, 1.15, 0.0, 0.25};
 constexpr int kMostMessagesOfRequest = 8;
 
@@ -75,7 +76,7 @@ std::vector<StrikeTurn> TurnsOn(const StrikeGround& ground) {
 
 int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint64_t place,
                        Random& random) {
-  // What expires or is collected while a node is away outlasts several requests.
+  // An absence lasts several timeouts, so that locks expire and old versions are collected.
   constexpr double kFewestTimeoutsAway = 3, kMostTimeoutsAway = 4, kLongestAbsence = 15'000;
   const auto longest = static_cast<double>(ground.timeouts_ms.back());
   if (turn.kind == kAbsence) {
@@ -90,7 +91,7 @@ int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint6
   } else if (length == 0) {
     length = kShareOfHiddenTimeout * longest;
   }
-  // The request that a crash has met should mostly be open still when its link opens again.
+  // After a crash, the link should usually open again before the interrupted request times out.
   if (turn.kind == kCrash) length /= 2;
   if (turn.kind == kHoldPair) length = std::max(length, kShareOfFirstFault * longest);
   return std::max<int64_t>(1, std::llround(length * (0.85 + 0.3 * random.Unit())));
@@ -228,7 +229,7 @@ RequestStrike DrawStrike(const StrikeGround& ground, int64_t number) {
   if (turn.kind == kAbsence || turn.kind == kCrashAll) strike.message = 0;
   const uint64_t link = shifted();
   if (!ground.pairs.empty()) {
-    // The turn is that of the message's link, whichever node has the request.
+    // The links take turns in carrying the struck message, whichever node has got the request.
     const std::vector<Link> links = LinksOfStrike(ground, apart);
     strike.pair = apart ? links[random.Below(links.size())] : links[link % links.size()];
     if (strike.message % 2 == 0) std::swap(strike.pair.first, strike.pair.second);

@@ -175,13 +175,13 @@ asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
     claim.reset();
   } else if (strike.OnlyHolds()) {
     releases_.emplace(NowInStrikes() + strike.ms * kMillisecond, strike.number);
-    // The requests on the other links must first get past those that are held.
+    // The next strike waits a little, so that requests on the other links overtake the held ones.
     if (strike.overlaps) co_return co_await Wait(strike.ms * kMillisecond / 10);
   }
   const bool alone = strike.kind == RequestStrike::kHoldPair && releases_.size() == 1;
   const int64_t middle = TimeInHistory() + strike.ms * kMillisecond / 2;
   if (!releases_.empty()) co_await Wait(releases_.rbegin()->first - NowInStrikes());
-  // With a quorum, at most the clients of one node wait, because it has lost its leader.
+  // In a store with a quorum, a held link blocks at most the clients of one node.
   const int of_one_node = context_.strikes->clients / context_.StoreNodes() + 1;
   if (alone) ground_.needs_each_link = requests_.OpenSince(middle) > of_one_node + 1;
   co_await Rest();

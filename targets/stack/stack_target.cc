@@ -12,7 +12,7 @@
 namespace cleave {
 namespace {
 
-/// A store's own roles stay only in which of its nodes have clients.
+/// The inner roles of a store are dropped. They only decide which of its nodes have clients.
 std::vector<NodeRole> NodeRolesOf(const StackFile& stack) {
   std::vector<NodeRole> all;
   for (const StackRole& role : stack.roles) {

@@ -19,7 +19,8 @@ void KeyEnd::Take(const KeyChange& change) {
 }
 
 void KeyEnd::Saw(int64_t value, int64_t when) {
-  // A value with several sources may come again, and all deletes look alike.
+  // A read proves that a write has happened only if no other write has that value. Deletes all
+  // write null, so none is ever proven.
   if (value == kNullToken) return;
   const auto has_value = [value](const auto& write) { return write.first == value; };
   const auto write = std::ranges::find_if(unsure_, has_value);
@@ -29,7 +30,8 @@ void KeyEnd::Saw(int64_t value, int64_t when) {
 
 void KeyEnd::RestsAt(int64_t number) { rested_ = sure_ = number; }
 
-/// Amounts of unknown outcome may still come, but hardly so that they just undo the later ones.
+/// Adds of unknown outcome may still arrive. The rule assumes that they do not cancel the later
+/// adds exactly.
 bool KeyEnd::MissesAmount(int64_t number) const {
   const auto distance = static_cast<double>(number) - static_cast<double>(sure_);
   return distance < static_cast<double>(below_) || distance > static_cast<double>(above_) ||

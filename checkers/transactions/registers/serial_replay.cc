@@ -1,8 +1,9 @@
-// See serial_replay.h. A transaction can run if it finds the versions that it has read, and if all
-// readers of the versions that it replaces have run. One whose writes nobody reads is in nobody's
-// way, so it runs as soon as it can. The others are choices, and the one comes first whose versions
-// were in use earliest. The set of transactions that have run determines what can follow, so a dead
-// end is remembered by its hash. Two equal hashes can only hide an order.
+// See serial_replay.h. A transaction can run if the versions that it has read are current, and if
+// all readers of the versions that it replaces have run. If nobody reads its writes, it cannot
+// block another transaction, so it runs as soon as it can. Among the others, the search first tries
+// the one whose versions were used earliest. What can follow depends only on the set of
+// transactions that have run, so a dead end is stored as the hash of that set. A collision can make
+// the search miss an order, but never accept a wrong one.
 #include "checkers/transactions/registers/serial_replay.h"
 
 #include <algorithm>
@@ -122,7 +123,7 @@ class SerialRun {
     return true;
   }
 
-  /// Returns false if it has made no progress for long. It is then back before its failed choices.
+  /// Returns false after many steps without progress. The failed choices have then been undone.
   bool Search() {
     const uint64_t patience = std::min<uint64_t>(uint64_t{count_} + 1000, 200'000);
     dead_ends_.clear();

@@ -54,7 +54,7 @@ LostData Unsynced::LosePower(const PowerLoss& loss) {
     Json shown;
     if (loss.strict) file.UnsaveReplacement();
     const uint64_t bytes = file.Gone() ? 0 : file.LosePower(loss.torn, random, &shown);
-    // The journal has the size behind all names that were made before it.
+    // The journal of ext4 is ordered, so a new size survives only with all names made before it.
     if (!loss.strict && !file.Gone() && file.KeptNewSize()) names_.Settle(*file.KeptNewSize());
     lost.bytes += bytes;
     lost.files += bytes > 0;

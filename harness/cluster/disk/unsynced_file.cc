@@ -120,7 +120,7 @@ void UnsyncedFile::UnsaveReplacement() {
   if (!strict_) return;
   size_ = strict_->size;
   lowest_size_ = std::min(lowest_size_, strict_->lowest_size);
-  strict_->dirty.merge(dirty_);  // It has the older content of a page that both have.
+  strict_->dirty.merge(dirty_);  // If both have a page, the older content wins.
   dirty_ = std::move(strict_->dirty);
   leaps_.insert(leaps_.begin(), strict_->leaps.begin(), strict_->leaps.end());
   remapped_ = true;
@@ -219,7 +219,7 @@ uint64_t UnsyncedFile::LosePower(bool torn, Random& random, Json* shown) {
   for (const auto& page : dirty_) {
     const off_t end = std::min(page.first + kDiskPage, old_end);
     for (off_t begin = page.first; begin < end; begin += step) {
-      if (kept_new_size_ && begin + step > old_end) continue;  // This sector came with that size.
+      if (kept_new_size_ && begin + step > old_end) continue;  // The new size has saved it.
       const bool beyond_cut = undoes_cut && begin + step > lowest_size_;
       if (torn && !beyond_cut && random.Below(2) == 0) continue;
       lost += Restore(page, {begin, std::min(begin + step, end)});

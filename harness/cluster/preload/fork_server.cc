@@ -27,10 +27,10 @@ void Tell(const Message& message) {
 }
 
 __attribute__((constructor)) void ServeCopies(int, char**, char** variables) {
-  // The C library sets `environ` in its constructor, which shows that this one is not the first.
+  // If `environ` is set, the C library's constructor has run already, and it is too late to fork.
   if (&_Fork == nullptr || environ != nullptr) _exit(1);
-  // The last variable has named this library. Go finds the auxiliary vector behind the list, so the
-  // list must keep its length.
+  // The last variable is the LD_PRELOAD of this library. It is emptied and not removed, because Go
+  // finds the auxiliary vector behind the end of the list.
   while (variables[1] != nullptr) ++variables;
   (*variables)[sizeof cleave::kPreloadPrefix - 1] = '\0';
   Tell(pid_t{0});
@@ -38,7 +38,7 @@ __attribute__((constructor)) void ServeCopies(int, char**, char** variables) {
   for (pid_t copy = 0;;) {
     char request = 0;
     if (read(kForkSocket, &request, 1) != 1) _exit(0);
-    // Until now, Cleave could send it signals without the risk that its number is in use again.
+    // The previous copy is reaped only now, so that Cleave never signals a reused pid.
     if (copy != 0) waitid(P_PID, copy, &ending, WEXITED);
     copy = _Fork();
     if (copy < 0) _exit(1);

@@ -41,7 +41,7 @@ std::set<off_t> TearsOf(ByteRange write, off_t size_before) {
 bool EachTear(const CrashPoint& point, size_t place, const LossVisitor& visit) {
   const LoggedCall& call = point.recording().calls()[place];
   const ByteRange write = {call.offset, call.offset + std::ssize(call.bytes)};
-  // ext4 appends whole pages, and such records would cross no page even in a longer run.
+  // ext4 appends whole pages. Aligned records whose size divides a page are therefore never torn.
   const off_t size = write.end - write.begin;
   const bool tiles_pages = size > 0 && kDiskPage % size == 0 && write.begin % size == 0;
   if (point.rules() == CrashRules::kExt4 && tiles_pages && write.begin >= point.SizeBefore(place)) {

@@ -31,7 +31,7 @@ void Recording::AddFile(const LoggedFile& logged) {
   files_.push_back(std::move(file));
 }
 
-/// A write also shows under the names of the file that the run has never used.
+/// Adds the hard links that the run has never used, because a write shows under every name.
 void Recording::AddOtherNames(FileId folder) {
   for (const auto& [name, node] : files_[folder].original->All()) {
     if (!node->HasLinks()) continue;
@@ -127,7 +127,8 @@ void Recording::Take(const CallEffect& effect, size_t point) {
   }
 }
 
-/// Any sync saves the sizes that were set, and so it also decides what a cut has removed.
+/// Applies a sync. A sync of any range also saves the earlier changes of the size, so truncations
+/// become durable too.
 void Recording::Save(const CallEffect& effect, CrashRules rules, size_t point) {
   FileBytes& bytes = NewVersion(effect.file, rules, point);
   std::vector<Change>& changes = files_[effect.file].changes;

@@ -40,12 +40,12 @@ bool ShowsNoLeader(const SearchSpace& space, const ChoiceCounts& tonight) {
 
 bool StrikesAreDue(const SearchSpace& space, const ChoiceCounts& tonight, double share) {
   const Plan& base = space.base();
-  // These have kinds of run of their own, between which the strikes take their turn.
+  // These targets have their own kinds of run, so strikes get only their usual turn.
   if (OnlyConvergesWithoutLeader(base) || !base.options.run.empty() ||
       !base.target->roles.empty()) {
     return false;
   }
-  // Without a storm of leaders, no other run would show a leader sooner than the strikes do.
+  // If the target gets no storm of leaders, strikes are also the quickest way to find its leader.
   const Leadership& leader = base.target->traits.leader;
   const bool unknown = leader.told_by == Leadership::kNobody && !leader.Declared() &&
                        !GetsStorms(base) && space.limits().nodes > 1 && tonight.led_runs == 0;

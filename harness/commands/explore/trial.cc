@@ -278,7 +278,7 @@ std::string PickKind(const SearchSpace& space, ChoiceTurns& turns) {
   }
   // Each workload of an application first meets the usual faults of each role.
   kinds.insert(kinds.end(), std::max<size_t>(1, space.Values("workload").size()), kRolesKind);
-  // A user's command has more bugs than the store below it.
+  // A bug is likelier in the user's command than in the store, so these runs come first.
   constexpr size_t kFirstRunsOfCommands = 3;
   kinds.insert(kinds.end(), kFirstRunsOfCommands, kOneFaultKind);
   for (const std::string& kind : PreferencesOfSearch().kinds) {

@@ -184,7 +184,7 @@ class FaultChooser {
   void ShortenRecovery(double seconds = 20) {
     constexpr double kFailoversPerRecovery = 10;
     if (run_.options.Has(&TestOptions::recovery_time)) return;
-    // No failover shows how long a queue takes to hand a dead worker's job to another.
+    // A queue may take much longer than a failover to hand a dead worker's job to another worker.
     if (!space_.base().target->traits.effects.empty()) return;
     const double recovery = std::max(seconds, kFailoversPerRecovery * trial_.failover);
     Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
@@ -216,7 +216,7 @@ class FaultChooser {
 
   TrialFaults ChooseStrikes() {
     run_.options = OptionsOfStorm(space_, kStrikesKind);
-    // A store that only converges gets the time for that instead.
+    // A store that only converges keeps its whole recovery time, in which the replicas must agree.
     if (!OnlyConverges(space_.base().options.consistency)) ShortenRecovery();
     run_.seconds = std::max(trial_.seconds, turns_.Length().seconds_of_strikes);
     return run_;

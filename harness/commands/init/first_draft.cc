@@ -68,7 +68,7 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, const 
     MakePortable(&draft);
     return draft;
   }
-  // A read has no value to send, so this one is the store's own word, as in GraphQL.
+  // A read sends no value. So a {value} in it is the store's own syntax, as in GraphQL.
   std::string read = commands.read;
   if (read.find("{{value}}") == read.npos) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
   Json requests = {{"write", DraftRequest(commands.write, &draft)},

@@ -165,7 +165,7 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   });
   run->beside_expected.clear();
   const bool affected = IsAffected(expectation.versions, attempt.store_version);
-  // Such a run hits or misses, whatever else it shows.
+  // In such a run, only the expected anomaly and those of `never` count.
   const bool only_looks = expectation.only_shows && affected && !expectation.expect.empty();
   std::erase_if(wrong, [&](const SeenAnomaly& seen) {
     if (IsAmong(seen, expectation.never)) return false;

@@ -66,7 +66,7 @@ std::optional<Night> LastReadableNight(const fs::path& history, const std::strin
       if ((!suite.empty() && night.suite != suite) || night.shards > 1) continue;
       if (night.started == except || (night.runs.empty() && night.past.empty())) continue;
       if (!night.runs.empty()) return night;
-      // It has only the past of the night before it, which may have been deleted.
+      // A night without runs only repeats its predecessor. It serves if that has been deleted.
       if (!last) last = std::move(night);
     } catch (const UsageError& error) {
       WarnOfNight(error.what());

@@ -13,7 +13,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// Tells that somebody waits for a lease. A thread that does not wait for it ignores it.
+/// The kernel sends it when a process waits for a lease. By default, threads ignore this signal.
 constexpr int kLeaseSignal = SIGURG;
 constexpr milliseconds kLookAtFlood{1}, kLookAtWriters{10}, kLookAtNothing{1000};
 constexpr size_t kComparedHead = 64 << 10, kAssertionBlock = 1 << 20;

@@ -110,7 +110,7 @@ void AssertionWatch::Record(RecordedAssertion assertion) {
   const bool failed = assertion.news == RecordedAssertion::kFailed;
   const std::string node = assertion.node;
   if (held_ && !node.empty()) return;
-  // A failed assertion is what a server without the SDK would abort for.
+  // Without the SDK, the server would have aborted here. So the same faults excuse the failure.
   if (failed && !node.empty())
     assertion.excuse = excuses_[node].FaultBehind(run_.nemesis, node, ExitKind::kAborted);
   // All servers have the same catalog, and it does not matter on which of them an assertion held.
@@ -128,7 +128,8 @@ void AssertionWatch::Record(RecordedAssertion assertion) {
 
 void AssertionWatch::ReportViolation() {
   if (!began_ || violation_.empty()) return;
-  // It names no anomaly for TestSetup::ends_at, because a shrink may wait for another assertion.
+  // The mark names no anomaly, so it does not trigger TestSetup::ends_at. A shrink may be waiting
+  // for another assertion.
   run_.setup.mark(kViolationMark, {{"what", std::exchange(violation_, "")}});
 }
 

@@ -16,7 +16,7 @@
 
 namespace cleave {
 
-/// The most that a directory may weigh, and that a command may write. All of it is kept in memory.
+/// The limit for the size of a directory, and for what a command writes. Both are kept in memory.
 inline constexpr uint64_t kLargestDirectory = uint64_t{1} << 30;
 inline constexpr size_t kMostRecordedCalls = 200'000;
 
@@ -27,9 +27,9 @@ struct BenchOptions {
   timespec began;  // the time of all files in a state
 };
 
-/// Names with numbers or hashes in them stand for their like: "objects/#/#", "#.log".
+/// Replaces the numbers and hashes in a path, so that similar files get one name: "objects/#/#".
 std::string MaskedPath(const std::string& path);
-/// Equal for runs that make the same calls on like files, however often they repeat each one.
+/// A hash of the calls and their masked paths. It ignores how often each call is repeated.
 uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls);
 
 class Bench {
@@ -40,7 +40,7 @@ class Bench {
   struct Outcome {
     RecordedCommand command;
     std::chrono::nanoseconds took = {};
-    uint64_t traces = 0;  // equal for checks that change like files in like ways; 0: no change
+    uint64_t traces = 0;  // a hash of the changes by their masked paths; 0: no change
     std::shared_ptr<const Recording> recording = nullptr;
     bool too_long = false;  // it was stopped, because its record was full
     bool left_processes = false;
@@ -70,7 +70,7 @@ class Bench {
   void Lay(const FileTree& state, std::string_view lines);
   Outcome Run(RecordedCommand::Role role, int output, const Enough& enough);
   void TakeOutput();
-  /// Removes the names that a check has changed. Returns their traces.
+  /// Removes the names that a check has changed. Returns the hash for Outcome::traces.
   uint64_t RemoveChanges(const std::optional<StateWatch::Changes>& changes);
 
   const BenchOptions& options_;

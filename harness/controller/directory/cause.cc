@@ -53,9 +53,9 @@ class CauseFinder {
     }
   }
 
-  /// To a point at which the loss fails, and before which it passes.
+  /// Moves the crash back in time, until the check would pass one point earlier.
   void MoveBack() {
-    // To lose the last call is the same as to crash before it.
+    // Losing the last call gives the same state as crashing before it.
     for (Loss& loss = crash_.loss; crash_.point > 1 && !loss.empty(); loss.pop_back()) {
       if (!loss.back().IsWhole() || loss.back().call + 1 != crash_.point) break;
       --crash_.point;
@@ -68,7 +68,7 @@ class CauseFinder {
     }
   }
 
-  /// If an update fails even without a loss, no order of its calls would save it.
+  /// Prefers a nearby crash that fails with nothing lost, because then no sync can be the fix.
   void PreferNoLoss() {
     constexpr size_t kMostPoints = 32;
     const size_t first =
@@ -105,8 +105,9 @@ class CauseFinder {
     return call;
   }
 
-  /// The disk gets a mapped page long after the program has changed it, so the order of the last
-  /// call and the next mapped pages is not known. If both orders fail, so does the program's own.
+  /// The kernel writes a mapped page long after the program has changed it, so the true order of
+  /// the last call and the next mapped pages is unknown. If the check fails in both orders, it
+  /// fails in the true one.
   Cause WithoutLoss() {
     const size_t last = crash_.point - 1;
     const CrashPoint now(*crash_.recording, crash_.rules, crash_.point);

@@ -95,7 +95,7 @@ class CrashTeller {
   }
 
   /// The files and folders whose sync would save the lost calls before the last one. With `masked`,
-  /// like files are one.
+  /// those with the same MaskedPath are listed once.
   std::vector<std::string> ToSync(bool masked) const {
     std::vector<std::string> all;
     for (const LostPart& part : crash_.loss) {
@@ -227,7 +227,7 @@ std::string TellMissingSync(const Cause& cause, const CrashTeller& teller, Crash
   finding->name = "missing-sync";
   finding->cause = "sync " + Join(masked) + " before " +
                    (line ? "a line" : KindOfCall(recording, cause.crash.point - 1));
-  // A directory has many reasons for a sync.
+  // A directory may need several syncs, so the headline names the call that this one must follow.
   const bool names = !msync && teller.LastToSync().ChangesNames();
   const std::string since = names ? "after " + teller.CallInWords(teller.LastToSync()) + ", " : "";
   finding->headline = what + (files.size() > 1 ? " were" : " was") + " not synced " + since +
@@ -303,7 +303,7 @@ std::string KindOfCall(const Recording& recording, size_t place) {
   const LoggedCall& call = recording.calls()[place];
   const std::string verb = kVerbOfCall[call.kind];
   if (call.file != kNoFile) return verb + " " + MaskedPath(recording.files()[call.file].last_path);
-  // A line may go on with any value.
+  // Only the line's first word counts, because the rest may be a value that varies.
   const auto letter = [](unsigned char c) { return std::isalpha(c) != 0; };
   return verb + " " + std::string(call.bytes.begin(), std::ranges::find_if_not(call.bytes, letter));
 }

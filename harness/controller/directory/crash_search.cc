@@ -33,7 +33,7 @@ void PrepareForCommands() {
   ioctl(ScopedFd(open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC)).get(), TIOCNOTTY);
 }
 
-/// Each command has --recovery-time, unless more is known of it.
+/// The default time limit of a command is --recovery-time.
 Bench::Enough AfterRecoveryTime(const TestOptions& options) {
   return [&options](nanoseconds age) {
     return search_was_interrupted ||
@@ -103,7 +103,7 @@ class CrashSearcher {
 
   /// Returns null if there is nothing to crash.
   std::shared_ptr<const Recording> RecordRun(Bench& bench, const FileTree& start) {
-    // The other half is for the crashes.
+    // --run gets half of the time limit, so that the crashes have the other half.
     const auto enough = [this](nanoseconds age) {
       return search_was_interrupted || age.count() > test_.time_limit / 2;
     };
@@ -148,7 +148,7 @@ class CrashSearcher {
     };
     const std::string_view lines = run->LinesAt(run->calls().size());
     const Bench::Outcome at_end = bench.Check(run->End(), lines, enough);
-    // A program that was stopped has had its first crash.
+    // Stopping --run was a crash. So if the check refuses the result, that is a finding.
     if (result_.record.stopped_run.empty() || !at_end.command.Refutes(/*asks_store=*/false)) {
       Require(at_end.command, " without any crash, on what --run has left");
     }

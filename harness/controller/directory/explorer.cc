@@ -17,7 +17,8 @@ constexpr size_t kRoundOfFarLosses = SIZE_MAX / 2;
 constexpr std::array<std::string_view, 3> kSelectorOfRules = {"kill", "power-loss",
                                                               "power-loss-strict"};
 
-/// The round of each point from `first` on that `chosen` takes, by the point.
+/// Assigns each point to a round: see explorer.h. Only the calls from `first` on that `chosen`
+/// accepts have points.
 std::map<size_t, size_t> RoundsOfPoints(const Recording& recording, size_t first, uint64_t seed,
                                         const std::function<bool(const LoggedCall&)>& chosen) {
   std::map<std::pair<std::string, std::string>, std::vector<size_t>> kinds;
@@ -150,7 +151,8 @@ bool Explorer::TryPoint(Bench& bench, Crash crash, Turn turn, bool far) {
   });
 }
 
-/// Such recordings are many, so a long one gets only its first rounds.
+/// Tries the crashes of a recovery or of a run with a failed sync. There are many such recordings,
+/// so each gets only its first rounds.
 bool Explorer::TryRecording(Bench& bench, const Crash& crash, size_t first_point, Turn turn) {
   constexpr size_t kRounds = 3;
   for (const auto& [point, round] :
@@ -162,9 +164,9 @@ bool Explorer::TryRecording(Bench& bench, const Crash& crash, size_t first_point
   return true;
 }
 
-/// Recording a check takes several times as long as running it. So of the checks that leave like
-/// traces, only the first few are recorded, and then ever fewer. A check that leaves none may still
-/// have written through a mapping, or have removed its files again.
+/// Recording a check takes several times as long as running it. So among the checks that make the
+/// same changes, only the 1st, 2nd, 4th, 8th and so on are recorded. One check without visible
+/// changes is recorded too, because it may have written through a mapping or removed its own files.
 void Explorer::NoteRecovery(const Crash& crash, uint64_t traces, size_t round) {
   const std::lock_guard lock(mutex_);
   const size_t seen = ++traces_[{traces, std::min<size_t>(round, 2)}];
@@ -195,8 +197,8 @@ bool Explorer::CrashRecovery(Bench& bench, const Crash& crash, size_t round) {
   return true;
 }
 
-/// What a failed sync leaves is known of Linux, so it is not combined with the strict rules unless
-/// those are the only ones.
+/// The effect of a failed sync is specific to Linux. So it is combined with the strict rules only
+/// if the test has no other rules.
 bool Explorer::FailSync(Bench& bench, size_t number, size_t round) {
   constexpr size_t kMoreCalls = 1000;
   const Turn turn = {round, kFailingSyncs};

@@ -20,7 +20,7 @@ namespace {
 constexpr std::chrono::milliseconds kAfterFailedCommand{200};
 /// A command that has ended so often without an answer of the store is not going to get one.
 constexpr int kStartsWithoutStore = 3;
-/// For how long a load goes on at the end, when it has shown that the store answers again.
+/// At the end, --run goes on for this long after the store has answered it again.
 constexpr int64_t kLastLoad = 2 * kSecond;
 /// A command that ends so soon after a healing may have met its error only then.
 constexpr int64_t kErrorsOfFault = kSecond;
@@ -83,7 +83,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
                    });
   }
 
-  /// No overtime can help a command that has never reached the store.
+  /// The time limit is not extended for a command that has never reached the store.
   GeneratorPtr AtTimeLimit(int64_t) override { return HasReachedStore() ? nullptr : gen::Sleep(1); }
 
   asio::awaitable<void> AfterFaults() override {
@@ -154,7 +154,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
     for (;;) {
       const RecordedCommand end = co_await starter_.Run(RecordedCommand::kCheck, moment, late);
       const bool decided = end.Succeeded() || end.Refutes(check_asks_store_);
-      // Before the faults, the store is ready, and nothing that a repetition could mend is wrong.
+      // Before the faults, the store is ready, so repeating a failed check would not help.
       if (decided || end.stopped || moment == RecordedCommand::kBeforeFaults) co_return end;
       co_await Sleep(kAfterFailedCommand);
       if (late(0)) co_return end;
@@ -167,8 +167,8 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
     if (end.Refutes(check_asks_store_)) Violate(kCheckFailed, end);
   }
 
-  /// A stop can leave half-done work behind, so a command that is known to end may do so. Without
-  /// --check or an Always, only its end can judge the run.
+  /// Stopping --run can leave its work half done, so a command that has ended by itself before may
+  /// finish. Without --check or an Always it must finish, because only its exit code judges it.
   bool HasRunEnough(int64_t age) const {
     if (!recovered_at_) return false;
     const int64_t waited = std::min(age, starter_.Now() - *recovered_at_);

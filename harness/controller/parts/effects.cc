@@ -69,7 +69,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     Spawn(co_await asio::this_coro::executor, "the watch of effects", Watch(shared_from_this()));
   }
 
-  /// A built-in check would take the lack of lines for the application's failure, or pass it.
+  /// Fails if no line has matched. A built-in check would blame the application for that, or pass.
   asio::awaitable<void> BeforeFinalReads(const LastPhase& last) override {
     Look();
     if (setup_.workload.file || nodes_.empty()) co_return;
@@ -92,7 +92,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
         EndOfNewestLog(*(worker != nodes_.end() ? worker : nodes_.begin())->second.node));
   }
 
-  /// The last writes are not in the history, so their effects must not be either.
+  /// Stops reading the logs. The last writes are not in the history, so their effects stay out too.
   asio::awaitable<void> AtRest(const LastPhase&, Rest, TestOutcome*) override {
     BeforeStop();
     co_return;
@@ -156,8 +156,9 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     return number.is_number_integer() ? number : Json(Redact(text));
   }
 
-  /// First the ends of earlier holdings, then those that lie within the batch, one after the other,
-  /// and then those that go on. A release belongs to the latest acquire of its node and key.
+  /// Records three groups in this order: the releases of locks from earlier batches, the holdings
+  /// that begin and end in this batch, and the acquires that stay open. A release belongs to the
+  /// latest acquire of its node and key.
   void RecordBatch() {
     std::vector<Seen> open;
     std::vector<std::pair<Seen, Seen>> whole;

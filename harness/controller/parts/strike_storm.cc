@@ -24,7 +24,8 @@ class StrikeStormPart : public RunPart {
     run.nemesis.context().strikes = &stage_;
   }
 
-  /// A client that gives up loses its locks and its position. A user's workload has its own pace.
+  /// Makes the clients give up early while a node is absent. That does not suit clients that would
+  /// lose their locks or positions, nor a user's workload.
   asio::awaitable<void> BeforeClients() override {
     if (workload_.file || DataTypeNamed(workload_.interface).clients_keep_state) co_return;
     const auto hurry = [this](Op op) {
@@ -59,7 +60,7 @@ class StrikeStormPart : public RunPart {
 
   Workload& workload_;
   const StormEquipment equipment_;
-  /// No check depends on which steps these have.
+  /// Whether a transaction's steps may be changed without misleading the checker.
   bool has_free_transactions_ = false;
   StrikeStage stage_;
   std::set<Json> absent_keys_;  // whose writes have timed out during this absence

@@ -424,8 +424,8 @@ asio::awaitable<bool> RunningTest::Settle(const LastPhase& last) {
                                 "their answers to the final reads differed for all of the "
                                 "recovery time"});
   }
-  // A weak model may put an earlier write last, so its judge may accept what all nodes agree on.
-  // Then only the last writes can show that the store drops some.
+  // A weak model may order an earlier write last, so its checker may accept any value on which the
+  // nodes agree. Only the last writes can then show that the store drops writes.
   const auto agreed = [](const OpenRead& read) { return read.answered && !read.differs; };
   const bool may_reorder =
       !setup_.fresh_reads && table_.form() == DataForm::kKeys && !workload.file;

@@ -23,7 +23,8 @@ const std::set<std::string_view> kHarmlessKeys = {
     "promises", "nodes", "default_nodes", "nemesis_interval"};
 // clang-format on
 
-/// A run's conditions have each rule by itself, so that a further one is no other test.
+/// Removes the rules of "always". A run records each one separately, so adding a rule does not make
+/// it a different test.
 void EraseRules(Json* json) {
   if (json->is_object()) json->erase("always");
   if (!json->is_structured()) return;

@@ -33,7 +33,7 @@ bool ShowsMissingWrite(const SeenAnomaly& seen) {
          CheckNamed(seen.check).Has(CheckInfo::kReadsBack);
 }
 
-/// What the store does without any fault is no consequence of what it does after one.
+/// An anomaly that came before any fault cannot follow from one that came after a fault.
 bool ComesTooEarlyFor(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   return NoFaultPreceded(seen.needs) && !NamesOrNone(ContextOf(cause.needs).faults).empty();
 }
@@ -42,18 +42,18 @@ bool ComesTooEarlyFor(const SeenAnomaly& seen, const SeenAnomaly& cause) {
 bool FollowsFrom(const SeenAnomaly& seen, const SeenAnomaly& cause) {
   using enum AnomalyInfo::Trait;
   if (AnomalyNamed(seen.name).Has(kStaysDown)) return IsCrash(cause.name);
-  // The audit has found another field that differs in the same objects, or the checker of logs
-  // has traced the anomaly to its cause.
+  // "follows" names the cause. The audit sets it if another field differs in the same objects, and
+  // the checker of logs if it has traced the anomaly.
   const std::string follows = TextAt(seen.needs, "follows");
   if (!follows.empty()) return cause.kind == follows;
   if (RankOfFamily(cause) == std::size(kFamilyIds) || ComesTooEarlyFor(seen, cause)) return false;
   if (IsCycleOfRun(seen)) return !IsCycleOfRun(cause) || RankOfCycle(cause) < RankOfCycle(seen);
   const AnomalyInfo kind = AnomalyNamed(seen.kind);
-  // One loss takes writes that were seen, and others that were not.
+  // One loss can take both writes that were read and writes that were not, so they are one finding.
   if (kind.Has(kStale) && ContextOf(cause.needs).fate) return &cause < &seen;
   if (kind.Has(kFollowsLoss)) return ShowsMissingWrite(cause);
   if (ShowsMissingWrite(seen)) return false;
-  // Beside a checker's anomaly, the audit gives its differences no kind of their own.
+  // If a checker has found an anomaly, the audit's differences count as its consequences.
   return kind.Has(kFollowsAny) && &cause < &seen && cause.kind != seen.kind && !IsCycleOfRun(cause);
 }
 
@@ -84,7 +84,7 @@ bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
   return fate && fate != AnomalyContext::Fate::kOnOneNode;
 }
 
-// A crash speaks only for itself.
+// Returns the anomaly that represents this one. A crash always represents itself.
 const SeenAnomaly& SpeakerOf(const SeenAnomalies& all, const SeenAnomaly& seen) {
   const auto same = [&seen](const SeenAnomaly& other) {
     return other.kind == seen.kind && other.name == seen.name && other.log_line == seen.log_line &&

@@ -117,7 +117,7 @@ bool EndTable::Misses(const Op& read, const Json& answer) const {
     if (misses || key == keys_.end()) return;
     const KeySight sight(access.value, kUnknownMoment);
     const std::vector<KeyChange>& changes = key->second.changes();
-    // Such a row lacks the main phase, so any other value is an older one.
+    // These rows have only the last writes. Any other value is from the main phase, and so older.
     const bool older =
         HasOwnFinalReads(form_) && !std::ranges::count(changes, sight.value, &KeyChange::value);
     misses = older || std::ranges::any_of(key->second.MissedBy(sight, later_), counts);

@@ -56,7 +56,7 @@ std::vector<std::string> TakeValues(const std::vector<std::string>& names, Store
   return values;
 }
 
-/// All spellings of the last name must agree with each other and with `value`.
+/// Takes a parameter that has several names. All must have the same value, and so must `value`.
 void TakeValue(const std::vector<std::string>& names, StoreUrl* url, std::string* value) {
   for (const std::string& given : TakeValues(names, url)) {
     if (!value->empty() && *value != given) {
@@ -86,8 +86,8 @@ void TakeFields(const ConnectKey& declared, StoreUrl* url, StoreAccess* out) {
   }
 }
 
-/// A password without a user is a token. So is a variable among the sources of both the user and
-/// the token, if there is no password.
+/// Without a user, a password is taken as a token. Without a password, so is a variable that may
+/// hold either the user or the token.
 void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, UnusedParts* unused) {
   const auto secret = [&]() -> std::string* {
     if (out->user.empty() && declared.takes.contains("token")) return &out->token;

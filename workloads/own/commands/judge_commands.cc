@@ -52,7 +52,7 @@ Anomaly FailureOfRun(const MarkedCommand& end, const FaultSpan* fault) {
   }
   Anomaly anomaly =
       AnomalyOfEnd(kCommandFailed, end, end.Subject() + " " + end.Ending() + when + ".");
-  // The event of a failed check says nothing of when its cause came.
+  // This is only where the failure was noticed. Its cause may lie much earlier.
   anomaly.detail["event"] = end.at.position;
   return anomaly;
 }
@@ -289,7 +289,7 @@ void FitFiguresToExchanges(const History& history, CheckResult* result) {
   // Nobody knows which exchanges were writes.
   data.erase("write-gap-ms");
   for (Json& fault : data["faults"]) fault.erase("write-gap-ms");
-  // It has counted the operations that ended before the clients stopped.
+  // The count of `availability` covers the operations that ended before the clients stopped.
   std::vector<int64_t> ends;
   for (size_t i = 0; i < history.operations().size(); ++i) {
     if (history.operations()[i].outcome == Outcome::kOk) ends.push_back(history.times()[i].ret);
@@ -301,7 +301,7 @@ void FitFiguresToExchanges(const History& history, CheckResult* result) {
 
 CheckResult JudgeVacuousCommands(const History& history, const CheckOptions& options) {
   const uint64_t answers = AnswersInHistory(history);
-  // Without an answer no fault has begun, and that needs no words.
+  // If the store never answered, no fault has begun, and the verdict need not list each one.
   return JudgeFaultsAlone(history, answers > 0 ? options : CheckOptions(),
                           WhatExchangesLack(history),
                           "the store answered --run about " + CountOf(answers, "time"));

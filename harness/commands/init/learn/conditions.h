@@ -39,11 +39,11 @@ std::set<std::string> IncidentalFields(const SeenResponses& values, const std::s
 SeenConditions CommonConditions(const SeenResponses& good, const SeenResponses& others,
                                 const std::set<std::string>& incidental);
 
-/// Adds to `chosen` what it takes to keep out these responses, as far as a candidate can.
+/// Adds candidates to `chosen` until the rule matches as few of the `others` as possible.
 void KeepOut(const SeenResponses& others, const SeenConditions& candidates, SeenConditions* chosen);
 
-/// What the responses say of themselves: their true flags and their words, or else what they
-/// contain. A rule relies on these if no refusal has shown which field tells the outcome.
+/// The candidates by which a response states its outcome: true flags and fixed words, or else what
+/// it contains. A rule relies on these if no refusal has shown which field tells the outcome.
 SeenConditions OwnSigns(const SeenConditions& candidates);
 
 }  // namespace cleave

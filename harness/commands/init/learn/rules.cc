@@ -223,7 +223,7 @@ bool AddRulesOfCas(const ResponseEvidence& evidence, Json* cas) {
     if (WithStatus(*kind, status).size() < kind->size()) return false;
     const SeenResponses rivals = WithStatus(evidence.stored, status);
     const SeenConditions candidates = CommonConditions(*kind, rivals, {});
-    // A store may have one status for all errors, so the signs of this one always count.
+    // A store may use one status for all errors, so the rule always tests this error's own words.
     SeenConditions chosen = OwnSigns(candidates);
     KeepOut(rivals, candidates, &chosen);
     const Json rule = RuleOfConditions(kind->front(), chosen);

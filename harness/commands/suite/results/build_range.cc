@@ -111,7 +111,7 @@ bool StoreHasChanged(const TestedBuild& from, const TestedBuild& to, const Commi
     return true;
   }
   const auto served = [&](TestedBuild build) {
-    // A file that only one of them has seen a server open may be the client's.
+    // A file counts only if a server opened it in both runs. Otherwise it may be the client's.
     std::erase_if(build.parts, [&](const auto& part) {
       return from.unserved.contains(part.first) || to.unserved.contains(part.first);
     });

@@ -17,9 +17,9 @@ void AddMissingKeys(const Json& defaults, Json* json) {
   }
 }
 
-/// Such a finding knew only the faults that it needs.
+/// An old finding recorded only its faults, so the rest of its needs comes from the arguments.
 void UpgradeFindingWithoutNeeds(const std::string& arguments, Json* finding) {
-  // That is a canary which has missed its anomaly, and whose good runs end early.
+  // Such a finding is a canary that missed its anomaly. Its good runs end early.
   const bool missed = TextAt(*finding, "name").starts_with("no ");
   RunReach needs = missed ? RunReach() : ReachOfRun({}, arguments);
   for (const Json& fault : finding->at("faults"))
@@ -38,7 +38,7 @@ void UpgradeFindingWithoutNeeds(const std::string& arguments, Json* finding) {
 }
 
 void UpgradePast(Json* past) {
-  // Nobody knows what these runs have reached.
+  // These runs did not record what they reached, so they count as unknown.
   const size_t all = CountAt(At(*past, "passed"), "decided");
   const size_t of_build = std::min<size_t>(all, CountAt(At(*past, "same_build"), "decided"));
   past->emplace("all_runs", Json{{"runs", all}, {"unknown", all}});
@@ -55,7 +55,7 @@ void UpgradePast(Json* past) {
   }
 }
 
-/// Anomalies kept the names that they had before. Two of these also told a fact.
+/// Older anomalies have a "former-name". Two of those names imply a fact that is now a member.
 void UpgradeFormerNames(Json* anomaly) {
   if (!At(*anomaly, "needs").is_object()) return;
   if (TextAt(anomaly->at("needs"), "former-name") == "lost") anomaly->emplace("check", "read-back");

@@ -44,7 +44,8 @@ bool ShowsOwnPromise(const NightRun& run) {
   if (run.status == RunStatus::kPassed) return true;
   const std::string_view own = NameOfPromise(run.test).promise;
   const auto of_promise = [own](const SeenAnomaly& seen) {
-    // The final reads wait for a stale GET to catch up. A damaged one leaves the object in doubt.
+    // A stale GET does not put durability in doubt, because the final reads wait for it to catch
+    // up. Any other wrong answer does.
     if (own == "durability" && !AnomalyNamed(seen.name).Has(AnomalyInfo::kStale)) return false;
     return !S3PromiseBrokenBy(seen.check, own).empty();
   };
@@ -54,8 +55,8 @@ bool ShowsOwnPromise(const NightRun& run) {
          attempt.error.empty() && !attempt.other_verdict;
 }
 
-/// Any run of the promise's row may show it. A breach without a ticket comes first, and then one
-/// in the promise's own run.
+/// Looks for a breach in all runs of the promise's row. It prefers one without a ticket, and then
+/// one from the promise's own run.
 std::optional<PromiseResult> BreachOfPromise(const Night& night, const TestedPromise& promise) {
   const NameOfPromise wanted(promise.test);
   const auto rank = [&promise](const PromiseResult& one) {

@@ -154,7 +154,7 @@ std::string EditedPartOfClient(const RunReach& needs, const RunReach& run) {
   return "";
 }
 
-/// Where only the leader serves, another node may lead tonight. So as many other nodes will do.
+/// Only the number of serving nodes must match, because another node may be the leader in this run.
 std::string WhatServiceLacks(const RunReach& needs, const RunReach& run) {
   if (run.served.empty()) return "";  // An older release has not recorded it.
   for (const auto& [function, nodes] : needs.served) {
@@ -304,7 +304,7 @@ RunReach NeedsOfFailure(const RunAttempt& run, const SeenAnomaly& seen,
   });
   for (const std::string& node : NamesOrNone(ContextOf(seen.needs).nodes)) needs.nodes.insert(node);
   if (const auto client = needs.files.find(kClientFiles); client != needs.files.end()) {
-    // These keys serve only their own checks.
+    // Each of these keys affects only its own check, so it does not matter for other anomalies.
     if (!CheckNamed(seen.check).Has(CheckInfo::kAudits)) client->second.erase(R"("audit")");
     if (SeverityOf(seen.name) != Severity::kBrokenInvariant) client->second.erase(R"("facts")");
   }

@@ -70,19 +70,19 @@ std::set<const Node*> FinalAnswers::Readers(const Target& target) const {
     if (reads.holes.empty() && reads.answered > 0 && target.MustRecover(*node))
       readers.insert(node);
   }
-  // Two leaders may have answered one after the other, but the second has refused at first.
+  // Two nodes may have answered as successive leaders. Then the second one has refused at first.
   const auto never_refused = [this](const Node* node) { return final_.at(node).failed == 0; };
   const bool equals = survey_.AnswersSideBySide() ||
                       (survey_.WritesSideBySide() && std::ranges::all_of(readers, never_refused));
   return readers.size() > 1 && equals ? readers : std::set<const Node*>();
 }
 
-/// In a store with shards, each node may refuse the keys of the others. So it takes two equals to
-/// show that a call is for every node. If there is only one, the node must share some call with it.
+/// In a sharded store, each node may refuse the keys of the others. So a node owes a call only if
+/// two other nodes answer it, or if one does and the two have answered another call in common.
 size_t FinalAnswers::HolesOf(const Node* node, const Target& target) const {
   const Reads& own = final_.at(node);
   if (own.holes.empty() || !target.MustRecover(*node)) return 0;
-  // Reads may be too rare to show that the other nodes are equals. Then their writes show it.
+  // Reads may be too rare to show that all nodes serve. In that case, the writes can show it.
   const bool only_refuser = std::ranges::none_of(final_, [&](const auto& other) {
     return other.first != node && survey_.HasRefusedReads(*other.first);
   });

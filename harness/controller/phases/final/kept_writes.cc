@@ -83,7 +83,7 @@ asio::awaitable<void> KeptWrites::Begin() {
   requests_.queue().BeginLastWrites();
   const DataForm form = phase_.table.form();
   if (!WhyNot().empty() || (form != DataForm::kCounter && form != DataForm::kBank)) co_return;
-  // Among the amounts of unknown outcome, a missing one would not show.
+  // Reads the counter first. Otherwise the adds of unknown outcome could hide a missing last add.
   const std::vector<Op> read(1, MakeOp("read"));
   const NodeRequests answers =
       co_await phase_.clients.AskEach(phase_.nodes, read, phase_.recovery.limit + kLongestLag);
@@ -143,7 +143,7 @@ asio::awaitable<bool> KeptWrites::FollowUp(Recovery* recovery) {
     }
     if (attempt > 1) co_await phase_.BeforeNextRound(all);
   }
-  requests_.TakeUnproven();  // Something has to be the last call.
+  requests_.TakeUnproven();  // The last call has no later one that could prove it.
   co_return true;
 }
 

@@ -17,8 +17,8 @@ namespace {
 constexpr int64_t kTimeForProbes = 5 * kSecond;
 constexpr int kFewestAttemptsOfKey = 3;
 
-/// Whether the client gave up waiting, or the store says that it has. Only stores write the text
-/// behind an error's word.
+/// Whether the call has timed out, in the client or in the store. A store may say so anywhere in
+/// the text of its error.
 bool WaitedInVain(const Event& event) {
   return std::ranges::any_of(event.error, [](const Json& part) {
     return part.is_string() && part.get<std::string>().find("timeout") != std::string::npos;
@@ -103,7 +103,7 @@ asio::awaitable<void> KeyProbes::Run(std::vector<KeyProbe> probes, Recovery* rec
   while (!failed_.empty() && !*phase_.recovery.give_up) {
     KeyProbe& probe = failed_.front();
     const bool late = phase_.runner.Now() - begin >= phase_.recovery.Limit();
-    // Each shard may have one leader, so it takes two others to show that every node should serve.
+    // Each shard may have one leader. So this node must serve the key only if two other nodes do.
     const bool equal = survey_.WritesSideBySide() && !target.ClientsFollowLeader() &&
                        target.MustRecover(*probe.node);
     const bool own = co_await Takes(*probe.node, &probe, probe.attempts + (equal ? 1 : 0));
@@ -135,7 +135,7 @@ void KeyProbes::Blame(const KeyProbe& probe, bool others_take_it, Recovery* reco
              error + (more > 0 ? "; " + std::to_string(more) + " more keys had failed" : "") + ")");
   const std::string& node = probe.node->name();
   if (others_take_it && survey_.HasRefusedWrites(*probe.node)) {
-    // It has done so without any fault, so it may not be meant to serve all keys.
+    // The node also refused before any fault, so it may not be meant to serve all keys.
     return recovery->LeaveOut({CheckEnding::kUnfinished, "writes on " + node,
                                "unlike the other nodes, it refused " + what});
   }

@@ -18,7 +18,7 @@ KeyCoverage KeysCovered(const Workload& workload) {
 }
 
 /// The nodes that the workload's own final reads do not reach, although they have their own data.
-/// Those of a user's file visit each key on one node.
+/// That is all nodes for a workload file, which reads each key on only one node.
 std::vector<Node*> NodesBeyondThreads(const LastPhase& phase) {
   if (phase.workload.convergence || phase.recovery.target.ClientsFollowLeader()) return {};
   return phase.workload.file ? phase.nodes : phase.places.WithoutThread();
@@ -64,7 +64,7 @@ asio::awaitable<int64_t> ReadUntilAnswered(const LastPhase& phase, FinalAnswers&
     std::erase_if(owing, hopeless);
     const bool all = KeysCovered(workload).unreadable > 0;
     if (owing.empty() && !all) co_return waited;
-    // One failure of one read says little, however late it is.
+    // A single failed read gets one more round, even if the recovery time is over.
     const bool late = phase.runner.Now() - begin >= phase.recovery.Limit();
     if (late && !(first && answers.HasHoles(phase.recovery.target))) co_return waited;
     co_await phase.BeforeNextRound(owing);

@@ -11,8 +11,8 @@
 namespace cleave {
 namespace {
 
-/// The pauses between the repetitions double. Together they last a step for each attempt, so they
-/// come to outlast a limit of requests per second.
+/// The pauses between the repetitions double. Their sum grows by one step with each attempt, so
+/// that it eventually outlasts a store's rate limit.
 constexpr int kRepetitions = 10, kMostSteps = 8, kStepsOfRecoveryTime = 40;
 constexpr int64_t kLongestStep = 250 * kMillisecond;
 
@@ -88,7 +88,8 @@ asio::awaitable<NodeRequests> LastRequests::SendAll(NodeRequests writes, int att
   for (NodeRequest& write : writes) open.push_back(&write);
   const int64_t step = std::min(kLongestStep, phase_.recovery.limit / kStepsOfRecoveryTime);
   int64_t pause = step * std::min(attempt, kMostSteps) >> kRepetitions;
-  // A request that hangs costs its whole timeout. One more in every second attempt breaks a rhythm.
+  // A request that hangs costs its whole timeout, so it is repeated only in every second attempt.
+  // That keeps the attempts from falling into step with a store that throttles.
   int waits = attempt % 2;
   // A call without an answer has ended its client, and the next client does not hold its lock.
   if (DataTypeNamed(phase_.workload.interface).clients_keep_state) waits = 0;

@@ -38,7 +38,7 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
 WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
     : workload_(workload), survey_(survey), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
-  // Only the final reads call it, on any one node. It may wait for seconds until no more comes.
+  // Only the final reads call `drain`, on any one node, because it may wait for seconds.
   if (std::ranges::count(workload.functions, "drain") > 0) left_out_.insert("drain");
   for (const Op& op : workload.write_again(0)) calls_.push_back({KindOfCall(op.f, op.value), op.f});
 }
@@ -216,8 +216,8 @@ asio::awaitable<bool> WriteCheck::Serves(LastRequests& requests, Node& node, int
   co_return served;
 }
 
-/// Two nodes may take writes because each leads a shard, while a third leads none. So they are
-/// equals only if both take the same request.
+/// Two nodes may take writes because each leads a shard, while a third leads none. So a node is
+/// blamed only if two others take the very request that it refuses.
 asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase, LastRequests& requests) {
   for (size_t i = 0; i < calls_.size(); ++i) {
     Call& call = calls_[i];
@@ -230,7 +230,7 @@ asio::awaitable<void> WriteCheck::FindOddNodes(const LastPhase& phase, LastReque
       int equals = 0;
       for (Node* other : phase.nodes) {
         if (!call.passed.contains(other) || equals == 2) continue;
-        // A workload that goes on chooses its own keys, so its equals are those that refuse none.
+        // A workload with `go_on` chooses its own keys, so a node counts if it has refused nothing.
         bool serves = !call.errors.contains(other);
         if (!workload_.go_on) serves = co_await Serves(requests, *other, number, i);
         equals += serves;
