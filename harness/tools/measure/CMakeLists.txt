@@ -7,6 +7,7 @@ endfunction()
 
 cleave_measurement(check_speed $<TARGET_FILE:cleave> --operations 10000 --runs 1)
 cleave_measurement(cost_of_evidence 1 5)
+cleave_measurement(cost_of_nights 12)
 cleave_measurement(cost_of_points 1 3)
 cleave_measurement(cost_of_requests 1 2000)
 find_program(PERF perf)

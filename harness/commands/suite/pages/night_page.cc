@@ -267,8 +267,11 @@ std::string NotesOfTests(const std::vector<TestDigest>& tests) {
 
 }  // namespace
 
-std::string NightPage(const NightDigest& digest) {
+std::string NightPage(const NightDigest& digest) { return NightPageBelow(digest, ""); }
+
+std::string NightPageBelow(const NightDigest& digest, const std::string& trend) {
   Frame frame;
+  if (!trend.empty()) frame.navigation = LinkTo(trend, "‹ Trend");
   frame.title = digest.title;
   frame.body = NightBanner(digest);
   const auto section = [&frame](const std::string& id, const std::string& title,
