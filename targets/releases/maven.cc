@@ -21,6 +21,7 @@ std::string StampOf(const MavenRecipe& recipe) {
   std::vector<std::string> parts = recipe.artifacts;
   parts.push_back(ContentOfFile(MavenScript()) + ContentOfFile(LeanOptions()));
   parts.push_back(recipe.training ? Join(*recipe.training) : "no archive");
+  parts.push_back(std::to_string(recipe.jdk));
   for (const auto& source : recipe.sources) parts.push_back(ContentOfFile(source));
   return std::to_string(std::hash<std::string>()(Join(parts, "\n")));
 }
@@ -67,7 +68,8 @@ std::vector<std::string> MavenRecipe::BuildCommand(const std::string& version) c
                                       ReleaseFolder(store, version),
                                       StampOf(*this),
                                       Join(Fill(artifacts, values), " "),
-                                      LeanOptions()};
+                                      LeanOptions(),
+                                      std::to_string(jdk)};
   command.insert(command.end(), sources.begin(), sources.end());
   command.emplace_back("--");
   if (!training) return command;
@@ -84,7 +86,7 @@ std::optional<MavenRecipe> ReadMaven(const std::filesystem::path& file, const Js
     whole.Fail(R"("maven" and "releases" both name releases: keep one)");
   const JsonReader in =
       whole.Part("maven", whole.Object("maven", R"(an object with "release" and "artifacts")"));
-  in.RequireKeys({"release", "artifacts", "sources", "training"}, {"release"});
+  in.RequireKeys({"release", "artifacts", "sources", "training", "jdk"}, {"release"});
   const std::filesystem::path modules = TargetsFolder() / "clients";
   MavenRecipe recipe = {file,
                         whole.Name(),
@@ -101,6 +103,7 @@ std::optional<MavenRecipe> ReadMaven(const std::filesystem::path& file, const Js
   }
   const Json* training = in.Find("training");
   if (training == nullptr || *training != false) recipe.training = in.Texts("training");
+  if (const Json* jdk = in.Find("jdk")) recipe.jdk = in.Number("jdk", *jdk, 999, 17);
   return recipe;
 }
 

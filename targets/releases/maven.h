@@ -18,6 +18,7 @@ struct MavenRecipe {
   std::vector<std::string> artifacts;                // may contain {release}
   std::vector<std::filesystem::path> sources;        // Cleave's module comes first
   std::optional<std::vector<std::string>> training;  // options of a test; nothing: no archive
+  int jdk = 0;                                       // the major version that it needs; 0: any
 
   /// Whether the release was built from this recipe, and from the present text of its sources.
   bool IsBuilt(const std::string& version) const;

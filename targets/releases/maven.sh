@@ -1,12 +1,12 @@
 #!/bin/bash
 # Builds one release of a store from Maven's artifacts, for `cleave install`. See maven.h.
-#   maven.sh FOLDER STAMP "ARTIFACT…" OPTIONS-FILE SOURCE… -- [TRAINING-COMMAND…]
-# FOLDER is named after the version. Each step is skipped if its result is there, and what a step
-# replaces stays until the step has succeeded.
+#   maven.sh FOLDER STAMP "ARTIFACT…" OPTIONS-FILE JDK SOURCE… -- [TRAINING-COMMAND…]
+# FOLDER is named after the version. JDK is a major version, or 0 for any. A step is skipped if its
+# result is there, and what a step replaces stays until the step has succeeded.
 set -euo pipefail
 shopt -s nullglob
-folder=$1 stamp=$2 artifacts=$3 options=$4 sources=()
-shift 4
+folder=$1 stamp=$2 artifacts=$3 options=$4 major=$5 sources=()
+shift 5
 while [ "$1" != -- ]; do sources+=("$1") && shift; done
 shift
 
@@ -106,9 +106,20 @@ train() {
     "For a quicker start, set XDG_CACHE_HOME to a folder without one."
 }
 
+# Prints the folder with the programs of a JDK that has this major version. The user's comes first.
+find_jdk() {
+  for home in "${jdk%/bin}" /usr/lib/jvm/*; do
+    [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"${major}[.\"]" "$home/release" &&
+      realpath "$home/bin" && return
+  done
+  return 1
+}
+
 javac=$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}javac") ||
   stop "there is no javac in ${JAVA_HOME:-PATH}: install a JDK (Debian: default-jdk-headless)"
 jdk=$(dirname "$(readlink -f "$javac")")
+[ "$major" = 0 ] || jdk=$(find_jdk) ||
+  stop "this store needs JDK $major: install it in /usr/lib/jvm, or name it in JAVA_HOME"
 jdk_version="$jdk $("$jdk/java" --full-version)" # An archive fits only one build of the JDK.
 mkdir -p "${folder%/*}"
 exec 9<"${folder%/*}"

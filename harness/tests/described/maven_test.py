@@ -36,7 +36,8 @@ class Mistakes(Case):
                               ({"artifacts": ["a:<b>:{release}"]}, "GROUP:NAME:VERSION"),
                               ({"artifacts": ["a:b:1"]}, "needs {release}"),
                               ({"release": "../1"}, "a version"), ({"source": []}, "sources"),
-                              ({"sources": ["src"]}, "A.java"), ({"training": 3}, "training")]:
+                              ({"sources": ["src"]}, "A.java"), ({"training": 3}, "training"),
+                              ({"jdk": "old"}, "jdk")]:
             self.assertIn(words, self.run_store(254, STORE | {"maven": MAVEN | change}))
         self.assertIn("keep one", self.run_store(254, STORE | {"releases": {"debian": "shop"}}))
 
@@ -71,8 +72,8 @@ class Releases(Case):
               java.util.concurrent.Executors.newCachedThreadPool();
               Thread.sleep(600_000);
             }}""" % (says or version))
-        subprocess.run(f"javac Shop.java && jar cf shop-{version}.jar Shop.class", shell=True,
-                       cwd=folder, check=True)
+        subprocess.run(f"javac --release 17 Shop.java && jar cf shop-{version}.jar Shop.class",
+                       shell=True, cwd=folder, check=True)
 
     def test_each_install_takes_the_present_jar_of_a_snapshot(self):
         self.write("Client.java", CLIENT)
@@ -83,6 +84,19 @@ class Releases(Case):
             self.cleave(0, "install", "store.json")
         self.run_store(0, store, *SHORT)
         self.assertIn("library new", self.stored("nodes/n1/client.log"))
+
+    def test_a_store_gets_the_jdk_that_it_names(self):
+        self.write("store.json", STORE | {"maven": MAVEN | {"jdk": 999}})
+        self.write("Client.java", CLIENT.replace("Shop.version()", "Runtime.version().feature()"))
+        self.assertIn("needs JDK 999", self.cleave(255, "install", "store.json"))
+        if not list(Path("/usr/lib/jvm").glob("*17*/bin/javac")):
+            self.skipTest("this machine lacks a JDK 17")
+        self.publish("1.0")
+        store = STORE | {"maven": MAVEN | {"jdk": 17, "training": False}}
+        self.write("store.json", store)
+        self.cleave(0, "install", "store.json")
+        self.run_store(0, store, *SHORT)
+        self.assertIn("library 17", self.stored("nodes/n1/client.log"))
 
     def test_each_release_has_its_own_jars_sources_and_archive(self):
         self.write("Client.java", CLIENT)
