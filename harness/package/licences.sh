@@ -8,7 +8,12 @@ for file in "${@:2}"; do
   file=$(realpath "$file")
   # dpkg knows some files of /usr/lib as /lib.
   package=$({ dpkg-query -S "$file" "${file#/usr}" 2>/dev/null || true; } | sed -n '$s/: .*//p')
-  if [ -z "$package" ]; then
+  if [ -z "$package" ] && [[ $file =~ /(libstdc\+\+|libgcc_s)\.[^/]*$ ]]; then
+    # The system's own GCC may be too old for Cleave, but it has the same licence.
+    cp /usr/share/doc/libstdc++6/copyright "$licences/gcc.txt"
+    echo "${BASH_REMATCH[1]}: GCC $(g++ -dumpfullversion)" >>"$licences/SOURCES"
+    continue
+  elif [ -z "$package" ]; then
     echo "cleave: no Debian package owns $file, so its licence text is missing" >&2
     exit 1
   fi

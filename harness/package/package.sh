@@ -15,6 +15,16 @@ plugins=("$graphviz"/libgvplugin_{core,dot_layout}.so.?)
 # So does MariaDB's connector, for logins such as MySQL's default one.
 logins=("$(mariadb_config --plugindir)"/*.so)
 
+# Both packages bring the compiler's C++ runtime, because that of the system may be older.
+add_runtime() {
+  local runtime
+  mapfile -t runtime < <(ldd root/usr/bin/cleave | awk '$1 ~ /^lib(stdc\+\+|gcc_s)\./ {print $3}')
+  install -D -m 644 --strip -t root/usr/lib/cleave "${runtime[@]}"
+  "$here/licences.sh" root/usr "${runtime[@]}"
+  patchelf --set-rpath "\$ORIGIN/../lib/cleave" root/usr/bin/cleave
+  patchelf --set-rpath "\$ORIGIN" root/usr/lib/cleave/*
+}
+
 make_deb() {
   local architecture depends owners
   architecture=$(dpkg --print-architecture)
@@ -41,8 +51,8 @@ END
   echo "$output/cleave_${version}_$architecture.deb"
 }
 
-# The tarball brings every library but glibc and libstdc++. They are found by RPATH, because Cleave
-# starts itself again with a minimal environment.
+# The tarball brings every library but glibc. They are found by RPATH, because Cleave starts itself
+# again with a minimal environment.
 make_tarball() {
   local name libraries config
   name=cleave-$version-linux-$(uname -m)
@@ -53,6 +63,8 @@ make_tarball() {
     awk '$2 == "=>" {print $3}' | grep -vE '/lib(c|m|dl|rt|pthread|resolv|stdc\+\+|gcc_s)\.so' |
     sort -u)
   cp -L "${libraries[@]}" lib
+  mv lib/cleave/* lib
+  rmdir lib/cleave
   cp -L "${plugins[@]}" lib/graphviz
   cp -L "${logins[@]}" lib/cleave-mariadb
   for config in "$graphviz"/config*; do
@@ -85,5 +97,6 @@ if ldd root/usr/libexec/cleave/cleave-agent &>/dev/null; then
 fi
 chmod -R u+w,go=u-w root
 make_agent_image
+add_runtime
 make_deb
 make_tarball

@@ -25,6 +25,8 @@ diff <(cleave list targets) <("$1/cleave" list targets)
 # The libraries come from the tarball, with their licences.
 ldd "$prefix/bin/cleave" >libraries
 grep "libgvc.* => $prefix" libraries
+grep "libstdc++.* => $prefix" libraries
+ldd deb/usr/bin/cleave | grep "libstdc++.* => $work/deb/"
 [ "$(grep -cE 'libnft|libxtables' libraries)" = 0 ]
 grep -i 'eclipse public' "$prefix"/share/doc/cleave/licences/libgvc*.txt
 test -f "$prefix/share/doc/cleave/targets/clients/examples/orders.py"  # A guide links to it.
