@@ -8,6 +8,7 @@ namespace {
 
 constexpr Section kSections[] = {
     {"first", "The violation", RenderFirstViolation},
+    {"evidence", "More anomalies", RenderEvidence},
     {"failovers", "Failovers", RenderFailovers},
     {"migration", "Migration", RenderMigration},
     {"timeline", "Timeline", RenderTimeline},
@@ -16,7 +17,6 @@ constexpr Section kSections[] = {
     // The page folds those from here on under "Details".
     {"run", "What was tested", RenderRun},
     {"checkers", "Checks", RenderCheckers},
-    {"evidence", "More anomalies", RenderEvidence},
     {"responses", "Responses", RenderResponses},
     {"statistics", "Statistics", RenderStatistics},
     {"resources", "Resources", RenderResources},

@@ -67,6 +67,20 @@ class S3Requests {
     return Join(sentences, " ");
   }
 
+  /// Pictures and tables name a conditional PUT as the sentences do, and not as a cas.
+  void LabelConditions(Anomaly* anomaly) const {
+    for (const uint32_t i : anomaly->operations) {
+      const Operation& op = history_.operations()[i];
+      if (op.function != kCas || op.has_observed) continue;
+      const auto change = history_.values().Elements(op.input);
+      std::string label = Put(op) + " " + ObjectOf(op) + " " + Text(change[1]) + ", " +
+                          (change[0] == kNull ? "If-None-Match" : "If-Match " + Text(change[0]));
+      if (op.outcome == Outcome::kFail) label += " (refused)";
+      if (op.outcome == Outcome::kInfo) label += " (unknown outcome)";
+      anomaly->detail["labels"][std::to_string(op.call)] = label;
+    }
+  }
+
  private:
   std::string Put(const Operation& op) const {
     return answers_.InParts(op) ? "CompleteMultipartUpload" : "PUT";
@@ -143,6 +157,7 @@ void TellAnomalies(const History& history, const S3Requests& requests, CheckResu
     const std::string told = requests.Tell(cited, anomaly.detail);
     // One answer alone does not show what is wrong with it.
     anomaly.explanation = told + (cited.size() == 1 ? " " : "\n") + anomaly.explanation;
+    requests.LabelConditions(&anomaly);
     if (anomaly.detail.contains("story")) anomaly.detail["story"].erase("brief");
   }
 }

@@ -319,7 +319,15 @@ const withoutLatest = (here, written) => {
 // People move and copy a run after its report was written. The page lies in the run's directory.
 const followMovedRun = () => {
   const commands = [...document.querySelectorAll('.next code')], name = '/report.html';
-  if (commands.length === 0 || location.protocol !== 'file:' || !location.pathname.endsWith(name)) return;
+  if (commands.length === 0) return;
+  if (location.protocol !== 'file:') {  // A URL does not tell where the run lies.
+    const textContent = 'These commands name the folder in which the run was written. ' +
+        'If it is no longer there, download its folder, and name that instead.';
+    const note = Object.assign(document.createElement('p'), {className: 'quiet', textContent});
+    document.querySelector('.next').after(note);
+    return;
+  }
+  if (!location.pathname.endsWith(name)) return;
   const written = commands[0].textContent.replace(/^.*? replay /, '');
   const path = written.replace(/^'(.*)'$/, '$1').replaceAll("'\\''", "'");
   const here = withoutLatest(decodeURIComponent(location.pathname).slice(0, -name.length), path);

@@ -80,7 +80,8 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
   if (target != nullptr && options.run.empty())
     AddUntriedWorkloads(*target, options, history, &untried);
   const std::vector<std::string> faults = UntriedFaults(options, history);
-  if (!faults.empty()) untried.push_back("the faults " + Join(faults) + ", among others");
+  if (!faults.empty())
+    untried.push_back("the faults " + Join(faults) + " (see cleave list faults for more)");
   return untried;
 }
 

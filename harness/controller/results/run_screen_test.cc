@@ -196,12 +196,13 @@ TEST(UntriedByRun, CountsOnlyTheCrashesThatAStormHasRecorded) {
       nemesis: info storm-crash {"node":"n1","power":false})");
   EXPECT_THAT(
       UntriedByRun(nullptr, {}, history),
-      ElementsAre("the faults pause, shutdown, power-loss, disk-errors, clock, among others"));
+      ElementsAre("the faults pause, shutdown, power-loss, disk-errors, clock "
+                  "(see cleave list faults for more)"));
 }
 
 TEST(UntriedByRun, CallsNoFaultUntriedThatAStormMayHaveCaused) {
   EXPECT_THAT(UntriedByRun(nullptr, {}, ParseNotation("nemesis: info start-storm {} | p0: w1 ok")),
-              ElementsAre("the faults shutdown, clock, among others"));
+              ElementsAre("the faults shutdown, clock (see cleave list faults for more)"));
 }
 
 }  // namespace

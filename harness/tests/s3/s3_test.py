@@ -71,6 +71,8 @@ class Table(Case):
                          r"(n1 accepted a \w+ of \d+ to k\d+ with If-None-Match: \*\..*){2}")
         self.assertRegex(self.rows["if-match"]["evidence"], "no PUT with If-Match .*501")
         night = Path(self.result["directory"])
+        pages = "".join(page.read_text() for page in night.rglob("report.html"))
+        self.assertRegex(pages, r"<code>\w+ k\d+ \d+, If-None-Match</code>")
         self.assertEqual(json.loads((night / "summary.json").read_text())["promises"],
                          self.result["promises"])
         cases = {case.get("name"): case
