@@ -18,13 +18,11 @@ std::string NameOfCrashRules(const std::string& selector) {
                                     : "the strict rules";
 }
 
-/// The end of what the check has printed, in one line.
+/// What the check has printed, in one line. A long text, such as a traceback, gives its last.
 std::string AnswerOfCheck(const RecordedCommand& check) {
   constexpr size_t kMostBytes = 300;
-  std::string said = check.said;
-  while (said.size() > kMostBytes && said.find('\n') != std::string::npos) {
-    said.erase(0, said.find('\n') + 1);
-  }
+  std::string said(WithoutBlanksAround(check.said));
+  if (said.size() > kMostBytes) said.erase(0, said.rfind('\n') + 1);
   said = WithReplaced(said, '\n', ' ');
   said.erase(std::ranges::unique(said, [](char a, char b) { return a == ' ' && b == ' '; }).begin(),
              said.end());

@@ -285,7 +285,8 @@ void TellUnsafeUpdate(const Cause& cause, const CrashTeller& teller, CrashFindin
     finding->headline = "The check fails if a write to " + AsCode(last.path) + " is torn.";
     finding->advice =
         "No sync would help, because a disk writes only 512 bytes as a whole. Let the recovery "
-        "detect a torn write, as with a checksum, or write a new file and rename it.";
+        "detect a torn write, as with a checksum, and cut it off before the next write. Or write a "
+        "new file and rename it.";
   } else if (line) {
     finding->headline = "The data was not even written when " + teller.LastInWords() + ".";
     finding->advice = "No sync would help. Write the data and sync it before you print that line.";

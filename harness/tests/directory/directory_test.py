@@ -16,7 +16,7 @@ from scripted_test import data_of, needs_namespaces, run, run_and_report
 CLEAVE = sys.argv.pop(1)
 TOOLS = tempfile.TemporaryDirectory()
 LEDGER = f"{TOOLS.name}/ledger"
-CC = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang-19")
+CC = shutil.which("cc") or shutil.which("gcc")
 SAVES = "echo 1 > {data}/f && sync && echo saved"
 KEPT = "! grep -q saved {lines} || grep -q 1 {data}/f || exit 1"
 
@@ -177,6 +177,10 @@ class Verdicts(Case):
     def test_a_check_that_accepts_an_empty_directory_has_not_checked_durability(self):
         self.assertIn("durability was not checked", self.directory(0, SAVES, "true"))
         self.assertNotIn("durability", self.directory(0, SAVES, KEPT))
+
+    def test_a_traceback_of_the_check_is_told_by_its_last_line(self):
+        check = "test -s {data}/f || test ! -e {data}/f || ! { seq 200; echo f is empty; }"
+        self.assertIn("The check said: f is empty", self.directory(1, SAVES, check))
 
     def test_a_check_without_an_answer_is_no_pass(self):
         if_empty = "test -s {data}/f || test ! -e {data}/f || "
