@@ -14,7 +14,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   set(vdso_image ${CMAKE_CURRENT_BINARY_DIR}/vdso.so)
   set(vdso_embedded ${CMAKE_CURRENT_BINARY_DIR}/vdso_image.inc)
   add_custom_command(OUTPUT ${vdso_embedded}
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++${CMAKE_CXX_STANDARD} -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra
             -shared -fPIC -nostdlib -ffreestanding -fno-stack-protector -fcf-protection=none
             -fno-asynchronous-unwind-tables -Wl,-T,${vdso}/vdso.lds -Wl,--hash-style=both
             -Wl,--build-id=none -Wl,-soname=linux-vdso.so.1 -Wl,-s ${vdso}/vdso.cc -o ${vdso_image}
@@ -33,7 +33,7 @@ add_custom_target(cleave_preload)
 function(cleave_preloaded name)
   set(preload ${CMAKE_CURRENT_BINARY_DIR}/${name})
   add_custom_command(OUTPUT ${preload}_image.inc
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra -shared -fPIC
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++${CMAKE_CXX_STANDARD} -I${CMAKE_SOURCE_DIR} -O2 -Wall -Wextra -shared -fPIC
             -nostdlib -fno-exceptions -fno-builtin -fno-stack-protector -U_FORTIFY_SOURCE -Wl,-s
             -Wl,-z,defs ${ARGN} ${CMAKE_CURRENT_SOURCE_DIR}/preload/${name}.cc -o ${preload}.so
     COMMAND ${CMAKE_COMMAND} -DIMAGE=${preload}.so -DOUTPUT=${preload}_image.inc

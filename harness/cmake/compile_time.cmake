@@ -29,7 +29,7 @@ if(CLEAVE_OPTIMISE STREQUAL all)
   set(in_tests -Og)  # -O0 would slow the libraries down too: see cleave_link_first
 elseif(CLEAVE_OPTIMISE STREQUAL hot)
   set(CLEAVE_HOT base history types checkers reports record run phases node_tasks cluster disk
-    states directory embedded tidy_test)
+    states directory embedded tidy_test suite suite_results suite_reports)
 elseif(NOT CLEAVE_OPTIMISE STREQUAL nothing)
   message(FATAL_ERROR "CLEAVE_OPTIMISE is all, hot or nothing, not '${CLEAVE_OPTIMISE}'")
 endif()
@@ -45,8 +45,8 @@ if(NOT CLEAVE_OPTIMISE STREQUAL all)
     # Nothing is inlined here, so the header's functions are compiled once, and not in each batch.
     target_compile_options(cleave_pch_cold PRIVATE -fpch-codegen)
     set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/pch_cold.cc
-      PROPERTIES COMPILE_OPTIONS "-Xclang;-building-pch-with-obj")
-    # Unused ones among them call functions that libstdc++ does not export.
+      PROPERTIES COMPILE_OPTIONS "-Xclang;-building-pch-with-obj;-ffunction-sections")
+    # Unused ones among them call functions that libstdc++ does not export, or that a program lacks.
     target_link_options(cleave_pch_code INTERFACE LINKER:--gc-sections)
   endif()
 endif()

@@ -1,6 +1,6 @@
 # Finds the libraries, and names all that are missing in one message.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-  message(FATAL_ERROR "Cleave needs g++ 12 or later, not ${CMAKE_CXX_COMPILER_VERSION}: set CXX")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Cleave needs g++ 16 or later, not ${CMAKE_CXX_COMPILER_VERSION}: set CXX")
 endif()
 
 set(missing)

@@ -137,7 +137,7 @@ class CTest(Example, unittest.TestCase):
 
     def test_semicolons_stay_and_the_environment_of_ctest_forbids_skips(self):
         self.project({"a;b.csv": FRESH, "CMakeLists.txt": """
-            cmake_minimum_required(VERSION 3.16)
+            cmake_minimum_required(VERSION 4.4)
             project(example NONE)
             enable_testing()
             include(Cleave.cmake)
@@ -197,7 +197,7 @@ class Cargo(unittest.TestCase):
         self.assertEqual(run("cc", "-o", server, project / "server.c").returncode, 0)
         for name, text in {
                 "tests/cleave.rs": re.search(r"(?s)```rust\n(.*?)```", manual)[1],
-                "Cargo.toml": '[package]\nname = "kv-server"\nversion = "0.1.0"\nedition = "2021"\n'
+                "Cargo.toml": '[package]\nname = "kv-server"\nversion = "0.1.0"\nedition = "2024"\n'
                               '[dev-dependencies]\nserde_json = "1"\n',
                 "src/main.rs": "use std::os::unix::process::CommandExt;\n"
                                f'fn main() {{ std::process::Command::new("{server}")'
@@ -206,7 +206,7 @@ class Cargo(unittest.TestCase):
             (project / name).write_text(text)
         done = run("cargo", "test", "--offline", "--config", 'source.crates-io.replace-with="d"',
                    "--config", 'source.d.directory="/usr/share/cargo/registry"', cwd=project,
-                   env=os.environ | {"HOME": os.getcwd(), "CARGO_HOME": os.path.abspath(".cargo")})
+                   env=os.environ | {"CARGO_HOME": os.path.abspath(".cargo")})
         self.assertRegex(done.stdout, r"(?s)survives_kills \.+ FAILED.*report: /", done.stderr)
 
 

@@ -2,7 +2,7 @@
 # try_systems.sh PACKAGES [deb|tarball|sources]…: uses Cleave as a new user would, on bare systems.
 #   deb      the .deb of the folder PACKAGES on this machine's Debian release, without a compiler
 #   tarball  the tarball on Debian 13, without a compiler
-#   sources  a clone of HEAD on Debian 13: the demo, every test, and the README's commands
+#   sources  a clone of HEAD on Debian 14: the demo, every test, and the README's commands
 # Needs mmdebstrap, and uses sudo. CLEAVE_ROOTS names a folder in which the systems are kept.
 set -euo pipefail
 [ "$(id -u)" = 0 ] || exec sudo --preserve-env=CLEAVE_ROOTS "$0" "$@"
@@ -53,7 +53,10 @@ try_tarball() {
 }
 
 try_sources() {
-  make_root trixie git,sudo,ca-certificates
+  make_root forky git,sudo,ca-certificates
+  # Debian has the compiler, but its CMake is too old. This wheel is Kitware's own.
+  python3 -m pip install --quiet --upgrade --target "$root/opt/wheels" 'cmake>=4.4'
+  as root 'ln -sf /opt/wheels/cmake/data/bin/* /usr/local/bin'
   rm -rf "$root/srv/cleave.git"
   git clone --quiet --bare --no-local "$here/../.." "$root/srv/cleave.git"
   # The tests get Table Store's client from the registry that this machine uses.

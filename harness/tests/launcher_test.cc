@@ -147,7 +147,7 @@ TEST_F(Launcher, PackagesAndSanitizersGetTheSameCompilerAsTheProgram) {
   for (const std::string words : {"package", "selftest --sanitizers"}) {
     fs::remove(Path("log"));
     RunShell(Environment() + "CXX= ./cleave " + words);
-    EXPECT_THAT(Calls(), HasSubstr("-DCMAKE_CXX_COMPILER=clang++-19")) << words;
+    EXPECT_THAT(Calls(), HasSubstr("-DCMAKE_CXX_COMPILER=clang++-22")) << words;
   }
 }
 
@@ -157,7 +157,16 @@ TEST_F(Launcher, AFirstBuildThatFailsWithClangIsMadeWithGcc) {
   const ProgramResult result = RunShell(Environment() + "CXX= ./cleave doctor");
   EXPECT_THAT(result.output, HasSubstr("building with g++\nprogram ./cleave: doctor\n"));
   const std::string calls = Calls();
-  EXPECT_LT(calls.rfind("clang++-19"), calls.find("COMPILER=g++")) << calls;
+  EXPECT_LT(calls.rfind("clang++-22"), calls.find("COMPILER=g++")) << calls;
+}
+
+TEST_F(Launcher, HeadersThatAnUpgradeHasOutdatedArePrecompiledAgain) {
+  root_.Write("build/release/CMakeFiles/old.pch", "");
+  fs::rename(Path("tools/ninja"), Path("tools/builds"));
+  Tool("ninja", R"sh([ -e "$2/CMakeFiles/old.pch" ] || exec builds "$@"
+echo 'note: please rebuild precompiled file'; exit 1)sh");
+  EXPECT_THAT(Launch("doctor").output, HasSubstr("program ./cleave: doctor\n"));
+  EXPECT_THAT(Calls(), Not(HasSubstr("COMPILER=g++")));
 }
 
 TEST_F(Launcher, ALaterErrorKeepsTheCompiler) {

@@ -1,12 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # ./cleave fuzz [SECONDS] [TARGET…]: builds and runs the fuzz targets.
 
-# The default clang of Debian 12 is too old.
-fuzz_clang=''
-if grep -qs '^12' /etc/debian_version; then fuzz_clang=-19; fi
 fuzz_packages="
-clang$fuzz_clang:libFuzzer is a part of it
-libclang-rt$fuzz_clang-dev:libFuzzer and the sanitizers to link against"
+clang-22:libFuzzer is a part of it
+libclang-rt-22-dev:libFuzzer and the sanitizers to link against"
 
 # Their names: FOLDER/fuzz/NAME_fuzz.cc is NAME.
 fuzz_targets() {
@@ -41,7 +38,7 @@ run_fuzz_targets() {
   shift 2
   [ $# -gt 0 ] || return 0
   echo "cleave: fuzz targets, $seconds s each"
-  make_targets "$dir" "-DCLEAVE_FUZZ=ON -DCMAKE_CXX_COMPILER=clang++$fuzz_clang" "${@/%/_fuzz}"
+  make_targets "$dir" "-DCLEAVE_FUZZ=ON -DCMAKE_CXX_COMPILER=clang++-22" "${@/%/_fuzz}"
   export -f fuzz_target
   printf '%s\n' "$@" | xargs -P 2 -I NAME bash -c 'set -o pipefail; fuzz_target "$@"' - \
     "$dir" "$seconds" NAME 9>&- || status=$?

@@ -3,7 +3,8 @@
 
 lint_packages="
 git:tells which files are new
-clang-format-19:checks the format of C++
+clang-tidy-22:lints C++
+clang-format-22:checks its format
 shellcheck:lints shell scripts
 flake8:lints Python
 mypy:checks its types
@@ -11,10 +12,7 @@ nodejs:runs ESLint
 npm:installs it"
 
 lint() {
-  local tidy=clang-tidy-22  # it is twice as fast, but some systems lack it
-  "$packages" offered $tidy 2>/dev/null || tidy=clang-tidy-19
-  need_build "$test_packages$bench_packages$lint_packages
-$tidy:lints C++"
+  need_build "$test_packages$bench_packages$lint_packages"
   make_targets "$base/lint" "-DCLEAVE_UNITY=OFF" cleave_generated
   python3 harness/tools/lint/lint.py "$base/lint" "$@" || exit 1
 }

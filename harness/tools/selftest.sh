@@ -19,14 +19,9 @@ grep -qsx ID=ubuntu /etc/os-release || slow_packages+="
 chromium:the report's test in a browser"
 strict_packages="
 python3-pytest:runs the example for pytest
-golang-go:builds and lints the files in Go
 golang-github-hashicorp-raft-boltdb-dev:a real consensus library in the tests
-cargo:builds the clients in Rust
-rustfmt:lints them
-librust-serde-json-dev:their JSON
+librust-serde-json-dev:the JSON of the clients in Rust
 libgoogle-glog-dev:builds a program whose crash must be named
-default-jdk-headless:builds another one, and the clients in Java
-maven:fetches releases in a test
 junit5:runs the example for JUnit
 memcached:a real store in the tests
 slapd:a shipped target

@@ -1,5 +1,5 @@
 // The loop of a client for Cleave, with its deadlines, reconnections and outcomes. See
-// docs/your-own-client.md. No operation is ever retried. It needs only a JDK 17.
+// docs/your-own-client.md. No operation is ever retried. It needs only the JDK.
 package cleave;
 
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -8,7 +8,7 @@ target_link_libraries(cleave PRIVATE cleave_cli)
 set_target_properties(cleave PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 add_dependencies(cleave cleave-agent)
 cleave_link_first(cleave history types checkers reports record run phases node_tasks cluster disk
-  states directory)
+  states directory suite suite_results suite_reports)
 install(TARGETS cleave RUNTIME DESTINATION bin)
 
 if(TARGET cleave_cli_test)

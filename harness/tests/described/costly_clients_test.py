@@ -133,7 +133,7 @@ class Java(Sharing, IdsCase):
         shutil.copy(MODULES / "cleave_client.java", self.folder / "CleaveClient.java")
         shutil.copy(MODULES / "cleave_json.java", self.folder / "Json.java")
         self.write("Client.java", JAVA)
-        subprocess.run("javac --release 17 -d . *.java", shell=True, cwd=self.folder, check=True)
+        subprocess.run("javac -d . *.java", shell=True, cwd=self.folder, check=True)
 
 
 class Clock(IdsCase):

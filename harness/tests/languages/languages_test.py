@@ -2,8 +2,8 @@
 
 Each has the same client in testdata. A read returns the number of its connection, a txn its key and
 value, and the key of a write says what goes wrong. Connecting fails while the file `refuse` exists,
-waits while `slow` does, and hangs for good if `stall` does. Go, Rust and Java are Debian's, and use
-no network.
+waits while `slow` does, and hangs for good if `stall` does. The builds use no network, so Rust
+gets its libraries from Debian.
 """
 import json
 import os
@@ -120,8 +120,8 @@ class JavaScript(Conformance, unittest.TestCase):
 class Compiled(Conformance):
     @classmethod
     def setUpClass(cls):
-        if not all(map(os.path.exists, cls.needs)):
-            raise unittest.SkipTest(f"this machine lacks {' or '.join(cls.needs)}")
+        if run("sh", "-c", cls.needs).returncode != 0:
+            raise unittest.SkipTest(f"this machine fails `{cls.needs}`")
         shutil.rmtree("mine", ignore_errors=True)
         require(run(CLEAVE, "init", "mine", "--language", cls.__name__.lower()))
         shutil.copy(f"mine/{cls.source}", "template")
@@ -136,9 +136,10 @@ class Compiled(Conformance):
     @classmethod
     def build(cls, source):
         shutil.copy(source, f"mine/{cls.source}")
-        environment = {"PATH": "/usr/bin:/bin", "HOME": os.getcwd(), "GOPROXY": "off",
-                       "GOFLAGS": "-buildvcs=false", "CGO_ENABLED": "1", "RUSTFLAGS": "-Dwarnings",
-                       "CARGO_PROFILE_DEV_DEBUG": "0"}
+        environment = os.environ | {
+            "GOCACHE": os.path.abspath("go-cache"), "GOPROXY": "off", "GOFLAGS": "-buildvcs=false",
+            "CGO_ENABLED": "1", "CARGO_HOME": os.path.abspath("cargo-home"),
+            "RUSTFLAGS": "-Dwarnings", "CARGO_PROFILE_DEV_DEBUG": "0"}
         require(run("sh", "-c", cls.script, cwd="mine", env=environment))
 
     def test_what_init_writes_runs_at_once(self):
@@ -164,26 +165,26 @@ class Compiled(Conformance):
 
 
 class Go(Compiled, unittest.TestCase):
-    needs = ["/usr/bin/go"]
+    needs = "go version"
     source, program = "client.go", "client"
     script = "go vet ./... && go build -o client ."
 
     def test_the_module_compiles_for_macos(self):
         macos = {"GOOS": "darwin", "CGO_ENABLED": "0", "GOCACHE": os.path.abspath("macos-cache")}
-        require(run("/usr/bin/go", "build", f"{MODULES}/cleave_client.go", env=os.environ | macos))
+        require(run("go", "build", f"{MODULES}/cleave_client.go", env=os.environ | macos))
 
 
 class Rust(Compiled, unittest.TestCase):
-    needs = ["/usr/bin/cargo", "/usr/share/doc/librust-serde-json-dev"]
+    needs = "cargo --version && test -e /usr/share/doc/librust-serde-json-dev"
     source, program = "src/main.rs", "target/debug/client"
     script = """cargo build --offline --config 'source.crates-io.replace-with="debian"' \\
                 --config 'source.debian.directory="/usr/share/cargo/registry"'"""
 
 
 class Java(Compiled, unittest.TestCase):
-    needs = ["/usr/bin/javac"]
+    needs = "javac -version"
     source = "Client.java"
-    script = "javac --release 17 -Xlint:all -Werror -d classes *.java cleave/*.java"
+    script = "javac --release 25 -Xlint:all -Werror -d classes *.java cleave/*.java"
 
     @classmethod
     def kept(cls, name):

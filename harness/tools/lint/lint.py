@@ -16,9 +16,8 @@ from pathlib import Path
 RELEASE = "cab8b02"
 UNFORMATTED = "04b3f4df"  # clang-format would change some of the files that this commit has.
 HERE = Path(__file__).resolve().parent
-# From version 22 on, the checks pass over the headers of libraries, which halves their time.
-CLANG = 22 if shutil.which("clang-tidy-22") else 19
-ESLINT = ["eslint@9.30.0", "@eslint/js@9.30.0", "globals@16.2.0"]
+CLANG = 22
+ESLINT = ["eslint@10.17.0", "@eslint/js@10.0.1", "globals@17.16.0"]
 
 Command = list[str]
 
@@ -46,7 +45,7 @@ def compile_flags(build: Path) -> list[str]:
     for entry in json.loads((build / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"].replace("-isystem ", "-isystem"))
         flags.update((word, None) for word in words if word.startswith(("-D", "-I", "-isystem")))
-    return ["-std=c++20", "-w", *flags]
+    return ["-std=c++23", "-w", *flags]
 
 
 def unit_of(file: Path) -> str:
@@ -96,9 +95,8 @@ def clang_tidy(files: list[Path], build: Path) -> list[Command]:
 
 
 def clang_format(files: list[Path], _: Path) -> list[Command]:
-    """Its versions differ, so this is always the same one."""
     newer = sorted({*files} & {*new_files(UNFORMATTED)})
-    return [["clang-format-19", "--dry-run", "--Werror", *map(str, newer)]] if newer else []
+    return [[f"clang-format-{CLANG}", "--dry-run", "--Werror", *map(str, newer)]] if newer else []
 
 
 def shellcheck(files: list[Path], _: Path) -> list[Command]:
@@ -139,7 +137,7 @@ def gofmt(files: list[Path], _: Path) -> list[Command]:
 
 def rustfmt(files: list[Path], _: Path) -> list[Command]:
     # From its input, rustfmt does not look for the modules that a file names.
-    each = 'for f; do rustfmt --edition 2021 <"$f" | diff -u "$f" - || exit 1; done'
+    each = 'for f; do rustfmt --edition 2024 <"$f" | diff -u "$f" - || exit 1; done'
     return formatter("rustfmt", ["sh", "-c", each, "-", *map(str, files)])
 
 

@@ -34,7 +34,8 @@ NodeProbe ReadRequestOfDump(const JsonReader& audit, const ProbeReader& probes) 
   if (!IsRequestForm(At(audit.json(), "dump"))) return {};
   const ProbeUse use = {.takes = {"each", "name", "value", "position"}, .bare_url = true};
   NodeProbe dump = probes.Read(audit, "dump", "audit.dump", use);
-  const auto& taken = dump.requests().back().taken;
+  const std::span<const RequestForm> requests = dump.requests();
+  const auto& taken = requests.back().taken;
   if (!taken.empty() && !taken.contains("each")) {
     audit.Fail(R"("dump" needs "each", which says where the objects are, e.g. "each": "$.items")");
   }

@@ -1,5 +1,5 @@
 # An example: one test passes, one fails, and one is skipped.
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 4.4)
 project(kv C)
 enable_testing()
 include(Cleave.cmake)

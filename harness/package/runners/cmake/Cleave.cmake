@@ -3,7 +3,7 @@
 # Adds a test that passes if Cleave's verdict is valid. If this machine cannot run it, it is
 # skipped, and fails in CI.
 # BINARY is the executable that "start" in the target file names. Relative paths begin at the folder
-# of the calling CMakeLists.txt. It needs CMake 3.16.
+# of the calling CMakeLists.txt.
 #
 # These variables, of CMake or of the environment, are read when the build is configured:
 # CLEAVE_PROGRAM names the program, and CLEAVE_STORE the folder for the runs.
