@@ -226,7 +226,8 @@ TEST_F(UserStoreEndToEnd, AnInstalledProgramFindsItsTargetsAndABrokenOneDoesNotA
   const std::string build = std::filesystem::path(CLEAVE_PROGRAM).parent_path().string();
   const ProgramResult installed = RunShell("cmake --install \"" + build + "\" --prefix " + prefix);
   ASSERT_EQ(installed.exit_code, 0) << installed.output;
-  directory_.Write("prefix/share/cleave/targets/broken/broken.json", R"({"name": "broken"})");
+  directory_.Write("prefix/share/cleave/targets/broken/broken.json",
+                   R"({"name": "broken", "client": ["true"]})");
   const auto run = [&](const std::string& arguments) {
     return RunShell("cd / && timeout 60 " + prefix + "/bin/cleave " + arguments);
   };
