@@ -53,7 +53,7 @@ void SearchSpace::AddOrders() {
     Add("sequence", sequence.name, 1,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"
-        : IsAvoided(limits_.avoid, sequence.name)                 ? kNeedNotSurvive
+        : IsAvoided(limits_.avoid, sequence.name) ? kNeedNotSurvive
                                                   : "it needs a fault that is left out");
   }
   AddKind(kWrittenKind, !Values("sequence").empty());
