@@ -3,12 +3,12 @@
 //! See docs/your-own-client.md. No operation is ever retried. It needs the crate serde_json.
 #![allow(dead_code)] // A client uses only a part of this module.
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{self, BufRead, ErrorKind, Write};
 use std::os::unix::io::FromRawFd;
 use std::os::unix::process::CommandExt;
-use std::sync::mpsc::{channel, Receiver, RecvTimeoutError, Sender};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 use std::{env, fmt, process, thread};
 
@@ -153,7 +153,7 @@ impl Connection {
 
 /// Returns standard output. What anybody prints from now on goes to standard error.
 fn reserve_output() -> File {
-    extern "C" {
+    unsafe extern "C" {
         fn dup(fd: i32) -> i32;
         fn dup2(from: i32, to: i32) -> i32;
     }

@@ -1,8 +1,8 @@
 //! client IP PORT: client.py in Rust. It replaces src/main.rs of `cleave init --language rust`.
 mod cleave_client;
 
-use cleave_client::{serve, Client, Error, Fail, Op};
-use serde_json::{json, Value};
+use cleave_client::{Client, Error, Fail, Op, serve};
+use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 

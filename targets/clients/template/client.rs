@@ -1,8 +1,8 @@
 //! client IP PORT: the operations of @NAME@. See docs/your-own-client.md.
 mod cleave_client;
 
-use cleave_client::{serve, Client, Error, Fail, Op};
-use serde_json::{json, Value};
+use cleave_client::{Client, Error, Fail, Op, serve};
+use serde_json::{Value, json};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 

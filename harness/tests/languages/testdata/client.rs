@@ -1,8 +1,8 @@
 //! The client of languages_test.py, which says what it does.
 mod cleave_client;
 
-use cleave_client::{serve, Client, Error, Fail, Op};
-use serde_json::{json, Value};
+use cleave_client::{Client, Error, Fail, Op, serve};
+use serde_json::{Value, json};
 use std::{fs, io, path::Path, thread};
 
 struct Numbered(usize);
