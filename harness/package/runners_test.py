@@ -23,8 +23,9 @@ def setUpModule():
     installed = run("cmake", "--install", BUILD, "--prefix", prefix)
     assert installed.returncode == 0, installed.stderr
     shutil.copytree(prefix / "share/cleave/runners", "examples")
-    os.environ.update(PATH=f"{prefix}/bin:/usr/bin:/bin", GOPROXY="off", GOFLAGS="-buildvcs=false",
-                      GOCACHE=os.path.abspath("go-cache"), CI="false", BUILD_NUMBER="", TF_BUILD="")
+    os.environ.update(PATH=f"{prefix}/bin:{os.environ['PATH']}", GOPROXY="off",
+                      GOFLAGS="-buildvcs=false", GOCACHE=os.path.abspath("go-cache"), CI="false",
+                      BUILD_NUMBER="", TF_BUILD="")
 
 
 def processes_in(store):

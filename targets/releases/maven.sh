@@ -34,7 +34,8 @@ fetch() {
   command -v mvn >/dev/null || stop "there is no mvn in PATH: install Maven (Debian: maven)"
   echo "cleave: fetching $artifacts with mvn"
   pom >"$work/pom.xml"
-  mvn -B -q -f "$work/pom.xml" dependency:build-classpath -DincludeScope=runtime \
+  mvn -B -q -f "$work/pom.xml" -DincludeScope=runtime \
+    org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
     -Dmdep.outputFile="$work/paths" >"$work/log" 2>&1 9<&- || {
     head -n 12 "$work/log"
     stop "mvn cannot fetch release ${folder##*/}: check the version, and Maven's settings.xml"

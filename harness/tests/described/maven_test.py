@@ -48,7 +48,8 @@ class Releases(Case):
         if not shutil.which("mvn") or not shutil.which("javac"):
             raise unittest.SkipTest("this machine lacks Maven or a JDK")
         self.write("pom.xml", POM % 0)
-        if subprocess.call(["mvn", "-B", "-q", "dependency:build-classpath"], cwd=self.folder):
+        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
+        if subprocess.call(["mvn", "-B", "-q", goal], cwd=self.folder):
             raise unittest.SkipTest("this machine lacks Maven's dependency plugin")
         (self.folder / ".m2").mkdir()
         (self.folder / "mirror").mkdir()
