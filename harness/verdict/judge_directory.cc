@@ -18,7 +18,7 @@ std::string NameOfCrashRules(const std::string& selector) {
                                     : "the strict rules";
 }
 
-/// What the check has printed, in one line. A long text, such as a traceback, gives its last.
+/// What the check has printed, in one line. A long traceback is cut down to its last line.
 std::string AnswerOfCheck(const RecordedCommand& check) {
   constexpr size_t kMostBytes = 300;
   std::string said(WithoutBlanksAround(check.said));
