@@ -220,7 +220,7 @@ void NightDirectory::Append(const NightRun& run) const {
 
 void NightDirectory::WritePages(const NightDigest& digest) const {
   const std::string trend = "../trend.html";
-  ReplaceFile(path_ / "index.html", NightPageBelow(digest, exists(path_ / trend) ? trend : ""));
+  ReplaceFile(path_ / "index.html", NightPage(digest, exists(path_ / trend) ? trend : ""));
   ReplaceFile(path_ / "junit.xml", NightJUnit(digest));
   ReplaceFile(path_ / "summary.md", NightMarkdown(digest));
   ReplaceFile(path_ / "summary.json", NightJson(digest));

@@ -11,7 +11,8 @@ void BM_NightPages(benchmark::State& state) {
   const Night night = SampleNight(std::vector<std::string>(state.range(0) / 5, "ppkpf"));
   while (state.KeepRunning()) {
     const NightDigest digest = DigestNight(night, &night);
-    for (const auto render : {NightPage, NightJUnit, NightJson, NightMarkdown})
+    benchmark::DoNotOptimize(NightPage(digest));
+    for (const auto render : {NightJUnit, NightJson, NightMarkdown})
       benchmark::DoNotOptimize(render(digest));
   }
   state.SetComplexityN(state.range(0));

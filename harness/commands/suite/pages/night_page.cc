@@ -267,9 +267,7 @@ std::string NotesOfTests(const std::vector<TestDigest>& tests) {
 
 }  // namespace
 
-std::string NightPage(const NightDigest& digest) { return NightPageBelow(digest, ""); }
-
-std::string NightPageBelow(const NightDigest& digest, const std::string& trend) {
+std::string NightPage(const NightDigest& digest, const std::string& trend) {
   Frame frame;
   if (!trend.empty()) frame.navigation = LinkTo(trend, "‹ Trend");
   frame.title = digest.title;

@@ -9,9 +9,8 @@
 namespace cleave {
 
 /// index.html. It needs no script, and folds long lists so that the browser need not lay them out.
-std::string NightPage(const NightDigest& digest);
-/// The same with a link to the trend at this address, unless that is "".
-std::string NightPageBelow(const NightDigest& digest, const std::string& trend);
+/// It links to the trend at the address `trend`, unless that is "".
+std::string NightPage(const NightDigest& digest, const std::string& trend = "");
 /// junit.xml: a test case for each test, whose name is the same every night.
 std::string NightJUnit(const NightDigest& digest);
 /// summary.json, with every run.

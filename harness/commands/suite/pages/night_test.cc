@@ -120,12 +120,12 @@ TEST(Night, EveryOutputHasTheSentenceTheReportAndTheCommand) {
   EXPECT_EQ(digest.groups[0].cause, "lost");
   EXPECT_EQ(digest.groups[1].cause, "stale-read");
   EXPECT_EQ(digest.groups[1].tests.size(), 2U);
-  for (const auto render : {NightPage, NightJUnit, NightMarkdown}) {
+  for (const std::string& output : {NightPage(digest), NightJUnit(digest), NightMarkdown(digest)}) {
     for (const char* text : {"A read returned", "runs/t0/1/report.html", "runs/t2/1/output.log",
                              "cleave test raft --seed 1", "tracker.example/7"}) {
-      EXPECT_THAT(render(digest), HasSubstr(text));
+      EXPECT_THAT(output, HasSubstr(text));
     }
-    EXPECT_THAT(render(digest), Not(HasSubstr("returned <b>")));
+    EXPECT_THAT(output, Not(HasSubstr("returned <b>")));
   }
   EXPECT_EQ(ParseJson(NightJson(digest))["counts"]["failed"], 3);
 }
