@@ -56,7 +56,7 @@ bool RowMisses(const std::vector<KeyChange>& changes, const Json& shown, LaterWr
     change.value = TokenOf(JsonView(value));
     row.Take(change);
   }
-  return !row.MissedBy(KeySight(JsonView(shown), kEndOfWrites), later).empty();
+  return !row.MissedBy(KeyReading(JsonView(shown), kEndOfWrites), later).empty();
 }
 
 TEST(KeyEnd, ARegisterMissesAWriteExactlyIfNoOrderLeavesItsValue) {
@@ -92,7 +92,7 @@ TEST(KeyEnd, AmountsOfUnknownOutcomeDoNotHideALaterOneThatIsDropped) {
   KeyEnd row(10);
   const auto misses = [&row](int number) {
     const Json shown = number;
-    return !row.MissedBy(KeySight(JsonView(shown), kEndOfWrites), LaterWrites::kByTime).empty();
+    return !row.MissedBy(KeyReading(JsonView(shown), kEndOfWrites), LaterWrites::kByTime).empty();
   };
   row.Take({.value = -5, .use = KeyUse::kCount});
   row.Take({.value = 1, .ret = 1, .use = KeyUse::kCount});

@@ -49,7 +49,7 @@ void FinalTable::AddFinalReads() {
 
 std::vector<KeyChange> FinalTable::Missed(const FinalKey& key, const ReplicaEnd& end,
                                           LaterWrites later) const {
-  return key.must.MissedBy(KeySight(end.value, history_.operations()[end.read].call), later);
+  return key.must.MissedBy(KeyReading(end.value, history_.operations()[end.read].call), later);
 }
 
 }  // namespace cleave

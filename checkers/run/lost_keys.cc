@@ -75,9 +75,9 @@ std::optional<Anomaly> FinalTable::ReplacedValue(ValueId initial) const {
   for (const auto& entry : keys_) {
     const FinalKey& key = entry.second;
     const auto missed = [&](const ReplicaEnd& end) {
-      KeySight sight(end.value, ops[end.read].call);
-      if (end.value.id() == initial) sight.value = kNullToken;
-      return key.must.MissedBy(sight, LaterWrites::kInSession);
+      KeyReading reading(end.value, ops[end.read].call);
+      if (end.value.id() == initial) reading.value = kNullToken;
+      return key.must.MissedBy(reading, LaterWrites::kInSession);
     };
     const auto keeps = [&](const ReplicaEnd& end) { return end.last_asked && missed(end).empty(); };
     const uint32_t read = key.ends.front().read;

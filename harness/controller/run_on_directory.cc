@@ -15,7 +15,8 @@
 namespace cleave {
 namespace {
 
-BenchOptions BenchOptionsOf(const TestOptions& options, const std::filesystem::path& mount_point) {
+WorkspaceOptions WorkspaceOptionsOf(const TestOptions& options,
+                                    const std::filesystem::path& mount_point) {
   // The clock of files lags a little, and a file that a command writes must get a later time.
   return {options, CallersVariables(), mount_point, {time(nullptr) - 1, 0}};
 }
@@ -75,7 +76,7 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
 
   StatesProgress progress(plan.options.quiet || plan.brief);
   const CrashSearch search =
-      SearchCrashes(BenchOptionsOf(plan.options, mount_point), directory.path(),
+      SearchCrashes(WorkspaceOptionsOf(plan.options, mount_point), directory.path(),
                     [&](const DirectoryRecord& so_far) { progress.Show(so_far); });
   outcome.interrupted = search.interrupted;
   outcome.warnings = search.warnings;
@@ -93,7 +94,7 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
 std::vector<RecordedCommand> CheckStatesAgain(const TestOptions& options,
                                               const std::filesystem::path& mount_point,
                                               const std::vector<std::filesystem::path>& folders) {
-  return CheckSavedStates(BenchOptionsOf(options, mount_point), folders);
+  return CheckSavedStates(WorkspaceOptionsOf(options, mount_point), folders);
 }
 
 }  // namespace cleave

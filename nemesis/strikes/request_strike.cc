@@ -61,24 +61,24 @@ constexpr StrikeTurn kTurnsAgainstSingleCopies[] = {
 constexpr std::array kSharesOfTimeout = {0.0, 0.4, 0.12, 0.0, 0.7, 0.35, 0.0, 0.5, 1.15, 0.0, 0.25};
 constexpr int kMostMessagesOfRequest = 8;
 
-std::vector<StrikeTurn> TurnsOn(const StrikeGround& ground) {
+std::vector<StrikeTurn> TurnsOn(const StrikeSpace& space) {
   std::vector<StrikeTurn> turns;
   using Turns = std::span<const StrikeTurn>;
   for (const StrikeTurn& turn :
-       ground.needs_each_link ? Turns(kTurnsAgainstSingleCopies) : Turns(kTurnsAgainstQuorums)) {
+       space.needs_each_link ? Turns(kTurnsAgainstSingleCopies) : Turns(kTurnsAgainstQuorums)) {
     const bool alone = turn.kind == kStall || turn.kind == kCrash;
-    if (!RequestStrike{.kind = turn.kind}.DoesWithout(ground.without)) continue;
-    if (alone || !ground.pairs.empty()) turns.push_back(turn);
+    if (!RequestStrike{.kind = turn.kind}.DoesWithout(space.without)) continue;
+    if (alone || !space.pairs.empty()) turns.push_back(turn);
   }
   if (turns.empty()) turns.push_back({kHoldAll});
   return turns;
 }
 
-int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint64_t place,
+int64_t LengthOfStrike(const StrikeSpace& space, const StrikeTurn& turn, uint64_t place,
                        Random& random) {
   // An absence lasts several timeouts, so that locks expire and old versions are collected.
   constexpr double kFewestTimeoutsAway = 3, kMostTimeoutsAway = 4, kLongestAbsence = 15'000;
-  const auto longest = static_cast<double>(ground.timeouts_ms.back());
+  const auto longest = static_cast<double>(space.timeouts_ms.back());
   if (turn.kind == kAbsence) {
     const double times = std::lerp(kFewestTimeoutsAway, kMostTimeoutsAway, random.Unit());
     return std::llround(std::min(times * longest, kLongestAbsence));
@@ -86,8 +86,8 @@ int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint6
   if (turn.kind == kLoseAnswer || turn.kind == kCrashAll) return 0;
   constexpr double kJustLonger = 1.4, kShareOfHiddenTimeout = 0.5, kShareOfFirstFault = 0.5;
   double length = kSharesOfTimeout[place % kSharesOfTimeout.size()] * longest;
-  if (const size_t inner = ground.timeouts_ms.size() - 1; length == 0 && inner > 0) {
-    length = kJustLonger * static_cast<double>(ground.timeouts_ms[random.Below(inner)]);
+  if (const size_t inner = space.timeouts_ms.size() - 1; length == 0 && inner > 0) {
+    length = kJustLonger * static_cast<double>(space.timeouts_ms[random.Below(inner)]);
   } else if (length == 0) {
     length = kShareOfHiddenTimeout * longest;
   }
@@ -98,13 +98,13 @@ int64_t LengthOfStrike(const StrikeGround& ground, const StrikeTurn& turn, uint6
 }
 
 /// While two nodes are apart, all depends on the links from the others to those two.
-std::vector<Link> LinksOfStrike(const StrikeGround& ground, const std::optional<Link>& apart) {
+std::vector<Link> LinksOfStrike(const StrikeSpace& space, const std::optional<Link>& apart) {
   std::vector<Link> links;
   const auto is_apart = [&](int node) { return node == apart->first || node == apart->second; };
-  for (const Link& link : ground.pairs) {
+  for (const Link& link : space.pairs) {
     if (apart && !is_apart(link.first) && is_apart(link.second)) links.push_back(link);
   }
-  return links.empty() ? ground.pairs : links;
+  return links.empty() ? space.pairs : links;
 }
 
 size_t ReadNameOfStrike(const JsonReader& in, const std::string& key,
@@ -208,19 +208,19 @@ std::string RequestStrike::What() const {
   return from + died + " and restarted, and its links with " + to + " were held" + time;
 }
 
-RequestStrike DrawStrike(const StrikeGround& ground, int64_t number) {
+RequestStrike DrawStrike(const StrikeSpace& space, int64_t number) {
   // Slow links stretch a request, but must stay far below each timeout.
   constexpr int64_t kDelaysPerTimeout = 100, kLongestDelay = 10;
-  Random first = Random::For(ground.seed, "turns");
-  Random random = Random::For(ground.seed, "strike " + std::to_string(number));
-  const std::vector<StrikeTurn> turns = TurnsOn(ground);
+  Random first = Random::For(space.seed, "turns");
+  Random random = Random::For(space.seed, "strike " + std::to_string(number));
+  const std::vector<StrikeTurn> turns = TurnsOn(space);
   // A run may end within the first cycle, so it begins anywhere.
   const uint64_t place = first.Below(turns.size()) + number, cycle = place / turns.size();
-  const bool probes = number == 0 && !ground.pairs.empty();
+  const bool probes = number == 0 && !space.pairs.empty();
   const StrikeTurn turn = probes ? StrikeTurn{kHoldPair} : turns[place % turns.size()];
   std::optional<Link> apart;
   if (number > 1 && turns[(place - 1) % turns.size()].overlaps && !turn.overlaps) {
-    apart = DrawStrike(ground, number - 1).pair;
+    apart = DrawStrike(space, number - 1).pair;
   }
   // The offsets shift with each cycle, so that every kind meets every link, message and length.
   const auto shifted = [&] { return first.Below(1 << 20) + place % turns.size() + cycle; };
@@ -228,18 +228,18 @@ RequestStrike DrawStrike(const StrikeGround& ground, int64_t number) {
   strike.message = 1 + static_cast<int>(shifted() % kMostMessagesOfRequest);
   if (turn.kind == kAbsence || turn.kind == kCrashAll) strike.message = 0;
   const uint64_t link = shifted();
-  if (!ground.pairs.empty()) {
+  if (!space.pairs.empty()) {
     // The links take turns in carrying the struck message, whichever node has got the request.
-    const std::vector<Link> links = LinksOfStrike(ground, apart);
+    const std::vector<Link> links = LinksOfStrike(space, apart);
     strike.pair = apart ? links[random.Below(links.size())] : links[link % links.size()];
     if (strike.message % 2 == 0) std::swap(strike.pair.first, strike.pair.second);
   }
-  strike.ms = LengthOfStrike(ground, turn, shifted(), random);
-  if (!ground.without.contains("delay") && !ground.pairs.empty()) {
+  strike.ms = LengthOfStrike(space, turn, shifted(), random);
+  if (!space.without.contains("delay") && !space.pairs.empty()) {
     strike.delay_ms =
-        std::clamp<int64_t>(ground.timeouts_ms[0] / kDelaysPerTimeout, 1, kLongestDelay);
+        std::clamp<int64_t>(space.timeouts_ms[0] / kDelaysPerTimeout, 1, kLongestDelay);
   }
-  if (strike.Crashes() && !ground.without.contains("power-loss")) {
+  if (strike.Crashes() && !space.without.contains("power-loss")) {
     strike.death = random.Chance(0.75) ? RequestStrike::kPowerLoss : RequestStrike::kTornPowerLoss;
   }
   strike.seed = random.Below(INT32_MAX);

@@ -58,7 +58,7 @@ struct RequestStrike {
 };
 
 /// What the strikes of a storm are drawn from.
-struct StrikeGround {
+struct StrikeSpace {
   uint64_t seed = 0;
   std::vector<Link> pairs = {};           // of nodes that talk to each other; none on a single node
   std::vector<int64_t> timeouts_ms = {};  // of the store; ascending, and at least one
@@ -69,7 +69,7 @@ struct StrikeGround {
 
 /// The kinds, the links, the messages and the lengths take turns, each in a cycle of its own.
 /// Strike 0 holds a pair of links alone, which shows whether the store needs each link.
-RequestStrike DrawStrike(const StrikeGround& ground, int64_t number);
+RequestStrike DrawStrike(const StrikeSpace& space, int64_t number);
 
 /// The distinct timeouts behind the times after which held requests ended; ascending.
 std::vector<int64_t> TimeoutsBehind(std::vector<int64_t> waits_ms);

@@ -43,21 +43,21 @@ void StrikeGate::Close(const RequestStrike& strike, int64_t now) {
   if (strike.kind == RequestStrike::kLoseAnswer) {
     loses_ = {{strike.receiver(), strike.sender()}, now};
   } else if (strike.OnlyHolds()) {
-    closures_.push_back({strike.Links(nodes_), now + strike.ms * kMillisecond});
+    held_links_.push_back({strike.Links(nodes_), now + strike.ms * kMillisecond});
   } else {
-    closures_.push_back({strike.Links(nodes_), INT64_MAX, true});
+    held_links_.push_back({strike.Links(nodes_), INT64_MAX, true});
   }
 }
 
 void StrikeGate::Open() {
   const std::lock_guard lock(mutex_);
-  std::erase_if(closures_, [](const Closure& closure) { return closure.until == INT64_MAX; });
+  std::erase_if(held_links_, [](const HeldLinks& hold) { return hold.until == INT64_MAX; });
   loses_.reset();
 }
 
 void StrikeGate::Hold(std::set<Link> links, int64_t until) {
   const std::lock_guard lock(mutex_);
-  closures_.push_back({std::move(links), until});
+  held_links_.push_back({std::move(links), until});
 }
 
 std::vector<Link> StrikeGate::BusyLinks() {
@@ -80,7 +80,7 @@ StrikeGate::Counts StrikeGate::counts() {
 int64_t StrikeGate::Advance(int64_t now) {
   constexpr int64_t kLookForOpenLinks = 5 * kMillisecond;  // Nothing else wakes the relay.
   const std::lock_guard lock(mutex_);
-  std::erase_if(closures_, [now](const Closure& closure) { return closure.until <= now; });
+  std::erase_if(held_links_, [now](const HeldLinks& hold) { return hold.until <= now; });
   int64_t next = now + kLookForOpenLinks;
   for (const auto& [link, due] : due_) next = std::min(next, due);
   return next;
@@ -88,9 +88,9 @@ int64_t StrikeGate::Advance(int64_t now) {
 
 bool StrikeGate::IsHeld(Link link, int64_t now) {
   bool held = false;
-  for (Closure& closure : closures_) {
-    if (closure.until <= now || !closure.links.contains(link)) continue;
-    counts_.holds += !std::exchange(closure.felt, true);
+  for (HeldLinks& hold : held_links_) {
+    if (hold.until <= now || !hold.links.contains(link)) continue;
+    counts_.holds += !std::exchange(hold.felt, true);
     held = true;
   }
   return held;

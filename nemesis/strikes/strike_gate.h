@@ -44,7 +44,7 @@ class StrikeGate : public LinkGate {
   bool Drops(Link link, int64_t came) override;
 
  private:
-  struct Closure {
+  struct HeldLinks {
     std::set<Link> links;
     int64_t until;
     bool felt = false;
@@ -65,7 +65,7 @@ class StrikeGate : public LinkGate {
   std::mutex mutex_;
   std::map<Link, int64_t> delays_, due_;  // due_: of the first packet that waits for its delay
   std::map<Link, int64_t> messages_;
-  std::vector<Closure> closures_;
+  std::vector<HeldLinks> held_links_;
   std::optional<Trap> trap_;
   std::optional<std::pair<Link, int64_t>> loses_;  // the next packet after this time
   Counts counts_;

@@ -47,11 +47,10 @@ std::vector<int> NodesOfStrike(const RequestStrike& strike, int nodes) {
 }  // namespace
 
 StrikeScript::StrikeScript(FaultContext& context, const asio::any_io_executor& executor,
-                           const Fault* owner, StrikeGround ground,
-                           std::vector<RequestStrike> given)
+                           const Fault* owner, StrikeSpace space, std::vector<RequestStrike> given)
     : context_(context),
       owner_(owner),
-      ground_(std::move(ground)),
+      space_(std::move(space)),
       given_(std::move(given)),
       gate_(std::make_shared<StrikeGate>(context.StoreNodes())),
       timer_(executor) {
@@ -92,9 +91,9 @@ void StrikeScript::AddEvidence(Evidence* evidence) const {
     (*evidence)[name] = count;
     if (count > 0 && name != "rounds" && name != "at-messages") (*evidence)["effective"] = true;
   }
-  if (ground_.timeouts_ms.empty()) return;
-  (*evidence)["timeouts-ms"] = ground_.timeouts_ms;
-  (*evidence)["needs-each-link"] = ground_.needs_each_link;
+  if (space_.timeouts_ms.empty()) return;
+  (*evidence)["timeouts-ms"] = space_.timeouts_ms;
+  (*evidence)["needs-each-link"] = space_.needs_each_link;
 }
 
 asio::awaitable<void> StrikeScript::Play() {
@@ -102,8 +101,8 @@ asio::awaitable<void> StrikeScript::Play() {
   for (int64_t place = 0; !ending_; ++place) {
     RequestStrike strike;
     if (given_.empty()) {
-      if (const auto busy = gate_->BusyLinks(); !busy.empty()) ground_.pairs = busy;
-      strike = DrawStrike(ground_, place);
+      if (const auto busy = gate_->BusyLinks(); !busy.empty()) space_.pairs = busy;
+      strike = DrawStrike(space_, place);
       strike.number = std::ssize(drawn_) + 1;
     } else {
       strike = given_[place % given_.size()];
@@ -117,8 +116,8 @@ asio::awaitable<void> StrikeScript::LearnTimeouts() {
   const int64_t patience = std::min(context_.strikes->op_timeout, kLongestHold);
   RequestStrike strike = {.number = 1, .kind = RequestStrike::kHoldAll};
   const std::set<Link> links = strike.Links(context_.StoreNodes());
-  ground_.pairs.assign(links.begin(), links.end());
-  ground_.timeouts_ms = {std::max<int64_t>(1, patience / 4 / kMillisecond)};  // if none shows
+  space_.pairs.assign(links.begin(), links.end());
+  space_.timeouts_ms = {std::max<int64_t>(1, patience / 4 / kMillisecond)};  // if none shows
   co_await Rest();
   if (links.empty() || ending_) co_return;
   const int64_t began = NowInStrikes(), held_before = TimeInHistory() + requests_.LongWait();
@@ -142,12 +141,12 @@ asio::awaitable<void> StrikeScript::LearnTimeouts() {
   ++counts_["rounds"];
   std::vector<int64_t> waits = requests_.TakeWaitsMs();
   if (!ended()) waits.push_back(strike.ms);  // The store waits for as long as its client does.
-  if (!waits.empty()) ground_.timeouts_ms = TimeoutsBehind(std::move(waits));
+  if (!waits.empty()) space_.timeouts_ms = TimeoutsBehind(std::move(waits));
   co_await Rest();
 }
 
 asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
-  const std::set<std::string>& without = ground_.without;
+  const std::set<std::string>& without = space_.without;
   if (without.contains("power-loss")) strike.death = RequestStrike::kKill;
   gate_->SlowDown(without.contains("delay") ? 0 : strike.delay_ms, strike.seed);
   const std::vector<Node*> victims = VictimsOf(strike);
@@ -183,7 +182,7 @@ asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
   if (!releases_.empty()) co_await Wait(releases_.rbegin()->first - NowInStrikes());
   // In a store with a quorum, a held link blocks at most the clients of one node.
   const int of_one_node = context_.strikes->clients / context_.StoreNodes() + 1;
-  if (alone) ground_.needs_each_link = requests_.OpenSince(middle) > of_one_node + 1;
+  if (alone) space_.needs_each_link = requests_.OpenSince(middle) > of_one_node + 1;
   co_await Rest();
   gate_->Open();
 }
@@ -296,10 +295,9 @@ asio::awaitable<void> StrikeScript::Crash(const RequestStrike& strike, std::vect
 }
 
 asio::awaitable<void> StrikeScript::StayAway(int64_t until) {
-  if (ground_.needs_each_link) {
+  if (space_.needs_each_link) {
     // If every request needs this node, nothing happens without it.
-    const int64_t soon =
-        std::min(until - NowInStrikes(), ground_.timeouts_ms.back() * kMillisecond);
+    const int64_t soon = std::min(until - NowInStrikes(), space_.timeouts_ms.back() * kMillisecond);
     co_await Wait(soon / 2);
     const int64_t served = requests_.served();
     co_await Wait(soon / 2);
@@ -312,8 +310,8 @@ asio::awaitable<void> StrikeScript::Rest() {
   constexpr int64_t kShortestRest = 50 * kMillisecond;
   const int64_t enough = requests_.answers() + (context_.strikes->clients + 1) / 2;
   const std::function<bool()> serves = [this, enough] { return requests_.answers() >= enough; };
-  const int64_t longest = ground_.timeouts_ms.empty() ? context_.strikes->op_timeout
-                                                      : ground_.timeouts_ms.back() * kMillisecond;
+  const int64_t longest = space_.timeouts_ms.empty() ? context_.strikes->op_timeout
+                                                     : space_.timeouts_ms.back() * kMillisecond;
   co_await Wait(kShortestRest);
   co_await Wait(longest, serves);
 }

@@ -17,7 +17,7 @@ class StrikeScript : public std::enable_shared_from_this<StrikeScript> {
   /// It repeats the `given` strikes, or draws its own if there are none. `owner` holds the nodes
   /// that are away.
   StrikeScript(FaultContext& context, const asio::any_io_executor& executor, const Fault* owner,
-               StrikeGround ground, std::vector<RequestStrike> given);
+               StrikeSpace space, std::vector<RequestStrike> given);
 
   const std::shared_ptr<StrikeGate>& gate() const { return gate_; }
   void Begin();
@@ -59,7 +59,7 @@ class StrikeScript : public std::enable_shared_from_this<StrikeScript> {
 
   FaultContext& context_;
   const Fault* const owner_;
-  StrikeGround ground_;
+  StrikeSpace space_;
   const std::vector<RequestStrike> given_;
   const std::shared_ptr<StrikeGate> gate_;
   asio::steady_timer timer_;

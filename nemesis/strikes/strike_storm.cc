@@ -33,10 +33,10 @@ class StrikeStorm : public DrawingFault {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     const auto executor = co_await asio::this_coro::executor;
     if (context.strikes == nullptr) throw FaultError("this storm needs the clients of a test");
-    const StrikeGround ground = {.seed = CountAt(parameters, "seed"),
-                                 .without = ReadStormWithout(parameters)};
+    const StrikeSpace space = {.seed = CountAt(parameters, "seed"),
+                               .without = ReadStormWithout(parameters)};
     script_ = std::make_shared<StrikeScript>(
-        context, executor, this, ground,
+        context, executor, this, space,
         ReadRequestStrikes(At(parameters, kDrawnCourse), context.StoreNodes()));
     const std::set<Link> links = RequestStrike().Links(context.StoreNodes());
     context.cluster.network().Disturb({.kind = Disturbance::kGate, .gate = script_->gate()},

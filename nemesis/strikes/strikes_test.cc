@@ -9,7 +9,7 @@
 namespace cleave {
 namespace {
 
-StrikeGround GroundOfThreeNodes(uint64_t seed, std::vector<int64_t> timeouts_ms) {
+StrikeSpace SpaceOfThreeNodes(uint64_t seed, std::vector<int64_t> timeouts_ms) {
   const std::set<Link> links = RequestStrike().Links(3);
   return {seed, {links.begin(), links.end()}, std::move(timeouts_ms)};
 }
@@ -17,12 +17,12 @@ StrikeGround GroundOfThreeNodes(uint64_t seed, std::vector<int64_t> timeouts_ms)
 TEST(RequestStrikes, EveryKindMeetsEveryLinkAndEveryMessage) {
   constexpr size_t kKinds = RequestStrike::kAbsence + 1;
   for (uint64_t seed = 0; seed < 10; ++seed) {
-    StrikeGround ground = GroundOfThreeNodes(seed, {1000});
-    ground.needs_each_link = seed % 2 == 0;
+    StrikeSpace space = SpaceOfThreeNodes(seed, {1000});
+    space.needs_each_link = seed % 2 == 0;
     std::set<std::pair<int, Link>> links;
     std::set<std::pair<int, int>> messages;
     for (int64_t number = 0; number < 1000; ++number) {
-      const RequestStrike strike = DrawStrike(ground, number);
+      const RequestStrike strike = DrawStrike(space, number);
       links.insert({strike.kind, {strike.sender(), strike.receiver()}});
       messages.insert({strike.kind, strike.message});
     }
@@ -34,8 +34,8 @@ TEST(RequestStrikes, EveryKindMeetsEveryLinkAndEveryMessage) {
 TEST(RequestStrikes, WhileTwoNodesAreApartTheNextOneMeetsTheThird) {
   int overlaps = 0;
   for (int64_t number = 0; number < 300; ++number) {
-    const StrikeGround ground = GroundOfThreeNodes(number / 30, {1000});
-    const RequestStrike first = DrawStrike(ground, number), next = DrawStrike(ground, number + 1);
+    const StrikeSpace space = SpaceOfThreeNodes(number / 30, {1000});
+    const RequestStrike first = DrawStrike(space, number), next = DrawStrike(space, number + 1);
     if (!first.overlaps) continue;
     ++overlaps;
     EXPECT_EQ(next.sender(), 3 - first.pair.first - first.pair.second) << next.What();
@@ -45,24 +45,24 @@ TEST(RequestStrikes, WhileTwoNodesAreApartTheNextOneMeetsTheThird) {
 
 TEST(RequestStrikes, TheirLengthsFollowTheStoresTimeouts) {
   for (int64_t number = 0; number < 300; ++number) {
-    const RequestStrike quick = DrawStrike(GroundOfThreeNodes(1, {50, 200}), number);
-    const RequestStrike slow = DrawStrike(GroundOfThreeNodes(1, {500, 2000}), number);
+    const RequestStrike quick = DrawStrike(SpaceOfThreeNodes(1, {50, 200}), number);
+    const RequestStrike slow = DrawStrike(SpaceOfThreeNodes(1, {500, 2000}), number);
     EXPECT_NEAR(slow.ms, 10 * quick.ms, 10) << slow.What();
   }
 }
 
 TEST(RequestStrikes, NeedNoIngredientThatIsLeftOut) {
-  StrikeGround ground = GroundOfThreeNodes(1, {1000});
-  ground.without = {"kill", "pause", "reset", "delay"};
+  StrikeSpace space = SpaceOfThreeNodes(1, {1000});
+  space.without = {"kill", "pause", "reset", "delay"};
   for (int64_t number = 0; number < 100; ++number) {
-    const RequestStrike strike = DrawStrike(ground, number);
+    const RequestStrike strike = DrawStrike(space, number);
     EXPECT_TRUE(strike.OnlyHolds() && strike.delay_ms == 0) << strike.What();
   }
 }
 
 TEST(RequestStrikes, AreReadAsTheyWereWritten) {
   std::vector<RequestStrike> strikes;
-  for (int n = 1; n < 60; ++n) strikes.push_back(DrawStrike(GroundOfThreeNodes(2, {700}), n));
+  for (int n = 1; n < 60; ++n) strikes.push_back(DrawStrike(SpaceOfThreeNodes(2, {700}), n));
   EXPECT_EQ(ToJson(ReadRequestStrikes(ToJson(strikes), 3)), ToJson(strikes));
   for (const char* wrong : {"[]", R"([{"strike": "hlod", "between": ["n1", "n2"]}])",
                             R"([{"strike": "stall", "between": ["n1", "n4"]}])",

@@ -38,24 +38,25 @@ bool KeyEnd::MissesAmount(int64_t number) const {
          (rested_ == number && number != sure_);
 }
 
-std::vector<KeyChange> KeyEnd::MissedValues(const KeySight& sight, LaterWrites later) const {
-  const bool absent = sight.value == kNullToken;
+std::vector<KeyChange> KeyEnd::MissedValues(const KeyReading& reading, LaterWrites later) const {
+  const bool absent = reading.value == kNullToken;
   int64_t stored = INT64_MIN;  // when the value was there at the latest
   size_t sources = 0;
   for (const KeyChange& change : changes_) {
-    sources += change.value == sight.value;
-    if (change.value == sight.value && change.acknowledged()) stored = std::max(stored, change.ret);
+    sources += change.value == reading.value;
+    if (change.value == reading.value && change.acknowledged())
+      stored = std::max(stored, change.ret);
   }
   for (const auto& [value, seen] : unsure_) {
-    if (value == sight.value) stored = std::max(stored, seen);
+    if (value == reading.value) stored = std::max(stored, seen);
   }
   std::vector<KeyChange> missed;
   if (sources == 0 && !absent) return missed;  // The checkers name a value that nobody wrote.
   const bool unique = sources == (absent ? 0 : 1);
-  const auto source = std::ranges::find(changes_, sight.value, &KeyChange::value);
+  const auto source = std::ranges::find(changes_, reading.value, &KeyChange::value);
   for (const KeyChange& change : changes_) {
-    if (change.ret >= sight.call || change.value == sight.value) continue;
-    const bool saw_it = unique && (absent || change.over == sight.value);
+    if (change.ret >= reading.call || change.value == reading.value) continue;
+    const bool saw_it = unique && (absent || change.over == reading.value);
     const bool in_session = later == LaterWrites::kInSession && unique && !absent &&
                             source->process == change.process && source->ret <= change.call;
     if (saw_it || in_session || (later == LaterWrites::kByTime && stored < change.call))
@@ -64,9 +65,9 @@ std::vector<KeyChange> KeyEnd::MissedValues(const KeySight& sight, LaterWrites l
   return missed;
 }
 
-std::vector<KeyChange> KeyEnd::MissedElements(const KeySight& sight) const {
+std::vector<KeyChange> KeyEnd::MissedElements(const KeyReading& reading) const {
   std::vector<KeyChange> missed;
-  if (!sight.lists) return missed;
+  if (!reading.lists) return missed;
   // For the elements that somebody has tried to remove: the last return of an add and of a remove.
   std::map<int64_t, std::pair<int64_t, int64_t>> contested;
   for (const KeyChange& change : changes_) {
@@ -80,8 +81,8 @@ std::vector<KeyChange> KeyEnd::MissedElements(const KeySight& sight) const {
   }
   for (const KeyChange& change : changes_) {
     const bool adds = change.use == KeyUse::kAdd;
-    if (change.ret >= sight.call) continue;
-    if (std::ranges::binary_search(sight.elements, change.value) == adds) continue;
+    if (change.ret >= reading.call) continue;
+    if (std::ranges::binary_search(reading.elements, change.value) == adds) continue;
     const auto last = contested.find(change.value);
     if (last == contested.end() || (adds ? last->second.second : last->second.first) < change.call)
       missed.push_back(change);
@@ -89,16 +90,16 @@ std::vector<KeyChange> KeyEnd::MissedElements(const KeySight& sight) const {
   return missed;
 }
 
-std::vector<KeyChange> KeyEnd::MissedBy(const KeySight& sight, LaterWrites later) const {
+std::vector<KeyChange> KeyEnd::MissedBy(const KeyReading& reading, LaterWrites later) const {
   if (changes_.empty()) return {};
   const KeyChange& last = changes_.back();
   if (last.use == KeyUse::kCount) {
-    const bool misses = last.ret < sight.call && sight.number && MissesAmount(*sight.number);
+    const bool misses = last.ret < reading.call && reading.number && MissesAmount(*reading.number);
     return misses ? changes_ : std::vector<KeyChange>();
   }
   const auto replaces = [](const KeyChange& change) { return change.use == KeyUse::kReplace; };
-  if (std::ranges::all_of(changes_, replaces)) return MissedValues(sight, later);
-  if (std::ranges::none_of(changes_, replaces)) return MissedElements(sight);
+  if (std::ranges::all_of(changes_, replaces)) return MissedValues(reading, later);
+  if (std::ranges::none_of(changes_, replaces)) return MissedElements(reading);
   return {};  // A user's workload may overwrite a list.
 }
 

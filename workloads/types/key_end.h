@@ -31,9 +31,9 @@ KeyChange ChangeOf(const KeyAccess<View>& access, int64_t call, int64_t ret, uin
 }
 
 /// What one read shows of one key.
-struct KeySight {
+struct KeyReading {
   template <class View>
-  KeySight(View view, int64_t called)
+  KeyReading(View view, int64_t called)
       : value(TokenOf(view)), call(called), lists(view.list() || view.null()) {
     number = view.null() ? 0 : view.number();
     for (size_t at = 0; at < view.size(); ++at) elements.push_back(TokenOf(view[at]));
@@ -66,7 +66,7 @@ class KeyEnd {
 
   /// The acknowledged changes that had returned before the read, and that it lacks. For a number,
   /// that is the last one. O(changes · log changes).
-  std::vector<KeyChange> MissedBy(const KeySight& sight, LaterWrites later) const;
+  std::vector<KeyChange> MissedBy(const KeyReading& reading, LaterWrites later) const;
 
   const std::vector<KeyChange>& changes() const { return changes_; }
   /// Drops the changes that were acknowledged before this moment.
@@ -74,8 +74,8 @@ class KeyEnd {
 
  private:
   bool MissesAmount(int64_t number) const;
-  std::vector<KeyChange> MissedValues(const KeySight& sight, LaterWrites later) const;
-  std::vector<KeyChange> MissedElements(const KeySight& sight) const;
+  std::vector<KeyChange> MissedValues(const KeyReading& reading, LaterWrites later) const;
+  std::vector<KeyChange> MissedElements(const KeyReading& reading) const;
 
   std::vector<KeyChange> changes_;
   /// The values of unknown outcome, each with the moment at which a read first returned it.

@@ -7,7 +7,7 @@
 
 #include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/controller/directory/bench.h"
+#include "harness/controller/directory/workspace.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/summary_record.h"
@@ -42,9 +42,9 @@ std::string SomeInWords(std::vector<std::string> parts) {
   return JoinWithAnd(std::move(parts));
 }
 
-class CrashTeller {
+class CrashDescriber {
  public:
-  explicit CrashTeller(const Crash& crash)
+  explicit CrashDescriber(const Crash& crash)
       : crash_(crash), recording_(*crash.recording), calls_(recording_.calls()) {
     CrashPoint(recording_, crash.rules, crash.point).Leave(crash.loss, &all_lost_);
   }
@@ -123,7 +123,7 @@ class CrashTeller {
   std::string Story() const {
     std::string story;
     if (crash_.earlier) {
-      story = CrashTeller(*crash_.earlier).Story() + " The check then began to recover. ";
+      story = CrashDescriber(*crash_.earlier).Story() + " The check then began to recover. ";
     }
     const std::optional<size_t> failed = recording_.failed_sync();
     if (failed && *failed < crash_.point) {
@@ -146,7 +146,7 @@ class CrashTeller {
   std::vector<CrashStep> Steps(const std::string& fix) const {
     constexpr size_t kBefore = 9, kAfter = 2, kMostLost = 12;
     std::vector<CrashStep> steps;
-    if (crash_.earlier) steps = CrashTeller(*crash_.earlier).Steps("");
+    if (crash_.earlier) steps = CrashDescriber(*crash_.earlier).Steps("");
     std::erase_if(steps, [](const CrashStep& step) { return step.kind == CrashStep::kLater; });
     steps.push_back({CrashStep::kStart, crash_.earlier ? "--check starts" : "--run starts"});
     std::set<size_t> shown;
@@ -215,7 +215,8 @@ class CrashTeller {
 };
 
 /// Returns the words for the sync in the picture.
-std::string TellMissingSync(const Cause& cause, const CrashTeller& teller, CrashFinding* finding) {
+std::string TellMissingSync(const Cause& cause, const CrashDescriber& teller,
+                            CrashFinding* finding) {
   const Recording& recording = *cause.crash.recording;
   const bool msync = cause.kind == Cause::kMissingMsync;
   const std::string mapped = msync ? recording.files()[cause.mapped].last_path : "";
@@ -242,7 +243,7 @@ std::string TellMissingSync(const Cause& cause, const CrashTeller& teller, Crash
   return "sync " + what + " here";
 }
 
-void TellIgnoredError(const Crash& crash, const CrashTeller& teller, CrashFinding* finding) {
+void TellIgnoredError(const Crash& crash, const CrashDescriber& teller, CrashFinding* finding) {
   const std::vector<LoggedCall>& calls = crash.recording->calls();
   const size_t failed = *crash.recording->failed_sync();
   const std::string file = teller.FileInWords(calls[failed]);
@@ -274,7 +275,7 @@ void TellIgnoredError(const Crash& crash, const CrashTeller& teller, CrashFindin
       "sync saves them.";
 }
 
-void TellUnsafeUpdate(const Cause& cause, const CrashTeller& teller, CrashFinding* finding) {
+void TellUnsafeUpdate(const Cause& cause, const CrashDescriber& teller, CrashFinding* finding) {
   const LoggedCall& last = teller.last();
   const std::string call = teller.CallInWords(last);
   const bool line = last.kind == LoggedCall::kLine, torn = cause.kind == Cause::kTornWrite;
@@ -310,12 +311,12 @@ std::string KindOfCall(const Recording& recording, size_t place) {
 }
 
 CrashFinding DescribeCrash(const Crash& crash) {
-  const CrashTeller teller(crash);
+  const CrashDescriber teller(crash);
   return {.crash = teller.Story(), .on_ext4 = crash.OnExt4(), .steps = teller.Steps("")};
 }
 
 CrashFinding DescribeCause(const Cause& cause) {
-  const CrashTeller teller(cause.crash);
+  const CrashDescriber teller(cause.crash);
   CrashFinding finding = DescribeCrash(cause.crash);
   if (cause.kind == Cause::kMissingSync || cause.kind == Cause::kMissingMsync) {
     finding.steps = teller.Steps(TellMissingSync(cause, teller, &finding));

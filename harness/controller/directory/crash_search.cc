@@ -34,7 +34,7 @@ void PrepareForCommands() {
 }
 
 /// The default time limit of a command is --recovery-time.
-Bench::Enough AfterRecoveryTime(const TestOptions& options) {
+Workspace::Enough AfterRecoveryTime(const TestOptions& options) {
   return [&options](nanoseconds age) {
     return search_was_interrupted ||
            (options.recovery_time > 0 && age.count() > options.recovery_time);
@@ -43,7 +43,8 @@ Bench::Enough AfterRecoveryTime(const TestOptions& options) {
 
 class CrashSearcher {
  public:
-  explicit CrashSearcher(const BenchOptions& options) : options_(options), test_(options.test) {}
+  explicit CrashSearcher(const WorkspaceOptions& options)
+      : options_(options), test_(options.test) {}
 
   CrashSearch Search(const std::filesystem::path& run,
                      const std::function<void(const DirectoryRecord&)>& progress) {
@@ -84,10 +85,10 @@ class CrashSearcher {
       std::exchange(prepared, nullptr)->set_value();
     };
     try {
-      Bench bench(options_);
-      if (prepared != nullptr) Prepare(bench);
+      Workspace workspace(options_);
+      if (prepared != nullptr) Prepare(workspace);
       end_preparation();
-      if (explorer_) explorer_->Work(bench);
+      if (explorer_) explorer_->Work(workspace);
     } catch (const std::exception& error) {
       if (!failed_.exchange(true)) result_.error = error.what();
       if (explorer_) explorer_->Stop();
@@ -102,12 +103,12 @@ class CrashSearcher {
   }
 
   /// Returns null if there is nothing to crash.
-  std::shared_ptr<const Recording> RecordRun(Bench& bench, const FileTree& start) {
+  std::shared_ptr<const Recording> RecordRun(Workspace& workspace, const FileTree& start) {
     // --run gets half of the time limit, so that the crashes have the other half.
     const auto enough = [this](nanoseconds age) {
       return search_was_interrupted || age.count() > test_.time_limit / 2;
     };
-    const Bench::Outcome run = bench.Record(RecordedCommand::kRun, start, "", enough, {});
+    const Workspace::Outcome run = workspace.Record(RecordedCommand::kRun, start, "", enough, {});
     if (run.command.IsMissing()) Require(run.command, "");
     DirectoryRecord& record = result_.record;
     for (const LoggedCall& call : run.recording->calls()) {
@@ -126,7 +127,7 @@ class CrashSearcher {
           "children");
     }
     run_took_ = run.took;
-    const std::string differs = FirstDifference(run.recording->End(), bench.Read());
+    const std::string differs = FirstDifference(run.recording->End(), workspace.Read());
     if (!differs.empty()) {
       throw std::runtime_error("the recorded calls of --run do not add up to what it has left in " +
                                differs + ", so Cleave cannot tell what a crash would leave");
@@ -134,33 +135,33 @@ class CrashSearcher {
     return record.failed_run || record.changes == 0 ? nullptr : run.recording;
   }
 
-  void Prepare(Bench& bench) {
-    const Bench::Enough waits = AfterRecoveryTime(test_);
-    Require(bench.SetUp(waits).command, "");
-    const FileTree start = bench.Read();
+  void Prepare(Workspace& workspace) {
+    const Workspace::Enough waits = AfterRecoveryTime(test_);
+    Require(workspace.SetUp(waits).command, "");
+    const FileTree start = workspace.Read();
     began_ = StateJudge::Clock::now();
     const auto deadline = began_ + nanoseconds(test_.time_limit);
-    const std::shared_ptr<const Recording> run = RecordRun(bench, start);
+    const std::shared_ptr<const Recording> run = RecordRun(workspace, start);
     if (!run) return;
 
-    const Bench::Enough enough = [&](nanoseconds age) {
+    const Workspace::Enough enough = [&](nanoseconds age) {
       return waits(age) || StateJudge::Clock::now() > deadline;
     };
     const std::string_view lines = run->LinesAt(run->calls().size());
-    const Bench::Outcome at_end = bench.Check(run->End(), lines, enough);
+    const Workspace::Outcome at_end = workspace.Check(run->End(), lines, enough);
     // Stopping --run was a crash. So if the check refuses the result, that is a finding.
     if (result_.record.stopped_run.empty() || !at_end.command.Refutes(/*asks_store=*/false)) {
       Require(at_end.command, " without any crash, on what --run has left");
     }
     const std::string first = test_.setup.empty() ? "an empty directory" : "what --setup has left";
-    Require(bench.Check(start, "", enough).command,
+    Require(workspace.Check(start, "", enough).command,
             " on " + first + ", without any lines. It must accept that, because a crash can come " +
                 "before the first write");
     nanoseconds longest = std::max<nanoseconds>(20 * at_end.took, std::chrono::seconds(10));
     if (test_.recovery_time > 0) longest = std::min(longest, nanoseconds(test_.recovery_time));
     const auto hangs = [&](nanoseconds age) { return age > longest || enough(age); };
     result_.record.has_setup = !test_.setup.empty();
-    result_.record.accepts_start = bench.Check(start, lines, hangs).command.Succeeded();
+    result_.record.accepts_start = workspace.Check(start, lines, hangs).command.Succeeded();
 
     judge_.emplace(StateJudge::Limits{at_end.took, longest, deadline, search_was_interrupted,
                                       static_cast<size_t>(test_.concurrency)});
@@ -195,7 +196,7 @@ class CrashSearcher {
         "the files of your commands in {data}, or make them with mktemp");
   }
 
-  const BenchOptions& options_;
+  const WorkspaceOptions& options_;
   const TestOptions& test_;
   StateJudge::Clock::time_point began_ = StateJudge::Clock::now();
   nanoseconds run_took_ = {};
@@ -208,22 +209,22 @@ class CrashSearcher {
 
 }  // namespace
 
-CrashSearch SearchCrashes(const BenchOptions& options, const std::filesystem::path& run,
+CrashSearch SearchCrashes(const WorkspaceOptions& options, const std::filesystem::path& run,
                           const std::function<void(const DirectoryRecord&)>& progress) {
   PrepareForCommands();
   return CrashSearcher(options).Search(run, progress);
 }
 
-std::vector<RecordedCommand> CheckSavedStates(const BenchOptions& options,
+std::vector<RecordedCommand> CheckSavedStates(const WorkspaceOptions& options,
                                               const std::vector<std::filesystem::path>& folders) {
   PrepareForCommands();
   const auto check_all = [&] {
-    Bench bench(options);
+    Workspace workspace(options);
     std::vector<RecordedCommand> checks;
     for (const std::filesystem::path& folder : folders) {
       const FileTree state = ReadTree(folder / "data");
       const std::string lines = ContentOfFile(folder / "lines");
-      checks.push_back(bench.Check(state, lines, AfterRecoveryTime(options.test)).command);
+      checks.push_back(workspace.Check(state, lines, AfterRecoveryTime(options.test)).command);
     }
     return checks;
   };

@@ -14,11 +14,11 @@ struct CrashSearch {
 };
 
 /// Keeps the failed states in the data folder of `run`. `progress` is called five times a second.
-CrashSearch SearchCrashes(const BenchOptions& options, const std::filesystem::path& run,
+CrashSearch SearchCrashes(const WorkspaceOptions& options, const std::filesystem::path& run,
                           const std::function<void(const DirectoryRecord&)>& progress);
 
 /// Runs the check on a copy of each folder that a search has kept.
-std::vector<RecordedCommand> CheckSavedStates(const BenchOptions& options,
+std::vector<RecordedCommand> CheckSavedStates(const WorkspaceOptions& options,
                                               const std::vector<std::filesystem::path>& folders);
 
 }  // namespace cleave

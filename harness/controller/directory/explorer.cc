@@ -80,8 +80,8 @@ void Explorer::AddPoints(CrashRules rules, Phase phase) {
   for (const auto& [point, round] : RoundsOfPoints(*run_, 1, options_.seed, AnyCall)) {
     const Crash crash = {run_, rules, point};
     const Turn turn = {round, phase};
-    tasks_.emplace(turn, [=, this](Bench& bench) {
-      if (!TryPoint(bench, crash, turn, false)) return false;
+    tasks_.emplace(turn, [=, this](Workspace& workspace) {
+      if (!TryPoint(workspace, crash, turn, false)) return false;
       ++tried_(crash.rules);
       return true;
     });
@@ -92,9 +92,10 @@ void Explorer::AddFailingSyncs() {
   const auto is_sync = [](const LoggedCall& call) { return call.kind == LoggedCall::kSync; };
   size_t number = 0;
   for (const auto& [point, round] : RoundsOfPoints(*run_, 1, options_.seed, is_sync)) {
-    tasks_.emplace(Turn(round, kFailingSyncs), [this, number = ++number, round = round](Bench& b) {
-      return FailSync(b, number, round);
-    });
+    tasks_.emplace(Turn(round, kFailingSyncs),
+                   [this, number = ++number, round = round](Workspace& b) {
+                     return FailSync(b, number, round);
+                   });
   }
 }
 
@@ -112,7 +113,7 @@ bool Explorer::Wanted(Turn turn) {
   return round <= 1 && phase <= kRecoveries && now < last_call_.load();
 }
 
-void Explorer::Work(Bench& bench) {
+void Explorer::Work(Workspace& workspace) {
   std::unique_lock lock(mutex_);
   for (;;) {
     changed_.wait(lock, [this] { return stopped_ || !tasks_.empty() || working_ == 0; });
@@ -120,7 +121,7 @@ void Explorer::Work(Bench& bench) {
     const auto task = tasks_.extract(tasks_.begin());
     ++working_;
     lock.unlock();
-    const bool ended = Wanted(task.key()) && task.mapped()(bench);
+    const bool ended = Wanted(task.key()) && task.mapped()(workspace);
     lock.lock();
     --working_;
     if (!ended) first_open_round_ = std::min(first_open_round_, task.key().first);
@@ -134,18 +135,19 @@ void Explorer::Stop() {
   changed_.notify_all();
 }
 
-bool Explorer::TryPoint(Bench& bench, Crash crash, Turn turn, bool far) {
+bool Explorer::TryPoint(Workspace& workspace, Crash crash, Turn turn, bool far) {
   const CrashPoint point(*crash.recording, crash.rules, crash.point);
   const bool of_run = crash.recording == run_;
   if (of_run && !far && HasFarLosses(point)) {
     const Turn later = {kRoundOfFarLosses + turn.first, turn.second};
     const std::lock_guard lock(mutex_);
-    tasks_.emplace(later, [=, this](Bench& other) { return TryPoint(other, crash, later, true); });
+    tasks_.emplace(later,
+                   [=, this](Workspace& other) { return TryPoint(other, crash, later, true); });
   }
   return (far ? EachFarLoss : EachNearLoss)(point, [&](const Loss& loss) {
     if (!Wanted(turn)) return false;
     crash.loss = loss;
-    const auto [kind, traces] = judge_.Judge(bench, crash, point.Leave(loss));
+    const auto [kind, traces] = judge_.Judge(workspace, crash, point.Leave(loss));
     if (of_run && kind == StateJudge::Answer::kPassed) NoteRecovery(crash, traces, turn.first);
     return kind != StateJudge::Answer::kCut;
   });
@@ -153,13 +155,14 @@ bool Explorer::TryPoint(Bench& bench, Crash crash, Turn turn, bool far) {
 
 /// Tries the crashes of a recovery or of a run with a failed sync. There are many such recordings,
 /// so each gets only its first rounds.
-bool Explorer::TryRecording(Bench& bench, const Crash& crash, size_t first_point, Turn turn) {
+bool Explorer::TryRecording(Workspace& workspace, const Crash& crash, size_t first_point,
+                            Turn turn) {
   constexpr size_t kRounds = 3;
   for (const auto& [point, round] :
        RoundsOfPoints(*crash.recording, first_point, options_.seed + turn.first, AnyCall)) {
     Crash there = crash;
     there.point = point;
-    if (round < kRounds && !TryPoint(bench, there, turn, false)) return false;
+    if (round < kRounds && !TryPoint(workspace, there, turn, false)) return false;
   }
   return true;
 }
@@ -171,16 +174,17 @@ void Explorer::NoteRecovery(const Crash& crash, uint64_t traces, size_t round) {
   const std::lock_guard lock(mutex_);
   const size_t seen = ++traces_[{traces, std::min<size_t>(round, 2)}];
   if (traces == 0 ? seen > 1 : !std::has_single_bit(seen)) return;
-  tasks_.emplace(Turn(round, kRecoveries),
-                 [=, this](Bench& bench) { return CrashRecovery(bench, crash, round); });
+  tasks_.emplace(Turn(round, kRecoveries), [=, this](Workspace& workspace) {
+    return CrashRecovery(workspace, crash, round);
+  });
   changed_.notify_all();
 }
 
-bool Explorer::CrashRecovery(Bench& bench, const Crash& crash, size_t round) {
+bool Explorer::CrashRecovery(Workspace& workspace, const Crash& crash, size_t round) {
   const Turn turn = {round, kRecoveries};
-  const Bench::Outcome check = judge_.InTurn([&] {
+  const Workspace::Outcome check = judge_.InTurn([&] {
     const auto enough = [&](auto) { return !Wanted(turn); };
-    return bench.Record(RecordedCommand::kCheck, crash.State(), crash.Lines(), enough, {});
+    return workspace.Record(RecordedCommand::kCheck, crash.State(), crash.Lines(), enough, {});
   });
   if (check.command.stopped && !check.too_long) return false;
   if (check.traces == 0) return true;
@@ -192,30 +196,30 @@ bool Explorer::CrashRecovery(Bench& bench, const Crash& crash, size_t round) {
   const auto earlier = std::make_shared<const Crash>(crash);
   for (const CrashRules rules : faults_.rules) {
     if (rules < crash.rules) continue;
-    if (!TryRecording(bench, {check.recording, rules, 0, {}, earlier}, 1, turn)) return false;
+    if (!TryRecording(workspace, {check.recording, rules, 0, {}, earlier}, 1, turn)) return false;
   }
   return true;
 }
 
 /// The effect of a failed sync is specific to Linux. So it is combined with the strict rules only
 /// if the test has no other rules.
-bool Explorer::FailSync(Bench& bench, size_t number, size_t round) {
+bool Explorer::FailSync(Workspace& workspace, size_t number, size_t round) {
   constexpr size_t kMoreCalls = 1000;
   const Turn turn = {round, kFailingSyncs};
-  const Bench::Outcome run = judge_.InTurn([&] {
+  const Workspace::Outcome run = judge_.InTurn([&] {
     // A program may wait for ever after such an error.
     const auto enough = [&](std::chrono::nanoseconds age) {
       return age > 3 * took_ + std::chrono::seconds(2) || !Wanted(turn);
     };
-    const Bench::RecordOptions options = {number, run_->calls().size() + kMoreCalls};
-    return bench.Record(RecordedCommand::kRun, run_->start(), "", enough, options);
+    const Workspace::RecordOptions options = {number, run_->calls().size() + kMoreCalls};
+    return workspace.Record(RecordedCommand::kRun, run_->start(), "", enough, options);
   });
   const std::optional<size_t> failed = run.recording->failed_sync();
   if (!failed) return Wanted(turn);  // This run has made fewer syncs than the first.
   const bool on_ext4 =
       faults_.rules.empty() || std::ranges::count(faults_.rules, CrashRules::kExt4);
   const CrashRules rules = on_ext4 ? CrashRules::kExt4 : faults_.rules.back();
-  if (!TryRecording(bench, {run.recording, rules}, *failed + 1, turn)) return false;
+  if (!TryRecording(workspace, {run.recording, rules}, *failed + 1, turn)) return false;
   ++failed_syncs_;
   return true;
 }

@@ -27,7 +27,7 @@ class Explorer {
            const TestOptions& options, StateJudge* judge);
 
   /// Returns when nothing is left to do, or after Stop.
-  void Work(Bench& bench);
+  void Work(Workspace& workspace);
   void Stop();
   /// Sets the figures of the search so far.
   void Count(DirectoryRecord* record);
@@ -36,16 +36,16 @@ class Explorer {
   enum Phase : uint8_t { kFirstRules, kRecoveries, kFailingSyncs, kOtherRules };
   using Turn = std::pair<size_t, Phase>;  // the round first
   /// Returns whether it came to its end.
-  using Task = std::function<bool(Bench&)>;
+  using Task = std::function<bool(Workspace&)>;
 
   void AddPoints(CrashRules rules, Phase phase);
   void AddFailingSyncs();
   bool Wanted(Turn turn);
-  bool TryPoint(Bench& bench, Crash crash, Turn turn, bool far);
-  bool TryRecording(Bench& bench, const Crash& crash, size_t first_point, Turn turn);
+  bool TryPoint(Workspace& workspace, Crash crash, Turn turn, bool far);
+  bool TryRecording(Workspace& workspace, const Crash& crash, size_t first_point, Turn turn);
   void NoteRecovery(const Crash& crash, uint64_t traces, size_t round);
-  bool CrashRecovery(Bench& bench, const Crash& crash, size_t round);
-  bool FailSync(Bench& bench, size_t number, size_t round);
+  bool CrashRecovery(Workspace& workspace, const Crash& crash, size_t round);
+  bool FailSync(Workspace& workspace, size_t number, size_t round);
 
   const std::shared_ptr<const Recording> run_;
   const std::chrono::nanoseconds took_;

@@ -25,7 +25,8 @@ auto RankOfExample(const FailedState& failed) {
 
 }  // namespace
 
-Bench::Outcome StateJudge::InTurn(const std::function<Bench::Outcome()>& command, bool alone) {
+Workspace::Outcome StateJudge::InTurn(const std::function<Workspace::Outcome()>& command,
+                                      bool alone) {
   std::unique_lock waiting(turnstile_);
   if (alone || alone_) {
     const std::unique_lock turn(turn_);
@@ -41,12 +42,13 @@ void StateJudge::Passed(const FileTree& state, std::string_view lines) {
   known_[KeyOfState(state, lines)].fails = false;
 }
 
-StateJudge::Asked StateJudge::Ask(Bench& bench, const FileTree& state, std::string_view lines,
-                                  Clock::time_point until, bool alone) {
+StateJudge::Asked StateJudge::Ask(Workspace& workspace, const FileTree& state,
+                                  std::string_view lines, Clock::time_point until, bool alone) {
   const auto enough = [&](std::chrono::nanoseconds age) {
     return age > limits_.longest_check || limits_.interrupted || Clock::now() > until;
   };
-  const Bench::Outcome outcome = InTurn([&] { return bench.Check(state, lines, enough); }, alone);
+  const Workspace::Outcome outcome =
+      InTurn([&] { return workspace.Check(state, lines, enough); }, alone);
   const RecordedCommand& command = outcome.command;
   // The time limit must not hide a check that hangs.
   const auto suspicious =
@@ -63,31 +65,32 @@ StateJudge::Asked StateJudge::Ask(Bench& bench, const FileTree& state, std::stri
   return {{kind, outcome.traces}, command};
 }
 
-StateJudge::Answer StateJudge::Judge(Bench& bench, const Crash& crash, const FileTree& state) {
+StateJudge::Answer StateJudge::Judge(Workspace& workspace, const Crash& crash,
+                                     const FileTree& state) {
   {
     const uint64_t key = KeyOfState(state, crash.Lines());
     const std::lock_guard lock(mutex_);
     if (std::exchange(known_[key].judged, true)) return {Answer::kKnown};
   }
-  const Answer answer = Decide(bench, crash, state, false);
+  const Answer answer = Decide(workspace, crash, state, false);
   states_ += answer.kind != Answer::kCut;
   return answer;
 }
 
-StateJudge::Answer StateJudge::Decide(Bench& bench, const Crash& crash, const FileTree& state,
-                                      bool alone) {
+StateJudge::Answer StateJudge::Decide(Workspace& workspace, const Crash& crash,
+                                      const FileTree& state, bool alone) {
   const bool was_alone = alone || alone_ || limits_.jobs == 1;
   const auto until = limits_.deadline + (alone ? kTimeToExplain : std::chrono::seconds(0));
-  const auto [answer, check] = Ask(bench, state, crash.Lines(), until, alone);
+  const auto [answer, check] = Ask(workspace, state, crash.Lines(), until, alone);
   if (answer.kind == Answer::kUndecided && check.stopped) {
     hung_ = true;
     NoteUndecided(crash, check, "The check hangs on a state that a crash can leave.");
   } else if (answer.kind == Answer::kUndecided) {
-    if (!alone) return Decide(bench, crash, state, true);
+    if (!alone) return Decide(workspace, crash, state, true);
     NoteUndecided(crash, check,
                   "The check " + check.Ending() + " on a state that a crash can leave. It must " +
                       "exit with 0 if the data is right, and with 1 if it is not.");
-  } else if (answer.kind == Answer::kFailed && !Explain(bench, crash)) {
+  } else if (answer.kind == Answer::kFailed && !Explain(workspace, crash)) {
     if (was_alone) {
       NoteUndecided(crash, check, "The check both fails and passes on the same state.");
       return {Answer::kUndecided};
@@ -97,7 +100,7 @@ StateJudge::Answer StateJudge::Decide(Bench& bench, const Crash& crash, const Fi
       const std::lock_guard lock(mutex_);
       for (auto& [key, known] : known_) known.fails.reset();
     }
-    return Decide(bench, crash, state, true);
+    return Decide(workspace, crash, state, true);
   }
   return answer;
 }
@@ -115,7 +118,7 @@ void StateJudge::NoteUndecided(const Crash& crash, const RecordedCommand& check,
   }
 }
 
-bool StateJudge::Explain(Bench& bench, const Crash& crash) {
+bool StateJudge::Explain(Workspace& workspace, const Crash& crash) {
   bool cut = false;
   const Cause cause = FindCause(crash, [&](const FileTree& state, std::string_view lines) {
     {
@@ -123,7 +126,7 @@ bool StateJudge::Explain(Bench& bench, const Crash& crash) {
       if (const std::optional<bool> fails = known_[KeyOfState(state, lines)].fails) return *fails;
     }
     if (cut) return false;
-    const Asked asked = Ask(bench, state, lines, limits_.deadline + kTimeToExplain, false);
+    const Asked asked = Ask(workspace, state, lines, limits_.deadline + kTimeToExplain, false);
     cut = asked.command.stopped;
     return asked.answer.kind == Answer::kFailed;
   });
@@ -151,8 +154,8 @@ bool StateJudge::Explain(Bench& bench, const Crash& crash) {
       return true;
     }
   }
-  bench.Clear();
-  const Asked again = Ask(bench, failed.state, failed.lines, Clock::time_point::max(), true);
+  workspace.Clear();
+  const Asked again = Ask(workspace, failed.state, failed.lines, Clock::time_point::max(), true);
   if (again.answer.kind != Answer::kFailed) return again.answer.kind == Answer::kCut;
   failed.finding.check = again.command;
   const std::lock_guard lock(mutex_);

@@ -9,8 +9,8 @@
 #include <shared_mutex>
 #include <unordered_map>
 
-#include "harness/controller/directory/bench.h"
 #include "harness/controller/directory/cause.h"
+#include "harness/controller/directory/workspace.h"
 #include "harness/record/directory_record.h"
 
 namespace cleave {
@@ -36,7 +36,7 @@ class StateJudge {
   struct Answer {
     enum Kind : uint8_t { kPassed, kFailed, kUndecided, kCut, kKnown };
     Kind kind;            // kCut: the time is over. kKnown: an equal state had its turn.
-    uint64_t traces = 0;  // see Bench::Outcome
+    uint64_t traces = 0;  // see Workspace::Outcome
   };
   struct Results {
     std::vector<FailedState> failed;  // one for each cause, those of ext4 first
@@ -48,11 +48,11 @@ class StateJudge {
   explicit StateJudge(const Limits& limits) : limits_(limits) {}
 
   /// `state` is that of the crash.
-  Answer Judge(Bench& bench, const Crash& crash, const FileTree& state);
+  Answer Judge(Workspace& workspace, const Crash& crash, const FileTree& state);
   /// For a state that has passed before the first crash.
   void Passed(const FileTree& state, std::string_view lines);
   /// Runs a command beside the others, or alone if that is needed.
-  Bench::Outcome InTurn(const std::function<Bench::Outcome()>& command, bool alone = false);
+  Workspace::Outcome InTurn(const std::function<Workspace::Outcome()>& command, bool alone = false);
 
   /// Whether no further state should be begun.
   bool Over() const { return hung_ || limits_.interrupted || Clock::now() > limits_.deadline; }
@@ -72,11 +72,11 @@ class StateJudge {
     std::optional<bool> fails = {};
   };
 
-  Asked Ask(Bench& bench, const FileTree& state, std::string_view lines, Clock::time_point until,
-            bool alone);
-  Answer Decide(Bench& bench, const Crash& crash, const FileTree& state, bool alone);
+  Asked Ask(Workspace& workspace, const FileTree& state, std::string_view lines,
+            Clock::time_point until, bool alone);
+  Answer Decide(Workspace& workspace, const Crash& crash, const FileTree& state, bool alone);
   /// Returns false if the failure does not repeat alone.
-  bool Explain(Bench& bench, const Crash& crash);
+  bool Explain(Workspace& workspace, const Crash& crash);
   void NoteUndecided(const Crash& crash, const RecordedCommand& check, std::string headline);
 
   const Limits limits_;

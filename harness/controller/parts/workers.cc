@@ -16,9 +16,9 @@ namespace cleave {
 namespace {
 
 /// Leaves a pause between two operations, whose length may change meanwhile.
-class Spaced : public Generator {
+class WithPauses : public Generator {
  public:
-  Spaced(std::function<int64_t()> pause, GeneratorPtr g, int64_t last = 0)
+  WithPauses(std::function<int64_t()> pause, GeneratorPtr g, int64_t last = 0)
       : pause_(std::move(pause)), g_(std::move(g)), last_(last) {}
 
   Step Next(const Context& context, const GeneratorPtr& self) const override {
@@ -27,7 +27,7 @@ class Spaced : public Generator {
     Step step = g_->Next(context, g_);
     if (step.kind == Step::Kind::kDone) return step;
     const int64_t last = step.kind == Step::Kind::kOp ? step.time : last_;
-    step.next = std::make_shared<Spaced>(pause_, std::move(step.next), last);
+    step.next = std::make_shared<WithPauses>(pause_, std::move(step.next), last);
     return step;
   }
 
@@ -125,7 +125,7 @@ void SetUpWorkers(const LiveRun& run) {
   if (!of_jobs || !traits.effects.contains(kRunOfJob)) return;
   const auto workers = std::make_shared<Workers>(run.setup, traits.lease);
   workload.generator =
-      std::make_shared<Spaced>([workers] { return workers->Pause(); }, workload.generator);
+      std::make_shared<WithPauses>([workers] { return workers->Pause(); }, workload.generator);
   run.setup.parts.push_back(workers);
 }
 

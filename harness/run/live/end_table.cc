@@ -115,12 +115,12 @@ bool EndTable::Misses(const Op& read, const Json& answer) const {
   EachAccess(form_, ViewOfCall(read, &answer), [&](const LiveAccess& access) {
     const auto key = keys_.find(access.key);
     if (misses || key == keys_.end()) return;
-    const KeySight sight(access.value, kUnknownMoment);
+    const KeyReading reading(access.value, kUnknownMoment);
     const std::vector<KeyChange>& changes = key->second.changes();
     // These rows have only the last writes. Any other value is from the main phase, and so older.
     const bool older =
-        HasOwnFinalReads(form_) && !std::ranges::count(changes, sight.value, &KeyChange::value);
-    misses = older || std::ranges::any_of(key->second.MissedBy(sight, later_), counts);
+        HasOwnFinalReads(form_) && !std::ranges::count(changes, reading.value, &KeyChange::value);
+    misses = older || std::ranges::any_of(key->second.MissedBy(reading, later_), counts);
   });
   return misses;
 }

@@ -1,5 +1,5 @@
-// See bench.h.
-#include "harness/controller/directory/bench.h"
+// See workspace.h.
+#include "harness/controller/directory/workspace.h"
 
 #include <dirent.h>
 #include <poll.h>
@@ -64,9 +64,9 @@ uint64_t HashOfTraces(const std::set<std::string>& traces) {
 }
 
 /// Removes a state after its check, and notes how the check has changed it.
-class Sweeper {
+class StateRemover {
  public:
-  explicit Sweeper(timespec laid_at) : laid_at_(laid_at) {}
+  explicit StateRemover(timespec laid_at) : laid_at_(laid_at) {}
 
   uint64_t Traces() const { return HashOfTraces(traces_); }
 
@@ -134,7 +134,7 @@ uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls) {
   return std::ranges::any_of(calls, &LoggedCall::ChangesData) ? shape : 0;
 }
 
-Bench::Bench(const BenchOptions& options)
+Workspace::Workspace(const WorkspaceOptions& options)
     : options_(options),
       data_(options.mount_point / "data"),
       lines_(options.mount_point / "lines"),
@@ -143,7 +143,7 @@ Bench::Bench(const BenchOptions& options)
   int ends[2];
   Checked(pipe2(ends, O_CLOEXEC), "pipe");
   from_commands_ = ScopedFd(ends[0]);
-  to_bench_ = ScopedFd(ends[1]);
+  to_workspace_ = ScopedFd(ends[1]);
   Checked(fcntl(ends[0], F_SETFL, O_NONBLOCK), "fcntl");
   std::map<std::string, std::string> variables = options.variables;
   variables["STORE_DATA"] = data_;
@@ -160,7 +160,7 @@ Bench::Bench(const BenchOptions& options)
   }
 }
 
-void Bench::TakeOutput() {
+void Workspace::TakeOutput() {
   char block[1 << 16];
   const ssize_t size = read(from_commands_.get(), block, sizeof block);
   if (size > 0) said_.append(block, size);
@@ -168,14 +168,14 @@ void Bench::TakeOutput() {
   if (said_.size() > 2 * sizeof block) said_.erase(0, said_.size() - sizeof block);
 }
 
-Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& enough) {
+Workspace::Outcome Workspace::Run(RecordedCommand::Role role, int output, const Enough& enough) {
   constexpr int kTickMs = 20;
   Outcome outcome = {{.role = role, .line = shown_lines_[role]}};
   const auto began = std::chrono::steady_clock::now();
   ForkServer* const server = role == RecordedCommand::kCheck && checks_ ? checks_->get() : nullptr;
   const pid_t process = server != nullptr
                             ? server->Fork()
-                            : commands_[role].Start({nothing_.get(), output, to_bench_.get()});
+                            : commands_[role].Start({nothing_.get(), output, to_workspace_.get()});
   const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process, 0)), "pidfd_open"));
   said_.clear();
   for (pollfd waits[] = {{exit.get(), POLLIN, 0}, {from_commands_.get(), POLLIN, 0}};;) {
@@ -205,19 +205,19 @@ Bench::Outcome Bench::Run(RecordedCommand::Role role, int output, const Enough& 
   return outcome;
 }
 
-void Bench::Clear() {
+void Workspace::Clear() {
   std::filesystem::remove_all(data_);
   present_ = nullptr;
 }
 
-void Bench::LoadCheck() {
+void Workspace::LoadCheck() {
   checks_ = ForkServer::For(commands_[RecordedCommand::kCheck], options_.mount_point / "fork.so",
-                            nothing_.get(), to_bench_.get());
+                            nothing_.get(), to_workspace_.get());
   if (*checks_ == nullptr) Clear();
   TakeOutput();
 }
 
-void Bench::Lay(const FileTree& state, std::string_view lines) {
+void Workspace::Lay(const FileTree& state, std::string_view lines) {
   LayTree(data_, present_, state, options_.began);
   present_ = state;
   unlink(lines_.c_str());  // A command may have put a link there.
@@ -227,7 +227,7 @@ void Bench::Lay(const FileTree& state, std::string_view lines) {
     ThrowErrno(lines_, ENOSPC);
 }
 
-FileTree Bench::Read() {
+FileTree Workspace::Read() {
   try {
     return present_ = ReadTree(data_, kLargestDirectory, present_);
   } catch (const std::length_error&) {
@@ -235,15 +235,15 @@ FileTree Bench::Read() {
   }
 }
 
-Bench::Outcome Bench::SetUp(const Enough& enough) {
+Workspace::Outcome Workspace::SetUp(const Enough& enough) {
   const auto empty = std::make_shared<TreeNode>();
   empty->attributes.mode = S_IFDIR | 0700;
   Lay(empty, "");
   if (options_.test.setup.empty()) return {{.code = 0}};
-  return Run(RecordedCommand::kSetup, to_bench_.get(), enough);
+  return Run(RecordedCommand::kSetup, to_workspace_.get(), enough);
 }
 
-uint64_t Bench::RemoveChanges(const std::optional<StateWatch::Changes>& changes) {
+uint64_t Workspace::RemoveChanges(const std::optional<StateWatch::Changes>& changes) {
   std::set<std::string> traces;
   std::filesystem::path last;
   uint64_t removed = changes ? 0 : present_->Weight();
@@ -266,7 +266,8 @@ uint64_t Bench::RemoveChanges(const std::optional<StateWatch::Changes>& changes)
   return HashOfTraces(traces);
 }
 
-Bench::Outcome Bench::Check(const FileTree& state, std::string_view lines, const Enough& enough) {
+Workspace::Outcome Workspace::Check(const FileTree& state, std::string_view lines,
+                                    const Enough& enough) {
   if (!checks_) LoadCheck();
   const bool large = state->Weight() > kLargestCopiedState;
   if (large && !checks_on_disk_) {
@@ -278,20 +279,21 @@ Bench::Outcome Bench::Check(const FileTree& state, std::string_view lines, const
     return Record(RecordedCommand::kCheck, state, lines, enough, {.most_calls = SIZE_MAX});
   }
   if (!large) Lay(state, lines);
-  Outcome outcome = Run(RecordedCommand::kCheck, to_bench_.get(), enough);
+  Outcome outcome = Run(RecordedCommand::kCheck, to_workspace_.get(), enough);
   if (large) {
     outcome.traces = RemoveChanges(watch_->End());
     return outcome;
   }
-  Sweeper sweeper(options_.began);
-  sweeper.Remove(AT_FDCWD, data_, state.get());
+  StateRemover remover(options_.began);
+  remover.Remove(AT_FDCWD, data_, state.get());
   present_ = nullptr;
-  outcome.traces = sweeper.Traces();
+  outcome.traces = remover.Traces();
   return outcome;
 }
 
-Bench::Outcome Bench::Record(RecordedCommand::Role role, const FileTree& state,
-                             std::string_view lines, const Enough& enough, RecordOptions options) {
+Workspace::Outcome Workspace::Record(RecordedCommand::Role role, const FileTree& state,
+                                     std::string_view lines, const Enough& enough,
+                                     RecordOptions options) {
   Lay(state, lines);
   std::optional<Terminal> terminal;
   if (role == RecordedCommand::kRun) terminal.emplace();
@@ -304,7 +306,7 @@ Bench::Outcome Bench::Record(RecordedCommand::Role role, const FileTree& state,
   Outcome outcome;
   {
     const Disk disk(data_, options_.mount_point / "removed", &recorder);
-    outcome = Run(role, terminal ? terminal->theirs.get() : to_bench_.get(), ends);
+    outcome = Run(role, terminal ? terminal->theirs.get() : to_workspace_.get(), ends);
   }
   outcome.too_long = too_long;
   outcome.recording = std::make_shared<const Recording>(state, recorder.Finish());

@@ -20,7 +20,7 @@ namespace cleave {
 inline constexpr uint64_t kLargestDirectory = uint64_t{1} << 30;
 inline constexpr size_t kMostRecordedCalls = 200'000;
 
-struct BenchOptions {
+struct WorkspaceOptions {
   const TestOptions& test;
   std::map<std::string, std::string> variables;
   std::filesystem::path mount_point;
@@ -32,7 +32,7 @@ std::string MaskedPath(const std::string& path);
 /// A hash of the calls and their masked paths. It ignores how often each call is repeated.
 uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls);
 
-class Bench {
+class Workspace {
  public:
   /// Asked about every 20 ms, with the command's age. If it says yes, the command is killed.
   using Enough = std::function<bool(std::chrono::nanoseconds age)>;
@@ -51,7 +51,7 @@ class Bench {
   };
 
   /// See PrivatePlace.
-  explicit Bench(const BenchOptions& options);
+  explicit Workspace(const WorkspaceOptions& options);
 
   /// Runs --setup, if there is one, in an empty directory.
   Outcome SetUp(const Enough& enough);
@@ -73,10 +73,10 @@ class Bench {
   /// Removes the names that a check has changed. Returns the hash for Outcome::traces.
   uint64_t RemoveChanges(const std::optional<StateWatch::Changes>& changes);
 
-  const BenchOptions& options_;
+  const WorkspaceOptions& options_;
   const std::filesystem::path data_, lines_;
   const PrivatePlace place_;
-  ScopedFd nothing_, from_commands_, to_bench_;
+  ScopedFd nothing_, from_commands_, to_workspace_;
   std::vector<QuickCommand> commands_;  // by role
   /// Set by the first check, because --setup may have built its program. Null: there is none.
   std::optional<std::unique_ptr<ForkServer>> checks_;
