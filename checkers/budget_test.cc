@@ -118,12 +118,12 @@ TEST(Budget, EverySearchEndsWhenItsTimeOrItsMemoryIsUsedUp) {
     options.timeout = milliseconds(5);
     const CountedCheck timed(row.checker, history, options);
     EXPECT_LE(timed.steps, AllowedSteps(history, options.timeout));
-    out_of_time += timed.result.reason.find("out of time") != std::string::npos;
+    out_of_time += timed.result.reason.contains("out of time");
     options.timeout = std::chrono::minutes(1);
     options.memory = 20'000;
     const CountedCheck cramped(row.checker, history, options);
     EXPECT_LE(cramped.steps, AllowedSteps(history, {}));
-    out_of_memory += cramped.result.reason.find("out of memory") != std::string::npos;
+    out_of_memory += cramped.result.reason.contains("out of memory");
   }
   EXPECT_GE(out_of_time, 3);
   EXPECT_GE(out_of_memory, 3);

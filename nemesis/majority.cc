@@ -27,7 +27,7 @@ int NodesOfStart(const Schedule& schedule, int nodes, const Json& value) {
 bool NamesMajority(const std::string& word, int nodes) {
   const std::optional<std::string> shape = RequestedFault(word).shape;
   if (!shape) return false;
-  const bool role = std::ranges::count(NodeShapes(), *shape) == 0;
+  const bool role = !std::ranges::contains(NodeShapes(), *shape);
   return role || NodesTaken(*shape, nodes) > LargestMinority(nodes);
 }
 
@@ -37,7 +37,7 @@ bool SchedulesMajority(const Schedule& schedule, int nodes, int tolerated, const
   for (const ScheduledFault& step : schedule.faults) {
     const auto operation = FaultOperation::Parse(step.f);
     if (!operation) continue;
-    if (operation->fault != fault && std::ranges::count(others, operation->fault) == 0) continue;
+    if (operation->fault != fault && !std::ranges::contains(others, operation->fault)) continue;
     active[{operation->fault, operation->which}] =
         operation->starts ? NodesOfStart(schedule, nodes, step.value) : 0;
     int all = 0, own = 0;

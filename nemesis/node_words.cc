@@ -36,7 +36,7 @@ Json ListWithSelected(const NodePool& pool, const Json& words, NodeSet* named) {
   for (const Json& item : words) {
     const std::string word = item.is_string() ? item.get<std::string>() : "";
     if (!IsSelector(word)) {
-      if (std::ranges::count(pool.order, word) > 0) list.insert(word);
+      if (std::ranges::contains(pool.order, word)) list.insert(word);
       put.push_back(item);
       continue;
     }
@@ -58,7 +58,7 @@ Json ListWithSelected(const NodePool& pool, const Json& words, NodeSet* named) {
 }  // namespace
 
 bool IsSelector(const std::string& word) {
-  return word == kFollowerNodes || (word != "leader" && std::ranges::count(NodeShapes(), word) > 0);
+  return word == kFollowerNodes || (word != "leader" && std::ranges::contains(NodeShapes(), word));
 }
 
 void ForEachWord(Json* parameters, const std::function<void(std::string* word)>& change) {

@@ -15,7 +15,7 @@ std::vector<std::string> NodesOfRoleNamed(const std::string& name,
   std::vector<std::string> nodes, names;
   for (size_t i = 0; i < roles.size(); ++i) {
     if (roles[i].name == name) nodes.push_back("n" + std::to_string(i + 1));
-    if (std::ranges::count(names, roles[i].name) == 0) names.push_back(roles[i].name);
+    if (!std::ranges::contains(names, roles[i].name)) names.push_back(roles[i].name);
   }
   if (nodes.empty()) throw UsageError(UnknownWord("role", name, names));
   return nodes;
@@ -25,7 +25,7 @@ std::vector<std::string> NodesOfRoleNamed(const std::string& name,
 
 bool SelectsRole(const std::string& selector, const std::vector<NodeRole>& roles) {
   const std::string name = selector.substr(0, selector.find_first_of(":/"));
-  return std::ranges::count(roles, name, &NodeRole::name) > 0;
+  return std::ranges::contains(roles, name, &NodeRole::name);
 }
 
 std::vector<Json> ParametersOnRole(const FaultInfo& fault, const std::string& selector,

@@ -19,7 +19,7 @@ asio::awaitable<void> SettleCluster(Cluster& cluster) {
 asio::awaitable<void> ForNamedNodes(Cluster& cluster, std::vector<std::string> names,
                                     std::function<asio::awaitable<void>(Node&)> work) {
   const decltype(work) if_named = [&](Node& node) -> asio::awaitable<void> {
-    if (std::ranges::count(names, node.name()) > 0) co_await work(node);
+    if (std::ranges::contains(names, node.name())) co_await work(node);
   };
   co_await ForEachNode(cluster, if_named);
 }

@@ -122,9 +122,9 @@ std::string WeakerBrokenLevel(const Json& data, const std::string& promise) {
     if (level.is_string() && std::count(beyond.begin(), beyond.end(), level) == 0)
       levels.push_back(level);
   }
-  if (std::ranges::count(levels, promise) > 0) return "";
+  if (std::ranges::contains(levels, promise)) return "";
   // Adya's repeatable read is serializability without predicates. Databases mean less by that name.
-  if (std::ranges::count(levels, "repeatable-read") > 0)
+  if (std::ranges::contains(levels, "repeatable-read"))
     return promise == "serializable" ? "" : "serializable";
   return levels.empty() ? "" : levels.front();
 }
@@ -236,7 +236,7 @@ RunSummary SummaryOfRun(const ReportInput& input) {
 std::vector<std::string> ChangedOptions(const TestOptions& options) {
   std::vector<std::string> words;
   for (const auto& [name, value] : options.target_flags) {
-    if (std::ranges::count(options.command, "--" + name) == 0) {
+    if (!std::ranges::contains(options.command, "--" + name)) {
       words.insert(words.end(), {"--set", name + "=" + value});
       continue;
     }
@@ -244,7 +244,7 @@ std::vector<std::string> ChangedOptions(const TestOptions& options) {
     if (value != "true") words.push_back(value);
   }
   if (!options.bug.empty()) words.insert(words.end(), {"--bug", options.bug});
-  if (std::ranges::count(options.command, "--consistency") > 0)
+  if (std::ranges::contains(options.command, "--consistency"))
     words.insert(words.end(), {"--consistency", options.consistency});
   return words;
 }

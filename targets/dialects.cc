@@ -154,7 +154,7 @@ void TranslateParameters(const UrlDialect& dialect, bool jdbc, StoreUrl* url) {
     });
   }
   for (const auto& [name, value] : left) {
-    if ((" " + dialect.dropped + " ").find(" " + Folded(name) + " ") != std::string::npos) continue;
+    if ((" " + dialect.dropped + " ").contains(" " + Folded(name) + " ")) continue;
     const bool own = name == "allow" || name == "reads";  // Cleave's, in every dialect
     if (jdbc && !own) {
       throw UsageError("--connect: Cleave's client does not know the parameter " + name +
@@ -195,7 +195,7 @@ StoreUrl InOwnDialect(StoreUrl url) {
   RequireValuesOfParameters(url);
   const std::string family = url.Family();
   for (const UrlDialect& dialect : UrlDialects()) {
-    if (std::ranges::count(dialect.families, family) == 0) continue;
+    if (!std::ranges::contains(dialect.families, family)) continue;
     TranslateParameters(dialect, url.scheme.starts_with("jdbc:"), &url);
     if (dialect.families[0] == "redis") {
       TranslateRedisUrl(family, &url);

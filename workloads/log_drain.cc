@@ -128,7 +128,7 @@ void LogDrain::Arrived(const Event& event, const Json& records, Log* log, int64_
 }
 
 void LogDrain::Settle(Log* log, int64_t time) {
-  if (log->drained || !log->last || std::ranges::count(log->arrived, *log->last) == 0) return;
+  if (log->drained || !log->last || !std::ranges::contains(log->arrived, *log->last)) return;
   log->drained = true;
   progress_at_ = time;
   fruitless_ = 0;

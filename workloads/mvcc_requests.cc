@@ -105,7 +105,7 @@ Json MvccRequests::Branch(const MvccKnowledge& known, int64_t value, Random& ran
   for (int64_t left = random.Between(1, most_steps_); left > 0; --left) {
     Json key = Key(random);
     // etcd refuses a transaction that changes a key twice.
-    if (random.Chance(0.3) || std::ranges::count(written, key) > 0) {
+    if (random.Chance(0.3) || std::ranges::contains(written, key)) {
       if (random.Chance(0.5)) key = Range(random);
       if (old_reads_ && random.Chance(0.5)) {
         const bool gone = known.compacted > 1 && random.Chance(0.3);

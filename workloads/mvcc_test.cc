@@ -61,7 +61,7 @@ TEST(MvccWorkload, AStoreThatMayNotBeCompactedGetsNothingHarmful) {
     for (const Op& op : MvccOpsOf(workload, 1000)) {
       EXPECT_NE(op.f, "compact");
       EXPECT_FALSE(op.value.contains("crowd"));
-      EXPECT_FALSE(op.f == "transact" && DumpJson(op.value).find("\"at\"") != std::string::npos);
+      EXPECT_FALSE(op.f == "transact" && DumpJson(op.value).contains("\"at\""));
     }
   }
 }

@@ -61,7 +61,7 @@ class MvccReportReader : public MvccBuilder {
   /// Whether a field of an answer is missing beside the unknown field `other`.
   bool Renamed(ValueId field, ValueId other) {
     if (other == kNoValue) return false;
-    if (std::ranges::count(read_.left_out, other) == 0 && read_.left_out.size() < 8) {
+    if (!std::ranges::contains(read_.left_out, other) && read_.left_out.size() < 8) {
       read_.left_out.push_back(other);
     }
     if (field == kNoValue) Lose({other});

@@ -74,7 +74,7 @@ class CellObserver {
       attempt.committed = attempt.ok();
       // Its delete may have taken a row away, and the row's log with it.
       if (attempt.op->outcome == Outcome::kInfo &&
-          std::ranges::count(statements, Verb::kDelete, &Statement::verb) > 0) {
+          std::ranges::contains(statements, Verb::kDelete, &Statement::verb)) {
         cell_.closed = false;
       }
     }
@@ -264,7 +264,7 @@ class CellObserver {
 
   bool Shadowed(Fact::Kind kind, int t, int i, int x) const {
     const auto earlier = std::span(cell_.attempts[t].program.statements).first(i);
-    if (std::ranges::count(earlier, Verb::kAssign, &Statement::verb) > 0) return true;
+    if (std::ranges::contains(earlier, Verb::kAssign, &Statement::verb)) return true;
     if (kind != Fact::kMissed || std::ranges::none_of(earlier, &Statement::Writes)) return false;
     if (!cell_.closed) return true;
     for (const Life& life : cell_.lives) {
@@ -320,7 +320,7 @@ class CellObserver {
     const Life& life = cell_.lives[x];
     const Version& version = life.versions[v];
     const int own = OwnVersion(life, t, i), next = v < std::ssize(life.tags) ? v + 1 : kNobody;
-    if (std::ranges::count(seen_, x) > 0 || (own > 0 && own != v)) {
+    if (std::ranges::contains(seen_, x) || (own > 0 && own != v)) {
       return Fail("internal",
                   "$1 read " + RowWords(row) +
                       (own > 0 ? ", although it had written another version of that row."
@@ -358,7 +358,7 @@ class CellObserver {
   bool ReadAbsences(Fact::Kind kind, int t, int i, const Predicate& where) {
     for (int x = 0; x < std::ssize(cell_.lives); ++x) {
       const Life& life = cell_.lives[x];
-      if (!life.complete || std::ranges::count(seen_, x) > 0) continue;
+      if (!life.complete || std::ranges::contains(seen_, x)) continue;
       if (const int own = OwnVersion(life, t, i); own > 0) {
         if (!life.versions[own].exists || !where.Matches(life.versions[own].values)) continue;
         const std::string row = "row " + to_string(life.Id(own));

@@ -47,7 +47,7 @@ struct Life {
   Tuple last = {};                     // what the end of a complete life showed
 
   int Id(int version) const { return versions[version - !versions[version].exists].values[kId]; }
-  bool Has(int tag) const { return std::ranges::count(tags, tag) > 0; }
+  bool Has(int tag) const { return std::ranges::contains(tags, tag); }
 };
 
 /// Versions of a life that follow each other: from `first` to just before `end`, which may be

@@ -55,7 +55,7 @@ class VanishedRows {
       deletes = deletes || (statement.verb == Verb::kDelete && !attempt.ok());
       Tuple made = row;
       if (statement.Updates()) made[statement.sets] = statement.to;
-      if (std::ranges::count(*later, made) == 0) later->push_back(made);
+      if (!std::ranges::contains(*later, made)) later->push_back(made);
     }
     return deletes;
   }
@@ -102,7 +102,7 @@ bool MayBeTaken(const Cell& cell, int t, int i, int key) {
     std::span<const Statement> statements = attempt.program.statements;
     if (other != t && attempt.op->outcome != Outcome::kInfo) continue;
     if (other == t) statements = statements.first(i);
-    if (std::ranges::count(statements, key, KeyWantedBy) > 0) return true;
+    if (std::ranges::contains(statements, key, KeyWantedBy)) return true;
   }
   return false;
 }

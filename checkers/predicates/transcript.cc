@@ -169,7 +169,7 @@ std::string Transcript::Sql() const {
 /// Of each life, the first version that these transactions read or overwrote. If there is none,
 /// the last that was committed before they began.
 std::vector<Tuple> Transcript::RowsBefore() const {
-  const auto ours = [&](int t) { return std::ranges::count(attempts_, t) > 0; };
+  const auto ours = [&](int t) { return std::ranges::contains(attempts_, t); };
   std::vector<Tuple> rows;
   for (const Life& life : cell_.lives) {
     int usual = 0, touched = INT32_MAX;

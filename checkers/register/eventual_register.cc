@@ -59,7 +59,7 @@ class EventualRegister {
                         Where(read) + " returned " + f_.Text(f_.op(read).output) + ", and " +
                         Where(last) + " returned " + f_.Text(value) + ".");
     }
-    const bool any_wins = std::ranges::count(f_.options().consistency_models, kConvergent) > 0;
+    const bool any_wins = std::ranges::contains(f_.options().consistency_models, kConvergent);
     const auto found = FindReplacement(accesses_, value, IsInitial(value) ? value : kNoValue,
                                        any_wins ? WriteOrder::kAny : WriteOrder::kAfterReads);
     if (!found) return;
@@ -143,7 +143,7 @@ CheckResult CheckEventualRegister(const History& history, const CheckOptions& op
     if (end.has_phase() && fewest < most) shown.unknown = "some nodes did not return every key";
     shown.valid = "the final reads of " + NumberOf("key", replicas.size()) + " agree on " +
                   NumberOf("replica", most);
-    if (std::ranges::count(options.consistency_models, kConvergent) == 0) {
+    if (!std::ranges::contains(options.consistency_models, kConvergent)) {
       shown.valid += ", and show no replaced value";
     }
     return shown;

@@ -34,7 +34,7 @@ const FaultSpan* CauseOfChange(const std::vector<FaultSpan>& spans, const Leader
     if (near && other == nullptr && span->asked.time > old.time) other = &*span;
     // The node of a move only takes the call.
     const bool moves = span->action && span->injected.contains("to");
-    if (moves || std::ranges::count(span->nodes, old.node) == 0) continue;
+    if (moves || !std::ranges::contains(span->nodes, old.node)) continue;
     if (own == nullptr ? near : HealedAt(*span) > own->asked.time) own = &*span;
   }
   return own != nullptr ? own : other;
@@ -78,7 +78,7 @@ void AddCauses(const std::vector<FaultSpan>& spans, FailoversByTime* found) {
   std::map<int64_t, int> counts;
   for (const FaultSpan& span : spans) {
     auto& [begin, failover] = *std::prev(found->upper_bound(span.asked.time));
-    if (std::ranges::count(names[begin], span.fault) == 0) names[begin].push_back(span.fault);
+    if (!std::ranges::contains(names[begin], span.fault)) names[begin].push_back(span.fault);
     const int64_t stopped = span.stopped ? span.stopped.time : HealedAt(span);
     failover.stopped = failover.healed == 0 ? stopped : std::min(failover.stopped, stopped);
     failover.healed = std::max(failover.healed, HealedAt(span));
@@ -87,7 +87,7 @@ void AddCauses(const std::vector<FaultSpan>& spans, FailoversByTime* found) {
       if (failover.from.empty() && span.nodes.size() == 1) failover.from = span.nodes[0];
     }
     if (At(At(span.injected, "evidence"), "gone") == true &&
-        std::ranges::count(span.nodes, failover.from) > 0) {
+        std::ranges::contains(span.nodes, failover.from)) {
       failover.old_gone = true;
     }
     // The lag is a partition. A store with a short timeout elects before the second fault comes.
@@ -133,7 +133,7 @@ void MarkEntangled(std::vector<Failover>* all) {
       const Failover& earlier = (*all)[j];
       if (!MayHaveCaused(earlier, failover)) continue;
       failover.isolated = false;
-      if (failover.cause.find(earlier.cause) != std::string::npos) continue;
+      if (failover.cause.contains(earlier.cause)) continue;
       failover.cause = earlier.cause + " or " + failover.cause;
     }
   }

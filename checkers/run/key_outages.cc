@@ -44,7 +44,7 @@ void ForEachKeyOf(const History& history, const Operation& op, const auto& take)
   for (const ValueId step : values.Elements(op.input)) {
     if (!values.IsList(step) || values.Elements(step).size() < 2) continue;
     const ValueId key = values.Elements(step)[1];
-    if (std::ranges::count(keys, key) == 0) take(keys.emplace_back(key));
+    if (!std::ranges::contains(keys, key)) take(keys.emplace_back(key));
   }
 }
 

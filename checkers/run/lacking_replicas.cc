@@ -93,7 +93,7 @@ std::optional<CheckResult> FinalTable::Divergence() const {
   };
   // A write of unknown outcome may come between two reads, unless the run has repeated them.
   const bool at_rest = SettledReads(history_).any() ||
-                       std::ranges::count(ops, Outcome::kInfo, &Operation::outcome) == 0;
+                       !std::ranges::contains(ops, Outcome::kInfo, &Operation::outcome);
   std::vector<LackedWrite> lacked, differing, early;
   for (const auto& [token, key] : keys_) {
     std::vector<const ReplicaEnd*> ends;

@@ -48,7 +48,7 @@ class LazySet {
   struct OpenRead {
     uint32_t op;
     std::vector<uint32_t> difference;  // elements
-    bool Differs(uint32_t e) const { return std::ranges::count(difference, e) > 0; }
+    bool Differs(uint32_t e) const { return std::ranges::contains(difference, e); }
   };
 
   const ModelOp& op(uint32_t i) const { return object_.ops[i]; }

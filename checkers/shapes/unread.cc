@@ -24,7 +24,7 @@ std::string UnreadValueWords(const History& history, const Operation& op, bool a
 bool AnyModelKnows(std::string_view function) {
   for (const CheckerInfo& checker : Checkers()) {
     for (const Signature& signature : SignaturesOf(checker.name)) {
-      if (std::ranges::count(signature.functions, function) > 0) return true;
+      if (std::ranges::contains(signature.functions, function)) return true;
     }
   }
   return false;

@@ -9,7 +9,7 @@ namespace cleave {
 
 void MarkConsequences(const LogHistory& log, std::vector<Anomaly>* anomalies) {
   const auto has = [&](const char* name) {
-    return std::ranges::count(*anomalies, name, &Anomaly::name) > 0;
+    return std::ranges::contains(*anomalies, name, &Anomaly::name);
   };
   // A truncation tears transactions too, but a tear reuses no offset.
   const bool torn = has("torn-transaction") && !has("inconsistent-offsets");

@@ -211,7 +211,7 @@ TEST(WithPromiseOracles, Sequential) {
   const auto possible = [](const TinyRun& run) {
     return std::ranges::all_of(std::array{0, 1}, [&](int place) {
       return AnyTinyOrder(run, [&](const Order& before, const TinyCall& op) {
-        const bool written = std::ranges::count(before, "write", &TinyCall::f) > 0;
+        const bool written = std::ranges::contains(before, "write", &TinyCall::f);
         return op.f == "write" || (op.ok() && op.output[1][place].is_null() != written);
       });
     });

@@ -38,7 +38,7 @@ class FactFinder {
   };
 
   bool Ok(int t) const { return h_[t].outcome == Outcome::kOk; }
-  bool Committed(int t) const { return std::ranges::count(f_.committed, t) > 0; }
+  bool Committed(int t) const { return std::ranges::contains(f_.committed, t); }
   std::span<const int> Shown(const LevelStep& read) const {
     const std::span<const int> all = read.list;
     return lists_ || all.empty() ? all : all.last(1);
@@ -46,7 +46,7 @@ class FactFinder {
   bool Seen(const LevelStep& write) const {
     for (const LevelTransaction& txn : h_) {
       for (const LevelStep& read : txn.steps) {
-        if (read.key == write.key && std::ranges::count(Shown(read), write.value) > 0) return true;
+        if (read.key == write.key && std::ranges::contains(Shown(read), write.value)) return true;
       }
     }
     return false;

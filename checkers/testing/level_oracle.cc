@@ -44,7 +44,7 @@ class TriedOrder {
 
   bool NoGCursor(LevelRelation time) const {
     return NoG1c(time) && MissesNone([&](const LevelAccess& read, int w) {
-             return std::ranges::count(f_.writers[read.key], read.transaction) > 0 &&
+             return std::ranges::contains(f_.writers[read.key], read.transaction) &&
                     before_.Has(w, read.transaction);
            });
   }
@@ -108,7 +108,7 @@ class TriedOrder {
       if (a.transaction != read.transaction) return false;
       if (!a.write()) return a.writer == other;
       return or_overwritten && before_.Has(other, a.transaction) &&
-             std::ranges::count(f_.writers[a.key], other) > 0;
+             std::ranges::contains(f_.writers[a.key], other);
     });
   }
 

@@ -34,7 +34,7 @@ void JsonReader::RequireKeys(const std::vector<std::string>& known,
                              const std::vector<std::string>& required) const {
   if (!json_.is_object()) Fail("must be an object" + Instead(json_) + "; it takes " + Join(known));
   for (const auto& item : json_.items()) {
-    if (std::ranges::count(known, item.key()) == 0) Fail(UnknownWord("key", item.key(), known));
+    if (!std::ranges::contains(known, item.key())) Fail(UnknownWord("key", item.key(), known));
   }
   for (const std::string& key : required) {
     if (!json_.contains(key)) Fail("\"" + key + "\" is missing");
@@ -53,7 +53,7 @@ const Json& JsonReader::Require(const std::string& key, const std::string& what)
 
 std::string JsonReader::TextOf(const std::string& key, const Json& found) const {
   std::string text = found.is_string() ? found.get<std::string>() : "";
-  if (text.empty() || text.find('\0') != std::string::npos) Expect(key, "a text", found);
+  if (text.empty() || text.contains('\0')) Expect(key, "a text", found);
   return text;
 }
 

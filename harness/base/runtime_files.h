@@ -8,7 +8,7 @@ namespace cleave {
 /// Every JVM keeps its counters in /tmp, and opens those of the others to remove stale ones.
 inline bool IsFileOfRuntime(std::string_view path) {
   return path.starts_with("/tmp/hsperfdata_") || path.starts_with("/tmp/go-build") ||
-         path.find("/__pycache__") != std::string_view::npos;
+         path.contains("/__pycache__");
 }
 
 }  // namespace cleave

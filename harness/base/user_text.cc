@@ -87,7 +87,7 @@ std::string ReadUserText(const std::filesystem::path& path) {
   TextDecoder decoder(bytes, path.string());
   std::string text;
   decoder.Append(std::string_view(bytes).substr(decoder.size_of_mark()), true, text);
-  if (text.find('\0') != std::string::npos) {
+  if (text.contains('\0')) {
     throw std::runtime_error(path.string() + " has a zero byte, so it is not a text file, or it " +
                              "is UTF-16 without a byte order mark: save it as UTF-8");
   }

@@ -15,7 +15,7 @@ inline std::string VisibleText(std::string_view text, std::string_view kept = ""
     const bool c1 = text[i] == '\xc2' && i + 1 < text.size() && (text[i + 1] & 0xE0) == 0x80;
     if (c1) ++i;
     const auto c = static_cast<unsigned char>(text[i]);
-    if (c1 || c == 0x7F || (c < ' ' && kept.find(text[i]) == kept.npos)) {
+    if (c1 || c == 0x7F || (c < ' ' && !kept.contains(text[i]))) {
       visible.append("\\u00").append(1, kHex[c >> 4]).append(1, kHex[c & 15]);
     } else {
       visible += text[i];

@@ -51,7 +51,7 @@ def say(*a): write(1, (' '.join(map(str, a)) + '\n').encode())
   }
   void AwaitOutput(const std::string& text) {
     Eventually(io_, [&] {
-      return !node().Running() || Text("stdout.log").find(text) != std::string::npos;
+      return !node().Running() || Text("stdout.log").contains(text);
     });
   }
   /// Of a file below the node's log directory; "" if there is none.

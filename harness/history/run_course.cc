@@ -90,7 +90,7 @@ std::vector<std::reference_wrapper<const RunMark>> RunCourse::Marks(
     std::initializer_list<std::string_view> names) const {
   std::vector<std::reference_wrapper<const RunMark>> found;
   for (const RunMark& mark : marks) {
-    if (std::ranges::count(names, mark.name) > 0) found.emplace_back(mark);
+    if (std::ranges::contains(names, mark.name)) found.emplace_back(mark);
   }
   return found;
 }

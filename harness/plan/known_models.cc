@@ -11,7 +11,7 @@ namespace cleave {
 std::string WhyUnknownModel(const std::string& model, const std::string& where) {
   constexpr size_t kMostSuggestions = 3;
   std::vector<std::string> names = PromiseNames();
-  if (std::ranges::count(names, model) > 0) return "";
+  if (std::ranges::contains(names, model)) return "";
 
   std::vector<std::string> nearest;
   while (nearest.size() < kMostSuggestions) {

@@ -35,7 +35,7 @@ void RequireScheduledActions(const Plan& plan) {
     const std::string start = FaultOperation{true, awaited}.name();
     const auto before = std::span(faults).first(i);
     if (!awaited.empty() && (FindAction(plan.target->actions, awaited) == nullptr ||
-                             std::ranges::count(before, start, &ScheduledFault::f) == 0)) {
+                             !std::ranges::contains(before, start, &ScheduledFault::f))) {
       throw UsageError(Join(
           {place, ".after: no step before it starts an admin operation \"", awaited, "\""}, ""));
     }
@@ -62,7 +62,7 @@ bool BreaksOwnWorkload(const StoreAction& action, const TargetInfo& target,
   if (file == nullptr) return false;
   const std::shared_ptr<const TargetInfo> not_owned(std::shared_ptr<const TargetInfo>(), &target);
   const std::string type = DataTypeInUse(WorkloadOfFile(file, not_owned, {}));
-  return std::ranges::count(action.not_with, type) > 0;
+  return std::ranges::contains(action.not_with, type);
 }
 
 bool NamesFault(const std::vector<std::string>& words, const std::string& fault) {
@@ -118,7 +118,7 @@ std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
   if (options.nodes < action.nodes) return "it needs " + std::to_string(action.nodes) + " nodes";
   const WorkloadInfo* workload = FindWorkload(options.workload);
   if (workload != nullptr &&
-      std::ranges::count(action.not_with, workload->make({}).interface) > 0) {
+      std::ranges::contains(action.not_with, workload->make({}).interface)) {
     return "it would break the workload " + options.workload;
   }
   return "";
@@ -170,7 +170,7 @@ void CheckChangesOfMembers(Plan* plan) {
     const std::string warning =
         Join({change, name}, " removes members that the store may need to survive ") +
         ", so even a correct store can fail this run: confirm a finding with one of them alone";
-    if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
+    if (!std::ranges::contains(warnings, warning)) warnings.push_back(warning);
   }
 }
 
@@ -187,7 +187,7 @@ void RequireActions(const Plan& plan) {
       throw UsageError("target " + plan.target->name + " has no admin operation " + name);
     }
     std::string why = WhyNoAction(*action, plan.options);
-    if (why.empty() && std::ranges::count(action->not_with, DataTypeInUse(plan.workload)) > 0) {
+    if (why.empty() && std::ranges::contains(action->not_with, DataTypeInUse(plan.workload))) {
       why = "it would break the workload " + plan.options.workload;
     }
     if (!why.empty())

@@ -36,9 +36,9 @@ bool SkewsClients(const Json& step) {
 bool HasClientClocks(const Plan& plan) {
   const TestOptions& options = plan.options;
   const bool asked =
-      std::ranges::count(options.nemesis, std::string("clock:") + kWithClients) > 0 ||
+      std::ranges::contains(options.nemesis, std::string("clock:") + kWithClients) ||
       std::ranges::any_of(plan.schedule.faults, SkewsClients, &ScheduledFault::value);
-  if (!asked && std::ranges::count(options.sequences, kSlowClockSequence) == 0) return false;
+  if (!asked && !std::ranges::contains(options.sequences, kSlowClockSequence)) return false;
   const std::string why = WhyNoClientClocks(plan);
   if (asked && !why.empty()) throw UsageError("a skew of the clients is impossible: " + why);
   return why.empty();

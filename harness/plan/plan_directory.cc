@@ -54,7 +54,7 @@ TestOptions OptionsOfDirectory(const TestRequest& request) {
   for (const auto& [option, text] : request.given()) {
     const bool harmless = option->Sets(&TestOptions::target) || option->Sets(&TestOptions::quiet) ||
                           option->Sets(&TestOptions::yes);
-    if (harmless || std::ranges::count(kOptionsOfDirectory, option->name) > 0) continue;
+    if (harmless || std::ranges::contains(kOptionsOfDirectory, option->name)) continue;
     throw UsageError("--" + option->name + " does not work with the target directory, which has " +
                      "no servers and no clients. Its options: --" +
                      Join(kOptionsOfDirectory, ", --"));
@@ -75,14 +75,14 @@ Plan PlanDirectory(TestOptions options) {
   require(!WithoutBlanksAround(options.run).empty() && !WithoutBlanksAround(options.check).empty(),
           "the target directory needs two shell lines, as in: --run './prog {data}' --check "
           "'./check {data} {lines}'");
-  require(options.run.find("{lines}") == std::string::npos,
+  require(!options.run.contains("{lines}"),
           "{lines} is for --check: it is a file with what --run has printed before the crash");
   require(options.time_limit > 0, "--time-limit must be more than 0");
   require(options.concurrency >= 1 && options.concurrency <= kMostJobs,
           "--concurrency must be 1 to 1024: the checks that run at once");
   require(options.save_data >= 0, "--save-data must not be negative");
   for (const std::string& word : options.nemesis) {
-    require(std::ranges::count(kFaultsOfDirectory, word) > 0,
+    require(std::ranges::contains(kFaultsOfDirectory, word),
             UnknownWord("fault of the target directory", word, kFaultsOfDirectory));
   }
   const int jobs = options.concurrency;

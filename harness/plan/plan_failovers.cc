@@ -120,7 +120,7 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
     ParseLossLimit(options->max_rpo);
     options->online = false;  // It would stop at the first lost write.
   }
-  const bool counts = std::ranges::count(target.offers, CountingWorkload(), &Offer::interface) > 0;
+  const bool counts = std::ranges::contains(target.offers, CountingWorkload(), &Offer::interface);
   if (counts && !request.Has(&TestOptions::workload) && options->run.empty() &&
       (options->failovers != 0 || !options->max_rpo.empty())) {
     options->workload = CountingWorkload();
@@ -150,7 +150,7 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
   }
   options->nemesis = request.Has(&TestOptions::nemesis) ? request.options().nemesis : possible;
   for (const std::string& fault : options->nemesis) {
-    if (std::ranges::count(possible, fault) > 0) continue;
+    if (std::ranges::contains(possible, fault)) continue;
     throw UsageError(UnknownWord("fault for --failovers", fault, possible));
   }
   if (!StoreRunsAlready(*options)) KeepOwnTimers(options);

@@ -14,7 +14,7 @@ void RequireEffectsOfJobs(const Plan& plan) {
   const TargetInfo& target = *plan.target;
   const std::vector<std::string> known = {kRunOfJob, "acquire", "release"};
   for (const auto& [function, pattern] : target.traits.effects) {
-    if (std::ranges::count(known, function) > 0) continue;
+    if (std::ranges::contains(known, function)) continue;
     throw UsageError(UnknownWord("effect for the workload jobs", function, known));
   }
   if (target.traits.effects.contains(kRunOfJob) && plan.workload.functions.empty()) {

@@ -44,7 +44,7 @@ void RequireLeaderStorm(const Plan& plan) {
   }
   const std::vector<std::string> known(kStormIngredients.begin(), kStormIngredients.end());
   for (const std::string& word : options.storm_without) {
-    if (std::ranges::count(known, word) > 0) continue;
+    if (std::ranges::contains(known, word)) continue;
     throw UsageError(UnknownWord("ingredient of a storm", word, known));
   }
   for (const std::string& other : options.nemesis) {
@@ -97,7 +97,7 @@ StormEquipment EquipStorm(const Plan& plan) {
     if (role.store) without.merge(AvoidedInStorm(role.store->avoid));
   }
   std::vector<std::string> wanted = {"power-loss"};
-  if (std::ranges::count(options.nemesis, StormWord(kSnapshotsStorm)) > 0) {
+  if (std::ranges::contains(options.nemesis, StormWord(kSnapshotsStorm))) {
     wanted.insert(wanted.end(), {"crash-point:kill", "error-point"});
   }
   for (const std::string& word : wanted) {

@@ -92,7 +92,7 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
 /// What the workload would do to the other data of a running store; "": nothing.
 std::string HarmOf(const Workload& workload) {
   for (const DataFunction& function : DataTypeNamed(workload.interface).functions) {
-    const bool called = std::ranges::count(workload.functions, function.name) > 0;
+    const bool called = std::ranges::contains(workload.functions, function.name);
     if (called && !function.harm.empty()) return function.harm;
   }
   return "";
@@ -172,7 +172,7 @@ WorkloadSource FindWorkloadSource(const std::shared_ptr<const TargetInfo>& targe
     }
     PlanRequests(target, options, &workload);
     // RequirePromise refuses an unknown level, with a hint.
-    if (std::ranges::count(PromiseNames(), options.consistency) > 0 && workload.follows_promise) {
+    if (std::ranges::contains(PromiseNames(), options.consistency) && workload.follows_promise) {
       workload.proves = ProvenBy(workload.checkers.front(), {options.consistency});
     }
     return workload;
@@ -244,7 +244,7 @@ Workload MakeWorkload(const WorkloadInfo& info, const TargetInfo& target, Worklo
   }
   Workload whole = info.make(options);
   for (const std::string& f : whole.functions) {
-    if (std::ranges::count(info.insists_on, f) > 0) continue;
+    if (std::ranges::contains(info.insists_on, f)) continue;
     if (!IsOffered(target, whole.interface, f)) options.missing.push_back(f);
   }
   return options.missing.empty() ? whole : info.make(options);

@@ -23,7 +23,7 @@ void RequireBackground(const std::string& word) {
   const RequestedFault requested(word);
   const FaultInfo* info = ResolveFault(word);
   if (info == nullptr) return;  // ValidateNemesis says so
-  const bool role = requested.shape && std::ranges::count(info->shapes, *requested.shape) == 0;
+  const bool role = requested.shape && !std::ranges::contains(info->shapes, *requested.shape);
   if (role || !MixesFreely(*info)) {
     throw UsageError("--sequences cannot be combined with --nemesis " + word);
   }
@@ -68,7 +68,7 @@ std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestO
   SequenceLimits limits{options.nodes, ExpandPackages({"all"}, options.nodes), target.avoid,
                         target.stack};
   for (const FaultSequence& sequence : FaultSequences()) {
-    if (std::ranges::count(options.sequences, sequence.name) == 0) continue;
+    if (!std::ranges::contains(options.sequences, sequence.name)) continue;
     for (const Json& step : sequence.steps) {
       const std::string fault = step.value("start", "");
       if (fault == kMembership || fault == "replace") limits.faults.push_back(fault);
@@ -77,7 +77,7 @@ std::vector<std::string> FaultsOfSequences(const TargetInfo& target, const TestO
   std::vector<std::string> faults;
   for (const FaultSequence* sequence : ChooseSequences(options.sequences, limits)) {
     for (const auto& choice : FaultsFor(*sequence, limits)) {
-      if (std::ranges::count(faults, choice.second[0]) == 0) faults.push_back(choice.second[0]);
+      if (!std::ranges::contains(faults, choice.second[0])) faults.push_back(choice.second[0]);
     }
   }
   return faults;
@@ -94,11 +94,11 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
   for (const std::string& word : avoid) {
     const RequestedFault requested(word);
     const FaultInfo* info = FindFault(requested.fault);
-    if (info == nullptr && std::ranges::count(known, word) == 0) {
+    if (info == nullptr && !std::ranges::contains(known, word)) {
       throw UsageError(UnknownWord("name to avoid", word, known));
     }
     if (info != nullptr && requested.shape &&
-        std::ranges::count(info->shapes, *requested.shape) == 0) {
+        !std::ranges::contains(info->shapes, *requested.shape)) {
       throw UsageError(
           UnknownWord("selector of fault " + info->name, *requested.shape, info->shapes));
     }

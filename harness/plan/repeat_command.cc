@@ -25,7 +25,7 @@ std::vector<std::string> RepeatingWords(const TestOption& row, const TestOptions
   if (row.Sets(&TestOptions::upgrade_flags) && !options.upgrade_flags.empty()) {
     std::vector<std::string> upgrade = TargetWords(options.target, options.upgrade_flags);
     for (std::string& word : upgrade) {
-      if (word.find(' ') != std::string::npos) word = "'" + word + "'";
+      if (word.contains(' ')) word = "'" + word + "'";
     }
     return row.Words(Join(upgrade, " "));
   }
@@ -45,7 +45,7 @@ std::vector<std::string> TargetWords(const std::string& target,
   for (const auto& [flag, value] : flags) {
     // One that the target lacks is a setting of the workload.
     const bool setting =
-        IsSetting(*info, flag) || std::ranges::count(info->flags, flag, &TargetFlag::name) == 0;
+        IsSetting(*info, flag) || !std::ranges::contains(info->flags, flag, &TargetFlag::name);
     words.push_back(setting ? "--set" : "--" + flag);
     if (setting) {
       words.push_back(flag + "=" + value);

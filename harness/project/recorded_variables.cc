@@ -24,7 +24,7 @@ std::string TextOfCommands(const TestOptions& options) {
     std::error_code error;
     if (!is_regular_file(file, error) || file_size(file, error) > kLargestScript) continue;
     const std::string content = ContentOfFile(file);
-    if (content.find('\0') == std::string::npos) text += "\n" + content;
+    if (!content.contains('\0')) text += "\n" + content;
   }
   return text;
 }

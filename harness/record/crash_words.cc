@@ -50,7 +50,7 @@ bool ReportsCrash(const std::string& function) {
 
 void AddFrame(const std::string& function, std::vector<std::string>* frames) {
   if (function.empty() || ReportsCrash(function) || frames->size() == kFramesOfCrash) return;
-  if (std::ranges::count(*frames, function) == 0) frames->push_back(function);
+  if (!std::ranges::contains(*frames, function)) frames->push_back(function);
 }
 
 /// From `at` up to the first of these characters.
@@ -77,12 +77,12 @@ std::string FunctionOfFrame(const std::string& line, const std::string& next) {
   }
   // glibc: "redis-server(setCommand+0x3c)[0x55d1]"
   if (const size_t open = line.find('(');
-      line.ends_with(']') && line.find("[0x") > open && line.find("[0x") != std::string::npos) {
+      line.ends_with(']') && line.find("[0x") > open && line.contains("[0x")) {
     return TextUpTo(line, open + 1, "+()");
   }
   // Go: "main.(*Log).Append(0xc0)", above its file.
   const bool of_go =
-      line.ends_with(')') && next.starts_with('\t') && next.find(".go:") != next.npos;
+      line.ends_with(')') && next.starts_with('\t') && next.contains(".go:");
   return of_go ? line.substr(0, line.rfind('(')) : "";
 }
 

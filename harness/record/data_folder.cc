@@ -71,7 +71,7 @@ std::vector<fs::path> PlacesOfRun(const fs::path& folder) {
 
 void AddPlaceOfRun(const fs::path& folder, const fs::path& run) {
   const fs::path place = absolute(run).lexically_normal();
-  if (std::ranges::count(PlacesOfRun(folder), place) > 0) return;
+  if (std::ranges::contains(PlacesOfRun(folder), place)) return;
   std::ofstream(folder / kPlacesOfRun, std::ios::app) << place.string() + '\0';
 }
 

@@ -115,7 +115,7 @@ std::string RestOfOlderReason(const Json& checker) {
 std::string KindOfOlderAnomaly(const Json& anomaly) {
   for (const char* kind : {"write skew", "read-only anomaly"}) {
     const std::string said = std::string("This is a ") + kind;
-    if (TextAt(anomaly, "explanation").find(said) != std::string::npos) return kind;
+    if (TextAt(anomaly, "explanation").contains(said)) return kind;
   }
   return KindOfName(TextAt(anomaly, "name"), At(anomaly, "detail"));
 }

@@ -53,13 +53,13 @@ std::string WhyNotPlanned(const std::string& arguments) {
 /// Whether the command has a placeholder in capitals, needs a shell, or names the reader's files.
 bool NeedsTheReader(const std::string& arguments) {
   return arguments.find_first_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ$|>/") != std::string::npos ||
-         arguments.find(".json") != std::string::npos || arguments.find("…") != std::string::npos;
+         arguments.contains(".json") || arguments.contains("…");
 }
 
 /// The help of a command, with that of `cleave test` if the command takes those options too.
 std::string HelpWithAllOptions(const std::string& command) {
   const std::string help = RunCleave(command + " --help").output;
-  if (help.find("It also takes the options of `cleave test`") == std::string::npos) return help;
+  if (!help.contains("It also takes the options of `cleave test`")) return help;
   return help + RunCleave("test --help").output;
 }
 
@@ -113,7 +113,7 @@ TEST(Manual, EveryCommandAndOptionOnAPageExists) {
           continue;
         }
         const std::string longer = std::string(command).append(" ").append(word);
-        if (reference.find("## cleave" + longer + "\n") != std::string::npos) command = longer;
+        if (reference.contains("## cleave" + longer + "\n")) command = longer;
         EXPECT_TRUE(!command.empty() || shown.starts_with("--")) << "no such command";
       }
     }

@@ -56,7 +56,7 @@ TEST(Tidy, EveryAnomalyHasItsRow) {
   const std::string table = TextOfSource(root / "harness/history/anomalies.cc");
   const auto has_row = [&table](const std::string& name) {
     const auto is_row = [&table](const std::string& row) {
-      return table.find("\n    {\"" + row + "\"") != std::string::npos;
+      return table.contains("\n    {\"" + row + "\"");
     };
     return is_row(name) || is_row(name.substr(0, name.find('-')) + "-");
   };

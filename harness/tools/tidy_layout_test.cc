@@ -60,7 +60,7 @@ bool MayInclude(const std::string& file, const std::string& header) {
   // Other programs embed the checkers without the rest.
   if (from.name == "checkers/") return to.layer <= RoomOf("workloads/types/").layer;
   // A test may start a cluster, and the test of a shared client needs real stores.
-  const bool is_test = file.find("_test") != std::string::npos || file.ends_with("_bench.cc");
+  const bool is_test = file.contains("_test") || file.ends_with("_bench.cc");
   const bool among_targets = file.starts_with("targets/") && header.starts_with("targets/");
   if (is_test && (to.name == "harness/cluster/" || among_targets)) return true;
   return to.layer < from.layer;

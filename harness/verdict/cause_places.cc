@@ -50,7 +50,7 @@ uint32_t FirstReadWithoutElement(const History& history, uint32_t add, uint32_t 
     const Operation& op = ops[i];
     if (op.key != ops[add].key || op.function != kRead || op.outcome != Outcome::kOk) continue;
     if (!values.IsList(op.output) ||
-        std::ranges::count(values.Elements(op.output), ops[add].input) > 0)
+        std::ranges::contains(values.Elements(op.output), ops[add].input))
       break;
     read = i;
   }

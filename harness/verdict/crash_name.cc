@@ -101,9 +101,9 @@ CrashLines FramesBelow(const std::string& message, const CrashLines& lines) {
   static const RE2 kPlaceOfRust(R"(panicked at .*?(\w+\.rs)(:\d+))");
   CrashLines below, places;
   for (const std::string& line : lines) {
-    const bool is_message = line.find(message) != std::string::npos && !line.starts_with(' ');
+    const bool is_message = line.contains(message) && !line.starts_with(' ');
     if (is_message) below.clear();
-    if ((is_message || !below.empty()) && line.find("node:") == std::string::npos) {
+    if ((is_message || !below.empty()) && !line.contains("node:")) {
       below.push_back(line);
     }
     // Every unwrap() has the same message, so only its line tells it from another one.

@@ -44,7 +44,7 @@ bool RequestNames(const std::string& request, const std::string& name) {
     return at < request.size() && std::isalnum(static_cast<unsigned char>(request[at])) != 0;
   };
   const auto joins = [&request](size_t at) {
-    return at < request.size() && std::string_view("./:_-").find(request[at]) != std::string::npos;
+    return at < request.size() && std::string_view("./:_-").contains(request[at]);
   };
   for (size_t at = request.find(name); at != std::string::npos; at = request.find(name, at + 1)) {
     const size_t end = at + name.size();
@@ -109,7 +109,7 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
 std::string ReasonOfAudit(const CheckResult& result, const std::vector<std::string>& passed) {
   std::vector<std::string> names, parts, unchecked;
   for (const Anomaly& anomaly : result.anomalies) {
-    if (std::ranges::count(names, anomaly.name) == 0) names.push_back(anomaly.name);
+    if (!std::ranges::contains(names, anomaly.name)) names.push_back(anomaly.name);
   }
   if (!names.empty()) parts.push_back(Join(names));
   parts.insert(parts.end(), passed.begin(), passed.end());

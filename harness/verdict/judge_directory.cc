@@ -183,7 +183,7 @@ class DirectoryJudge {
   }
 
   bool Tried(const std::string& selector) const {
-    return std::ranges::count(record_.coverage, selector, &DirectoryRecord::Coverage::selector) > 0;
+    return std::ranges::contains(record_.coverage, selector, &DirectoryRecord::Coverage::selector);
   }
 
   bool FailsSyncs() const {

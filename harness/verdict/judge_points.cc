@@ -19,7 +19,7 @@ bool HadStruck(const FaultSpan& span, const std::string& node, Position before) 
   // A fault at a point begins long before it strikes.
   const FaultMoment& struck = span.injected.contains("how") ? span.stopped : span.asked;
   return struck.position <= before && span.effective == true && !span.action &&
-         std::ranges::count(span.nodes, node) > 0;
+         std::ranges::contains(span.nodes, node);
 }
 
 }  // namespace

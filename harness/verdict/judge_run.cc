@@ -146,7 +146,7 @@ std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
        ListAt(At(facts.test.target_description, kRefusedByServer), "functions")) {
     if (!name.is_string()) continue;
     // A user's workload may call it all the same.
-    if (std::ranges::count(facts.test.functions, name.get<std::string>()) > 0) {
+    if (std::ranges::contains(facts.test.functions, name.get<std::string>())) {
       needed = true;
       continue;
     }
@@ -210,7 +210,7 @@ std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {
                               : history.FunctionName(op.function) == name;
     };
     if (std::ranges::any_of(history.operations(), calls)) continue;
-    const bool planned = std::ranges::count(facts.test.functions, name) > 0;
+    const bool planned = std::ranges::contains(facts.test.functions, name);
     const std::string cause = planned
                                   ? "the run was too short"
                                   : "it cannot be checked for " + facts.test.options.consistency;

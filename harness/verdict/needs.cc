@@ -134,7 +134,7 @@ NeedNames RequestsNeeded(const RequestsByScope& scopes, const Anomaly& anomaly) 
   std::optional<NeedNames> common;
   for (const auto& [scope, names] : scopes) {
     all.insert(names.begin(), names.end());
-    if (paths.find(scope) == std::string::npos) continue;
+    if (!paths.contains(scope)) continue;
     if (!common) common = names;
     std::erase_if(*common, [&got = names](const std::string& name) { return !got.contains(name); });
   }

@@ -169,7 +169,7 @@ void RuleCheck::Report(Anomaly anomaly, const StateFact& fact) {
   anomaly.kind.insert(0, anomaly.name + " ");
   anomaly.detail["node"] = fact.stream.node;
   ++result_.anomaly_count;
-  const bool known = std::ranges::count(result_.anomalies, anomaly.kind, &Anomaly::kind) > 0;
+  const bool known = std::ranges::contains(result_.anomalies, anomaly.kind, &Anomaly::kind);
   if (known && !ConcernsOtherNodes(anomaly, result_.anomalies)) return;
   result_.anomalies.push_back(std::move(anomaly));
 }

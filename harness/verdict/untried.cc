@@ -138,7 +138,7 @@ std::optional<CheckResult> JudgeMissingFaults(const RunFacts& facts) {
 void DropGapsOfMissingFaults(const RunFacts&, const CheckResult& own, Judgement* earlier) {
   for (CheckResult& result : earlier->results) {
     std::erase_if(result.unchecked, [&own](const Unchecked& gap) {
-      return std::ranges::count(own.unchecked, gap.subject, &Unchecked::subject) > 0;
+      return std::ranges::contains(own.unchecked, gap.subject, &Unchecked::subject);
     });
   }
 }

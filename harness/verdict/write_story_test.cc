@@ -158,7 +158,7 @@ TEST(WriteStories, HaveTheLastCrashOfEachOfTheirNodesAndFoldTheFaultsOfOthers) {
       for (const auto& [node, time] : last) EXPECT_TRUE(told.contains(time)) << notation;
     }
     const std::string fold = "… " + std::to_string(elsewhere) + " fault";
-    EXPECT_EQ(DumpJson(story).find(fold) != std::string::npos, elsewhere > 0) << notation;
+    EXPECT_EQ(DumpJson(story).contains(fold), elsewhere > 0) << notation;
   }
 }
 

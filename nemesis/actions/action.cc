@@ -139,7 +139,7 @@ class ActionFault : public Fault {
     const Json& shape = parameters["shape"];
     const std::string word = shape.is_string() ? shape.get<std::string>() : DumpJson(shape);
     const std::vector<std::string>& shapes = FindDeclaredAction(name_)->shapes;
-    if (std::ranges::count(shapes, word) == 0) {
+    if (!std::ranges::contains(shapes, word)) {
       throw FaultError(UnknownWord("selector of an admin operation", word, shapes));
     }
     if (word == "follower" && context.cluster.nodes().size() < 2) {
@@ -158,7 +158,7 @@ class ActionFault : public Fault {
       context.random.Shuffle(nodes);
     } else if (context.actions != nullptr && !context.actions->roles.empty()) {
       const std::vector<NodeRole>& roles = context.actions->roles;
-      const bool by_role = std::ranges::count(roles, on, &NodeRole::name) > 0;
+      const bool by_role = std::ranges::contains(roles, on, &NodeRole::name);
       std::erase_if(nodes,
                     [&](int i) { return by_role ? roles[i].name != on : !roles[i].clients; });
     }

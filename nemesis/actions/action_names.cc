@@ -20,7 +20,7 @@ std::list<FaultInfo>& DeclaredActionRows() {
 
 void DeclareAction(const std::string& name) {
   if (FindDeclaredAction(name) != nullptr) return;
-  const bool sequence = std::ranges::count(FaultSequences(), name, &FaultSequence::name) > 0;
+  const bool sequence = std::ranges::contains(FaultSequences(), name, &FaultSequence::name);
   if (FindFault(name) != nullptr || IsPackage(name) || sequence || name == kAllActions ||
       name == kAnyAction || name == "none") {
     throw UsageError("an admin operation cannot be called \"" + name +

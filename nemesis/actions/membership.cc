@@ -240,7 +240,7 @@ class MembershipWork : public ActionWork {
   asio::awaitable<Node*> ChooseReceiver() {
     NodeList names = co_await Claimants();
     const auto is_stopped_first = [this](const std::string& name) {
-      return StopsLeavers(context) && std::ranges::count(leavers_, name) > 0;
+      return StopsLeavers(context) && std::ranges::contains(leavers_, name);
     };
     std::erase_if(names, is_stopped_first);
     if (names.empty()) names = Awake(With({kMember, kJoined}));
@@ -330,7 +330,7 @@ size_t PlanRemovals(FaultContext& context, Json* parameters) {
   if (parameters->contains("nodes")) {
     count = NodesFromJson(context.cluster, (*parameters)["nodes"], "nodes").size();
     for (const std::string& name : (*parameters)["nodes"].get<NodeList>()) {
-      if (std::ranges::count(members, name) > 0) continue;
+      if (std::ranges::contains(members, name)) continue;
       throw FaultError(name + " cannot leave, because the members are " + Join(members));
     }
   } else if (!parameters->contains("shape")) {

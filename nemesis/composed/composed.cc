@@ -20,7 +20,7 @@ std::vector<std::string> WordsForStart(const Json& step, const SequenceLimits& l
     const RequestedFault requested(word);
     const FaultInfo* info = ResolveFault(word);
     if (info == nullptr ||
-        std::ranges::count(named, IsAction(*info) ? kAnyAction : info->name) == 0)
+        !std::ranges::contains(named, IsAction(*info) ? kAnyAction : info->name))
       continue;
     const bool at_points = StrikesAtPoints(*info);
     if (requested.shape && (!at_points || *requested.shape == "leader")) continue;
@@ -114,7 +114,7 @@ class SequenceComposer {
     std::vector<std::string> words = WordsForStart(step, limits_);
     std::erase_if(words, [&](const std::string& word) {
       const FaultInfo& info = *ResolveFault(word);
-      return std::ranges::count(draft_.active, info.name) > 0 ||
+      return std::ranges::contains(draft_.active, info.name) ||
              (careful_ && draft_.ended_servers && ends(info)) ||
              (IsAction(info) && !draft_.action.empty() && draft_.action != word);
     });

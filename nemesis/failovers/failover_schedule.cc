@@ -15,7 +15,7 @@ struct FailoverWay {
 };
 
 std::vector<FailoverWay> WaysOf(const FailoverStage& stage) {
-  const bool cuts = std::ranges::count(stage.faults, "partition") > 0;
+  const bool cuts = std::ranges::contains(stage.faults, "partition");
   const bool lags = cuts && stage.may_diverge;
   const bool coordinated = !stage.coordinators.empty();
   std::vector<FailoverWay> ways;
@@ -95,7 +95,7 @@ size_t RoundsOf(const FailoverStage& stage, const std::vector<FailoverWay>& ways
 
 bool IsSwitchover(const StoreAction& action) {
   constexpr std::string_view kNames[] = {"switchover", "move-leader", "step-down", "failover"};
-  return std::ranges::count(kNames, action.name) > 0 && !action.undo &&
+  return std::ranges::contains(kNames, action.name) && !action.undo &&
          (action.on.empty() || action.on == "leader");
 }
 
@@ -107,7 +107,7 @@ Schedule FailoverSchedule(const FailoverStage& stage) {
   schedule.names["old"] = "leader";
   schedule.failovers = stage.failovers;
   for (const std::string& node : stage.bystanders) {
-    if (std::ranges::count(stage.faults, "kill") == 0) break;
+    if (!std::ranges::contains(stage.faults, "kill")) break;
     schedule.faults.push_back({0,
                                "start-kill",
                                {{"nodes", Json::array({node})}},

@@ -91,7 +91,7 @@ std::set<std::string> ReadStormWithout(const Json& parameters) {
   const std::vector<std::string> known(kStormIngredients.begin(), kStormIngredients.end());
   for (const Json& item : At(parameters, "without")) {
     const std::string word = item.is_string() ? item.get<std::string>() : DumpJson(item);
-    if (std::ranges::count(known, word) == 0) {
+    if (!std::ranges::contains(known, word)) {
       throw FaultError(UnknownWord("ingredient of a storm", word, known));
     }
     without.insert(word);
@@ -131,7 +131,7 @@ void KeepOnlyRounds(const std::vector<int64_t>& numbers, Json* parameters) {
   (*parameters)["rounds"] = numbers;
   DrawnRounds drawn = ReadDrawnRounds(TakeMember(kDrawnCourse, parameters));
   std::erase_if(drawn, [&numbers](const auto& entry) {
-    return std::ranges::count(numbers, entry.second.number) == 0;
+    return !std::ranges::contains(numbers, entry.second.number);
   });
   if (!drawn.empty()) (*parameters)[kDrawnCourse] = ToJson(drawn);
 }

@@ -68,7 +68,7 @@ std::vector<Op> StormLoad::ReadOfNewest() const {
 
 std::vector<Op> StormLoad::DeletesOfOldKeys(Random& random) const {
   std::vector<Op> ops;
-  if (std::ranges::count(stage_.workload.functions, "delete") == 0) return ops;
+  if (!std::ranges::contains(stage_.workload.functions, "delete")) return ops;
   std::set<std::string> keys;
   for (size_t i = 0; i < std::min(kDeletesOfAbsence, written_.size() / 2); ++i) {
     const std::string& key = written_[random.Below(written_.size() / 2)];
@@ -110,7 +110,7 @@ std::vector<Op> StormLoad::ReadsOfChanges(int node) {
 Node& StormLoad::EntryFor(int node) const {
   Node* const own = context_.cluster.nodes()[node].get();
   const std::vector<Node*>& entries = context_.node_clients->nodes();
-  return std::ranges::count(entries, own) > 0 ? *own : *entries[node % entries.size()];
+  return std::ranges::contains(entries, own) ? *own : *entries[node % entries.size()];
 }
 
 asio::awaitable<Completion> StormLoad::Request(int node, Op op, Purpose purpose) {

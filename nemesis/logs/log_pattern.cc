@@ -43,9 +43,9 @@ LogPattern::LogPattern(const std::string& pattern) {
   constexpr uint32_t kMostKibibytes = 64 << 10;
   uint32_t options = PCRE2_ALT_BSUX | PCRE2_ALLOW_EMPTY_CLASS | PCRE2_MATCH_UNSET_BACKREF |
                      PCRE2_DOLLAR_ENDONLY | PCRE2_AUTO_CALLOUT;
-  if (pattern.find("\\u") != std::string::npos) options |= PCRE2_UTF | PCRE2_MATCH_INVALID_UTF;
+  if (pattern.contains("\\u")) options |= PCRE2_UTF | PCRE2_MATCH_INVALID_UTF;
   // With its shortcuts, PCRE2 10.42 finds no "(?=a).*a" in "a".
-  if (pattern.find("(?=") != std::string::npos) options |= PCRE2_NO_START_OPTIMIZE;
+  if (pattern.contains("(?=")) options |= PCRE2_NO_START_OPTIMIZE;
   const OwnedByPcre<pcre2_compile_context> context(pcre2_compile_context_create(nullptr),
                                                    pcre2_compile_context_free);
   pcre2_set_newline(context.get(), PCRE2_NEWLINE_ANYCRLF);

@@ -27,7 +27,7 @@ std::vector<std::string> KindsOfCalls(bool on_sockets) {
 
 bool CallAim::OnSockets() const {
   if (call.empty()) return file.starts_with("tcp:") || file.starts_with("udp:");
-  return std::ranges::count(kSocketCalls, call) > 0;
+  return std::ranges::contains(kSocketCalls, call);
 }
 
 void CallAim::WriteInto(Json* json) const {
@@ -50,7 +50,7 @@ CallAim ReadCallAim(const JsonReader& in) {
   }
   std::vector<std::string> kinds = KindsOfCalls(false);
   kinds.insert(kinds.end(), kSocketCalls.begin(), kSocketCalls.end());
-  if (!aim.call.empty() && std::ranges::count(kinds, aim.call) == 0) {
+  if (!aim.call.empty() && !std::ranges::contains(kinds, aim.call)) {
     in.Fail(UnknownWord("call", aim.call, kinds));
   }
   if (aim.file.starts_with('/')) {

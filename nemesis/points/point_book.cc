@@ -34,7 +34,7 @@ StrikeCounts ReadStrikes(const std::filesystem::path& file) {
 
 bool IsCallOf(const std::vector<std::string>& kinds, const std::vector<std::string>& calls) {
   return !calls.empty() &&
-         std::ranges::count(kinds, calls.back().substr(0, calls.back().find(' '))) > 0;
+         std::ranges::contains(kinds, calls.back().substr(0, calls.back().find(' ')));
 }
 
 }  // namespace

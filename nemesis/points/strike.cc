@@ -21,7 +21,7 @@ const PointStrike& AnyStrikeFor(const std::string& fault, const CallAim& aim, Ra
     if (strike.fault != fault || !strike.usual) continue;
     usual.push_back(&strike);
     const bool fits = aim.call.empty() ? aim.empty() || aim.OnSockets() == strike.OnSockets()
-                                       : std::ranges::count(strike.calls, aim.call) > 0;
+                                       : std::ranges::contains(strike.calls, aim.call);
     if (fits) fitting.push_back(&strike);
   }
   return fitting.empty() ? *usual[0] : *fitting[random.Below(fitting.size())];
@@ -41,7 +41,7 @@ void CompleteStrike(const std::string& fault, Random& random, Json* parameters) 
   }
   const PointStrike& strike = FindPointStrike(fault, all["how"]);
   const bool fits = aim.call.empty() ? !aim.OnSockets() || strike.OnSockets()
-                                     : std::ranges::count(strike.calls, aim.call) > 0;
+                                     : std::ranges::contains(strike.calls, aim.call);
   if (!fits) throw FaultError(Join({strike.how, "hits only the calls", Join(strike.calls)}, " "));
   aim.WriteInto(parameters);
   for (const char* time : {"wait-ms", "restart-ms"}) {

@@ -110,7 +110,7 @@ class SequenceGuide : public StepGuide {
     }
     if (cue.paced == Cue::kElection && NamesLeader()) {
       const std::string leader = Ask(LeaderQuestion(), pace_.Poll(), now).value_or("");
-      elected_ = leader != leader_ && std::ranges::count(cast_, leader) > 0;
+      elected_ = leader != leader_ && std::ranges::contains(cast_, leader);
       if (elected_) leader_ = leader;
       return elected_;
     }
@@ -196,7 +196,7 @@ class SequenceGuide : public StepGuide {
     Json& far = (*parameters)["groups"][1];
     if (role_.other != nullptr) far = role_.other->NodeNames();
     for (const std::string& node : stage_.nodes) {
-      if (role_.other == nullptr && std::ranges::count(cast_, node) == 0) far.push_back(node);
+      if (role_.other == nullptr && !std::ranges::contains(cast_, node)) far.push_back(node);
     }
   }
 
@@ -216,7 +216,7 @@ class SequenceGuide : public StepGuide {
     if (turn_.group.empty()) return;
     (*parameters)[kGroupOfFault] = turn_.group;
     for (const std::string& node : stage_.nodes) {
-      if (turn_.within || std::ranges::count(cast_, node) > 0) continue;
+      if (turn_.within || std::ranges::contains(cast_, node)) continue;
       if (step.place == kIsolate) (*parameters)["groups"][1].push_back(node);
       if (step.place == kTo) (*parameters)["groups"][0].push_back(node);
       if (step.place == kNodes && step.names == "all") (*parameters)["nodes"].push_back(node);
@@ -225,7 +225,7 @@ class SequenceGuide : public StepGuide {
 
   /// A removal after a cut has only one chance, because the leader soon notices the cut.
   bool StoreMustSettle(const FaultSteps& steps, int64_t now) const {
-    const bool removes = std::ranges::count(steps, kMembership, &ScheduledFault::started) > 0;
+    const bool removes = std::ranges::contains(steps, kMembership, &ScheduledFault::started);
     if (steps.front().place != kIsolate || !removes) return false;
     const int64_t since = disturbed_at_.value_or(now);
     return stage_.time_to_settle > 0 && now - since < pace_.Fit(stage_.time_to_settle, since);
@@ -237,7 +237,7 @@ class SequenceGuide : public StepGuide {
     if (value.contains(took)) action_time_ = value.at(took).get<int64_t>() * kMillisecond;
     if (!value.contains(node)) return;
     const std::string actor = value.at(node).get<std::string>();
-    if (std::ranges::count(cast_, actor) == 0) cast_ = stage_.nodes;
+    if (!std::ranges::contains(cast_, actor)) cast_ = stage_.nodes;
     std::iter_swap(cast_.begin(), std::ranges::find(cast_, actor));
     has_cast_ = true;
   }
@@ -302,7 +302,7 @@ class SequenceGuide : public StepGuide {
     if (!std::exchange(elected_, false)) {
       const std::optional<std::string> leader = Ask(LeaderQuestion(), 0, now);
       if (!leader) return false;
-      leads_ = std::ranges::count(cast_, *leader) > 0;
+      leads_ = std::ranges::contains(cast_, *leader);
       if (!leads_ && stand_ins_.empty()) {
         random_.Shuffle(stand_ins_ = turn_.group.empty() ? stage_.nodes : turn_.members);
       }

@@ -164,7 +164,7 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
   for (const RoleTurn& turn : TurnsOf(sequence, limits)) {
     for (const auto& [start, faults] : FaultsOfSteps(sequence, turn.limits)) {
       for (const std::string& fault : faults) {
-        if (std::ranges::count(choices[start], fault) == 0) choices[start].push_back(fault);
+        if (!std::ranges::contains(choices[start], fault)) choices[start].push_back(fault);
       }
     }
   }
@@ -189,7 +189,7 @@ std::map<std::string, std::vector<std::string>> FaultsOfSteps(const FaultSequenc
     }
     for (const std::string& shape : ShapesOfStep(ReadSequenceStep(step), limits.nodes)) {
       std::erase_if(faults, [&](const std::string& fault) {
-        return std::ranges::count(limits.faults, fault) == 0 ||
+        return !std::ranges::contains(limits.faults, fault) ||
                IsAvoided(limits.avoid, fault, shape);
       });
     }
@@ -223,7 +223,7 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
         RefuseSequence(sequence, limits);
       }
     }
-    if (std::ranges::count(known, name) == 0)
+    if (!std::ranges::contains(known, name))
       throw UsageError(UnknownWord("sequence", name, known));
   }
   return chosen;

@@ -69,7 +69,7 @@ class Storm : public Fault {
     if (context.StoreNodes() < 2) throw FaultError("a storm needs two nodes or more");
     if (!parameters.contains("shape")) parameters["shape"] = kPlainStorm;
     const std::string shape = parameters["shape"].is_string() ? parameters.value("shape", "") : "";
-    if (std::ranges::count(shapes, shape) == 0) {
+    if (!std::ranges::contains(shapes, shape)) {
       throw FaultError(UnknownWord("selector of fault storm", shape, shapes));
     }
     CompleteStormNumbers(context.random, &parameters);

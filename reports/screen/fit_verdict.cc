@@ -114,7 +114,7 @@ bool PrintsToScreen() { return SizeOfScreen(STDOUT_FILENO).ws_col >= kNarrowestS
 void PrintWrapped(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    const bool whole = line.empty() || line.find("cleave ") != std::string::npos;
+    const bool whole = line.empty() || line.contains("cleave ");
     std::cout << (whole ? line + "\n" : Wrapped(line, 2, SizeOfScreen(STDOUT_FILENO).ws_col));
   }
   std::cout << std::flush;

@@ -46,7 +46,7 @@ std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstVi
   // The story of a write has the steps of the rounds itself, unless an older release has stored it.
   const bool has_rounds =
       first.anomaly.detail.contains("story") &&
-      std::ranges::count(StormSteps(input.history), StormStep::kRound, &StormStep::kind) > 0;
+      std::ranges::contains(StormSteps(input.history), StormStep::kRound, &StormStep::kind);
   std::vector<StoryContext> context;
   for (const FaultSpan& fault : first.faults) {
     if (has_rounds && (fault.fault == "storm" || DamageOfFault(fault).empty())) continue;

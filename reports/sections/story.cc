@@ -117,7 +117,7 @@ std::string StoryOfOperations(const History& history, const std::vector<uint32_t
         (answered ? "answered after " + Duration(ret - call) : "its outcome is unknown") + ".";
     steps.push_back({{"time", call},
                      {"nodes", Json::array({node})},
-                     {"kind", std::ranges::count(blamed, i) > 0 ? "loss" : "client"},
+                     {"kind", std::ranges::contains(blamed, i) ? "loss" : "client"},
                      {"text", text}});
   }
   for (const StoryContext& one : context) InsertContext(one, &steps);

@@ -26,7 +26,7 @@ std::string LowerLogText(std::string_view text) {
 }
 
 bool IsOneOfWords(std::string_view word, std::string_view words) {
-  return !word.empty() && words.find(" " + LowerLogText(word) + " ") != words.npos;
+  return !word.empty() && words.contains(" " + LowerLogText(word) + " ");
 }
 
 std::optional<LineKind> LevelOfWord(std::string_view word) {
@@ -198,7 +198,7 @@ bool MentionsLeadership(std::string_view text) {
   const std::string lower = " " + LowerLogText(text.substr(0, 200));
   for (const char* word : {"leader", " leads", "leading", " elect", "primary", "master", "promot",
                            "stepp", "failover", " follows"}) {
-    if (lower.find(word) != lower.npos) return true;
+    if (lower.contains(word)) return true;
   }
   return false;
 }

@@ -223,7 +223,7 @@ TimedLines ReadTimedLines(const ReportInput& input, uint64_t bytes) {
       LogClock of_node = right;
       const std::string node = logs[i].file.parent_path().filename();
       for (const FaultSpan& fault : skews) {
-        if (std::ranges::count(fault.nodes, node) > 0) of_node.AddSkew(fault);
+        if (std::ranges::contains(fault.nodes, node)) of_node.AddSkew(fault);
       }
       bytes -= ReadGrownLog(logs[i], bytes / (logs.size() - i), std::move(of_node), &timed);
     }

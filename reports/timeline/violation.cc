@@ -29,7 +29,7 @@ std::optional<uint32_t> CiteStopper(const ReportInput& input, Anomaly* anomaly) 
       history.operations()[cited[0]].ret > call) {
     return std::nullopt;
   }
-  if (std::ranges::count(cited, stopper) > 0) return stopper;
+  if (std::ranges::contains(cited, stopper)) return stopper;
   const auto later = [stopper](uint32_t i) { return i > stopper; };
   cited.insert(std::ranges::find_if(cited, later), stopper);
   return stopper;

@@ -99,7 +99,7 @@ std::set<std::string> AdmittedAddresses(const Cluster& cluster) {
 }
 
 std::string BeforePort(const std::string& address) {
-  return address.find(':') == std::string::npos ? address : "[" + address + "]";
+  return !address.contains(':') ? address : "[" + address + "]";
 }
 
 }  // namespace cleave

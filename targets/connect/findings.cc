@@ -22,7 +22,7 @@ StoreFindings::StoreFindings(const std::string& allowed) {
   const std::vector<std::string> known(std::begin(kHazardNames), std::end(kHazardNames));
   std::istringstream names(allowed);
   for (std::string name; std::getline(names, name, ',');) {
-    if (std::ranges::count(known, name) == 0) {
+    if (!std::ranges::contains(known, name)) {
       throw std::runtime_error("?allow= has an " + UnknownWord("hazard", name, known));
     }
     allowed_.push_back(name);
@@ -30,11 +30,11 @@ StoreFindings::StoreFindings(const std::string& allowed) {
 }
 
 void StoreFindings::Notice(const std::string& action) {
-  if (std::ranges::count(noticed_, action) == 0) noticed_.push_back(action);
+  if (!std::ranges::contains(noticed_, action)) noticed_.push_back(action);
 }
 
 bool StoreFindings::Allows(Hazard hazard) const {
-  return std::ranges::count(allowed_, NameOfHazard(hazard)) > 0;
+  return std::ranges::contains(allowed_, NameOfHazard(hazard));
 }
 
 void StoreFindings::Refuse(Hazard hazard, const std::string& harm, const std::string& remedy) {
@@ -49,7 +49,7 @@ bool StoreFindings::Holds(const SafetyAnswer& answer, const SafetyCheck& check) 
 }
 
 void StoreFindings::LeaveOpen(const SafetyAnswer& answer, const SafetyCheck& check) {
-  if (std::ranges::count(open_, check.whether, &OpenQuestion::whether) > 0) return;
+  if (std::ranges::contains(open_, check.whether, &OpenQuestion::whether)) return;
   open_.push_back({check.whether, answer.why(), check.risk, check.remedy});
 }
 

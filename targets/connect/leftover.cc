@@ -90,7 +90,7 @@ void AddLeftoverKeys(const std::string& prefix, const std::vector<std::string>& 
     const std::string scope = ScopeAtStart(std::string_view(key).substr(prefix.size()));
     const std::string start = prefix + scope + "/";
     if (scope.empty() || !key.starts_with(start)) continue;
-    if (std::ranges::count(*found, scope, &Leftover::scope) > 0) continue;
+    if (std::ranges::contains(*found, scope, &Leftover::scope)) continue;
     found->push_back({scope, "the keys that begin with " + start});
   }
 }

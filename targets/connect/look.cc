@@ -194,7 +194,7 @@ asio::awaitable<void> RunningStore::WatchRoom(size_t server, RunNotes notes) {
     try {
       if (!main_phase_ended_) co_await FinishWithin(patience_, KeepResult(RoomOf(server), &room));
     } catch (const StoreError& error) {
-      if (std::ranges::count(kErrorsOfBlindLook, error.symbol) == 0) continue;
+      if (!std::ranges::contains(kErrorsOfBlindLook, error.symbol)) continue;
       room.limited = SafetyAnswer::CannotTell(error.what());
     }
     if (room.limited.kind() == SafetyAnswer::Kind::kCannotTell) {

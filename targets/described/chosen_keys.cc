@@ -35,7 +35,7 @@ std::vector<SettingCondition> ReadSettingConditions(const DescriptionReader& in,
     conditions.push_back({*setting});
     std::istringstream values(word.substr(equals + 1));
     for (std::string value; std::getline(values, value, '|');) {
-      if (setting->any.empty() && std::ranges::count(setting->values, value) == 0) {
+      if (setting->any.empty() && !std::ranges::contains(setting->values, value)) {
         in.Fail(UnknownWord("value of " + name + " in \"when\"", value, setting->values));
       }
       conditions.back().values.insert(value);

@@ -11,7 +11,7 @@ namespace cleave {
 namespace {
 
 bool HasPrefixOfRun(const UserDescription& description) {
-  return std::ranges::count(ConnectPlaceholders(description), "prefix") > 0;
+  return std::ranges::contains(ConnectPlaceholders(description), "prefix");
 }
 
 /// Whether the command learns the run's prefix, by an argument or by a variable.
@@ -45,7 +45,7 @@ bool CleanupGetsPrefix(const UserDescription& description) {
 
 bool UsesPlaceholder(const Command& texts, const std::string& name) {
   return std::ranges::any_of(texts, [&](const std::string& word) {
-    return std::ranges::count(PlaceholdersIn(word), name) > 0;
+    return std::ranges::contains(PlaceholdersIn(word), name);
   });
 }
 
@@ -57,7 +57,7 @@ bool ClientGetsPrefix(const UserDescription& description, const std::string& int
 }
 
 UserDescription ForRunningStore(UserDescription description, const std::string& interface) {
-  if (std::ranges::count(description.table, interface, &TableFunction::type) > 0) {
+  if (std::ranges::contains(description.table, interface, &TableFunction::type)) {
     std::erase_if(description.table, [&](const auto& one) { return one.type != interface; });
   }
   description.dump = description.up = description.stop = NodeProbe();

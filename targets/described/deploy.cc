@@ -35,7 +35,7 @@ asio::awaitable<void> DeployDescribed(Node& node, const UserDescription& file, s
   AddFilePaths(file.files, node.data_directory(), node.site().scratch, &what.paths);
   for (const FileTemplate& each : file.files) {
     for (const std::string& line : each.lines) {
-      if (line.find("{dir}") != std::string::npos) what.uploads.insert(file.file.parent_path());
+      if (line.contains("{dir}")) what.uploads.insert(file.file.parent_path());
     }
   }
   co_await commands.Deploy(node, what, values);

@@ -86,7 +86,7 @@ DescribedGroups ReadGroups(const JsonReader& in, const ProbeReader& probes, int 
   for (const Json& entry : *json) {
     const JsonReader part = in.Part("groups[" + std::to_string(groups.fixed.size()) + "]", entry);
     ReplicaGroup group = ReadFixedGroup(part, nodes);
-    if (group.name.empty() || std::ranges::count(groups.fixed, group.name, &ReplicaGroup::name) > 0)
+    if (group.name.empty() || std::ranges::contains(groups.fixed, group.name, &ReplicaGroup::name))
       part.Fail("each group needs a name of its own");
     groups.fixed.push_back(std::move(group));
   }

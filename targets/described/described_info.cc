@@ -22,7 +22,7 @@ std::vector<std::string> ReadConsole(const DescriptionReader& in,
   std::vector<std::string> console = in.CommandOf("console"), known = {"ip", "data", "dir"};
   for (const auto& [name, port] : described.ports) known.push_back(name);
   for (const std::string& name : PlaceholdersIn(Join(console))) {
-    if (std::ranges::count(known, name) == 0)
+    if (!std::ranges::contains(known, name))
       in.Fail(UnknownWord("placeholder in \"console\"", name, known));
   }
   return console;
@@ -77,7 +77,7 @@ TargetInfo TargetOfDescription(const UserDescription& described) {
     const std::string& type = info.offers.front().interface;
     info.workload = type == "ids" ? "unique-ids" : type;  // The other types name their workloads.
   }
-  const auto has_queue = std::ranges::count(info.offers, "queue", &Offer::interface) > 0;
+  const auto has_queue = std::ranges::contains(info.offers, "queue", &Offer::interface);
   if (has_queue && !description->effects.empty()) info.workload = "jobs";
   info.survives = description->survives;
   info.avoid = description->avoid;

@@ -47,7 +47,7 @@ void ReadFailures(const DescriptionReader& in, UserDescription* out) {
   if (json == nullptr || *json == Json::array()) return;
   out->failures = in.Words("failures", what, *json);
   for (const std::string& text : out->failures) {
-    if (text.empty() || text.find('\n') != std::string::npos) in.Expect("failures", what, *json);
+    if (text.empty() || text.contains('\n')) in.Expect("failures", what, *json);
   }
 }
 

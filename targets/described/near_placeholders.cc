@@ -41,7 +41,7 @@ void RefuseNearPlaceholders(const DescriptionReader& in, const std::string& wher
       real.push_back("peer." + known[i]);
       real.push_back("other." + known[i]);
     }
-    if (!before.empty() || std::ranges::count(real, word) > 0) continue;
+    if (!before.empty() || std::ranges::contains(real, word)) continue;
     const auto meant =
         std::ranges::find_if(real, [&](const auto& name) { return AreOneEditApart(word, name); });
     if (meant == real.end()) continue;

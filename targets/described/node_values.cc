@@ -12,10 +12,10 @@ namespace cleave {
 
 bool DefinesPlaceholder(const UserDescription& description, const std::string& name) {
   return description.ports.contains(name) || description.from_setup.contains(name) ||
-         std::ranges::count(description.settings, name, &TargetFlag::name) > 0 ||
-         std::ranges::count(description.given, name) > 0 ||
-         std::ranges::count(description.roles, name, &NodeRole::name) > 0 ||
-         std::ranges::count(description.files, name, &FileTemplate::placeholder) > 0;
+         std::ranges::contains(description.settings, name, &TargetFlag::name) ||
+         std::ranges::contains(description.given, name) ||
+         std::ranges::contains(description.roles, name, &NodeRole::name) ||
+         std::ranges::contains(description.files, name, &FileTemplate::placeholder);
 }
 
 Placeholders CommonValues(const UserDescription& description, const TargetOptions& options) {

@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 
 bool AnyWordHas(const std::vector<std::string>& words, const std::string& part) {
-  const auto has = [&](const std::string& word) { return word.find(part) != std::string::npos; };
+  const auto has = [&](const std::string& word) { return word.contains(part); };
   return std::ranges::any_of(words, has);
 }
 
@@ -108,7 +108,7 @@ asio::awaitable<std::string> DescribedCommands::FindOn(Node& node, std::string f
                                                        ChildOptions asked) const {
   const std::string& name = asked.argv[0];
   std::vector<fs::path> places = {asked.directory / name};
-  if (name.find('/') == std::string::npos)
+  if (!name.contains('/'))
     places = PlacesOfProgram(name, "", asked.environment.at("PATH"));
   const fs::path found = co_await FirstProgramOn(node, places);
   // A run may do without an action, and one that needs it says what is missing.

@@ -223,7 +223,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
         co_await Data().List(ValuesForData(0), access_.value().prefix, &rounds_);
     for (Leftover& each : some) {
       each.words = "the " + NamesWords(access_.PrefixOf(each.scope));
-      if (std::ranges::count(*found, each.scope, &Leftover::scope) == 0) found->push_back(each);
+      if (!std::ranges::contains(*found, each.scope, &Leftover::scope)) found->push_back(each);
     }
     co_return rounds_.done;
   }

@@ -169,7 +169,7 @@ void RequireStartPlaceholders(const DescriptionReader& in, const UserDescription
       std::vector<std::string> names = PeerPlaceholdersIn(file.lines[i]);
       for (const std::string& name : PlaceholdersIn(file.lines[i])) names.push_back(name);
       for (const std::string& name : names) {
-        if (std::ranges::count(known, name) > 0) continue;
+        if (std::ranges::contains(known, name)) continue;
         in.Fail(UnknownWord("placeholder in " + where, name, known) + "\n  {{" + name +
                 "}} is the text {" + name + "}");
       }

@@ -19,7 +19,7 @@ bool HasAllPorts(const UserDescription& description, size_t index,
                  const std::set<NodeListener>& listeners) {
   return std::ranges::all_of(description.ports, [&](const auto& port) {
     const int number = description.PortOf(port.first, index);
-    return std::ranges::count(listeners, number, &NodeListener::port) > 0;
+    return std::ranges::contains(listeners, number, &NodeListener::port);
   });
 }
 

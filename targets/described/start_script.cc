@@ -47,7 +47,7 @@ std::optional<StartScript> ReadStartScript(const JsonReader& file) {
   in.RequireKeys({"run", "keep_data", "repeat_calls", "first", "may_fail"}, {"run"});
   StartScript script = {in.Texts("run"), in.Flag("keep_data"),
                         in.Find("repeat_calls") == nullptr || in.Flag("repeat_calls")};
-  if (script.lines.empty() || std::ranges::count(script.lines, "") > 0)
+  if (script.lines.empty() || std::ranges::contains(script.lines, ""))
     in.Expect("run", "a command line, or a list of them", *in.Find("run"));
   for (const std::string& text : in.Texts("first")) {
     const size_t blank = text.find(' ');

@@ -25,7 +25,7 @@ std::string NextEtcdVoter(const Json& list, const std::string& own) {
 std::string CheckEtcdSnapshot(const std::string& stream) {
   const size_t error = stream.find("{\"error\"");
   if (error != std::string::npos) throw std::runtime_error(stream.substr(error));
-  if (stream.find("\"blob\"") == std::string::npos) throw std::runtime_error("it is empty");
+  if (!stream.contains("\"blob\"")) throw std::runtime_error("it is empty");
   return "";
 }
 

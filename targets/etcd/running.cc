@@ -38,7 +38,7 @@ void CompleteEtcdLogin(StoreUrl& url) {
 /// Adds what to do to an error of the first request.
 std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
   std::string text = error.what();
-  if (text.find("CommonName") != std::string::npos) {
+  if (text.contains("CommonName")) {
     return "with authentication, etcd's JSON gateway refuses a client certificate that has a "
            "common name: use one without, and a password";
   }
@@ -46,7 +46,7 @@ std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
     return text + "; give a user and a password";
   }
   if (error.symbol == "not-allowed") return text + "; ?prefix=/KEYS/ names keys that you may use";
-  if (text.find("HTTP 404") != std::string::npos) return text + "; is enable-grpc-gateway on?";
+  if (text.contains("HTTP 404")) return text + "; is enable-grpc-gateway on?";
   if (error.definite || error.symbol == "timeout") return text;
   return text + (url.scheme == "http" ? "; does the server need TLS (https://)?"
                                       : "; does the server need another client certificate?");
@@ -197,7 +197,7 @@ class RunningEtcd : public RunningStore {
     }
     for (const Json& error : status.value("errors", Json::array())) {
       const std::string text = error.is_string() ? error.get<std::string>() : "";
-      if (text.find("alarm:") == std::string::npos) continue;
+      if (!text.contains("alarm:")) continue;
       throw StoreRefused("it has raised an alarm (" +
                          text.substr(0, text.find_last_not_of(' ') + 1) +
                          ")\n  remove its cause, and run `etcdctl alarm disarm`");

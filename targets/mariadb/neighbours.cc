@@ -22,7 +22,7 @@ asio::awaitable<SafetyAnswer> HasHourlyLimit(SqlConnection& connection) {
     co_return account.CannotTell();
   }
   for (const char* limit : kHourlyLimits) {
-    if (first.find(limit) != std::string::npos) co_return SafetyAnswer::Yes(limit);
+    if (first.contains(limit)) co_return SafetyAnswer::Yes(limit);
   }
   co_return SafetyAnswer::No();
 }
@@ -65,7 +65,7 @@ asio::awaitable<SafetyAnswer> LogsOnlyNamedDatabases(SqlConnection& connection) 
   const SqlReply session = co_await AskServer(connection, "SELECT COALESCE(DATABASE(), '')");
   const std::optional<std::string> database = session.Value();
   if (!database) co_return session.CannotTell();
-  const bool named = ("," + *only + ",").find("," + *database + ",") != std::string::npos;
+  const bool named = ("," + *only + ",").contains("," + *database + ",");
   co_return named ? SafetyAnswer::Yes(*database) : SafetyAnswer::No();
 }
 
@@ -133,7 +133,7 @@ asio::awaitable<std::string> GrantToSeeReplication(SqlConnection& connection) {
   const SqlReply reply = co_await AskServer(connection, "SELECT CURRENT_USER(), VERSION()");
   std::string account = reply.Value().value_or("USER@HOST");
   if (const size_t at = account.rfind('@'); at != std::string::npos) account.replace(at, 1, "'@'");
-  const bool mariadb = reply.Value(1).value_or("").find("MariaDB") != std::string::npos;
+  const bool mariadb = reply.Value(1).value_or("").contains("MariaDB");
   co_return std::string("GRANT ") +
       (mariadb ? "BINLOG MONITOR, SLAVE MONITOR" : "REPLICATION CLIENT") + " ON *.* TO '" +
       account + "'";

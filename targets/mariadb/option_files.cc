@@ -41,7 +41,7 @@ std::string OptionValue(std::string text) {
   std::string value;
   size_t i = quoted ? 1 : 0;
   for (; i < text.size() && !(quoted && text[i] == text[0]); ++i) {
-    const bool escape = text[i] == '\\' && kEscapes.find(text[i + 1]) != kEscapes.npos;
+    const bool escape = text[i] == '\\' && kEscapes.contains(text[i + 1]);
     value += escape ? kMeant[kEscapes.find(text[++i])] : text[i];
   }
   if (quoted && i >= text.size()) throw std::runtime_error("a quote is not closed");
@@ -64,8 +64,8 @@ void ReadOptionLine(const std::string& line, MariadbOptions* group) {
   const bool off = !has_value && CutOptionPrefix(&name, {"skip-", "disable-", "no-"});
   CutOptionPrefix(&name, {"enable-"});
   const bool place = name == "host" || name == "port" || name == "database";
-  if (!place && std::ranges::count(MariadbLoginOptions(), name) == 0) {
-    if (loose || kHarmlessOptions.find(" " + name + " ") != std::string_view::npos) return;
+  if (!place && !std::ranges::contains(MariadbLoginOptions(), name)) {
+    if (loose || kHarmlessOptions.contains(" " + name + " ")) return;
     // A word on a line of its own may be a password.
     throw std::runtime_error("Cleave cannot honour " + (has_value ? name : "this option"));
   }
@@ -113,7 +113,7 @@ struct OptionFileReader {
   void ReadLine(const std::string& line, int depth, std::string* group, MariadbOptions* of_group) {
     if (line.empty() || line[0] == '#' || line[0] == ';') return;
     const std::string argument = WithoutBlanks(line.substr(line.find(' ') + 1));
-    if (line.starts_with("[") && line.find(']') != std::string::npos) {
+    if (line.starts_with("[") && line.contains(']')) {
       *group = OptionSpelling(WithoutBlanks(line.substr(1, line.find(']') - 1)));
       ++(IsGroupOfClients(*group) ? own_groups : other_groups);
       of_group->clear();

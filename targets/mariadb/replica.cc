@@ -30,7 +30,7 @@ constexpr const char* kWaitForApplier =
 
 SafetyAnswer AppliersRun(const std::vector<std::string>& states) {
   if (states.empty()) return SafetyAnswer::No();
-  if (std::ranges::count(states, "Yes") > 0) return SafetyAnswer::Yes(kAppliesChanges);
+  if (std::ranges::contains(states, "Yes")) return SafetyAnswer::Yes(kAppliesChanges);
   return SafetyAnswer::CannotTell(kStoppedReplica);
 }
 
@@ -84,7 +84,7 @@ SafetyAnswer IsReplicaByGtids(const std::string& executed, const std::vector<std
   std::istringstream sets(executed);
   for (std::string set; std::getline(sets >> std::ws, set, ',');) {
     const std::string uuid = set.substr(0, set.find(':'));
-    const bool is_own = std::ranges::count(own, uuid) > 0;
+    const bool is_own = std::ranges::contains(own, uuid);
     has_own = has_own || is_own;
     if (!is_own) other = uuid;
   }

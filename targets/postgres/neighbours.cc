@@ -132,7 +132,7 @@ asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::
   const SqlReply rights = co_await AskServer(connection, kWritableSchemas);
   const auto writable = rights.Column();
   if (!writable) findings->LeaveOpen(rights.CannotTell(), of_rights);
-  const bool permitted = !writable || std::ranges::count(*writable, schema) > 0;
+  const bool permitted = !writable || std::ranges::contains(*writable, schema);
   const SafetyAnswer publication = co_await IsSchemaPublished(connection, schema, findings);
   const bool published = findings->Holds(publication, of_publication);
   if (places.new_schema) {
@@ -142,7 +142,7 @@ asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::
   if (!permitted) {
     const SqlReply schemas = co_await AskServer(connection, "SELECT nspname FROM pg_namespace");
     const auto all = schemas.Column();
-    const bool exists = !all || std::ranges::count(*all, schema) > 0;
+    const bool exists = !all || std::ranges::contains(*all, schema);
     std::string why = exists ? "permission denied for schema " + schema
                              : "the schema " + schema + " does not exist";
     if (schema.empty()) why = "the search_path has no schema";

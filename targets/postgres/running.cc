@@ -119,7 +119,7 @@ class RunningPostgres : public RunningSql {
     try {
       connection = co_await PostgresConnection::Open(server);
     } catch (const StoreError& error) {
-      if (std::string(error.what()).find("startup parameter") == std::string::npos) throw;
+      if (!std::string(error.what()).contains("startup parameter")) throw;
       throw StoreRefused("the workload's client could not set its schema: " +
                          std::string(error.what()) + "\n  connect to the server itself");
     }

@@ -24,7 +24,7 @@ WantedStandbys ReadStandbyNames(const std::string& setting) {
     const bool doubled = quoted && c == '"' && setting[i + 1] == '"';
     if (c == '"' && !doubled) {
       quoted = !quoted;
-    } else if (quoted || std::string_view(" \t\n,()").find(c) == std::string_view::npos) {
+    } else if (quoted || !std::string_view(" \t\n,()").contains(c)) {
       if (!in_name) wanted.names.emplace_back();
       wanted.names.back() += c;
       in_name = true;
@@ -54,7 +54,7 @@ SafetyAnswer LacksSynchronousStandby(const std::string& setting,
     const bool hidden = states.at(i).empty();
     if (states[i] == "sync" || states[i] == "quorum" || (hidden && named)) {
       ++certain;
-    } else if (hidden && std::ranges::count(wanted.names, "*") > 0) {
+    } else if (hidden && std::ranges::contains(wanted.names, "*")) {
       ++possible;  // It may be a backup or an archiver, which confirms nothing.
     }
   }

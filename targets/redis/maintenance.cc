@@ -66,7 +66,7 @@ asio::awaitable<std::string> SaveRedis(std::string address, bool log,
   co_await AskRedis(server, begin, limit);
   for (;;) {
     const RedisReply info = co_await AskRedis(server, ask, limit);
-    const auto has = [&](const char* text) { return info.text.find(text) != std::string::npos; };
+    const auto has = [&](const char* text) { return info.text.contains(text); };
     if (log ? has("aof_rewrite_in_progress:0") && has("aof_rewrite_scheduled:0")
             : has("rdb_bgsave_in_progress:0")) {
       if (has(log ? "aof_last_bgrewrite_status:ok" : "rdb_last_bgsave_status:ok")) co_return "";

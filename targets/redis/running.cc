@@ -76,8 +76,8 @@ asio::awaitable<SafetyAnswer> LosesKeysAtShutdown(RedisConnection& connection,
   const RedisFacts signal =
       co_await AskForFacts(connection, "CONFIG", "GET", "shutdown-on-sigterm");
   const std::string flags = " " + signal.Text("shutdown-on-sigterm").value_or("");
-  const bool saves = flags.find(" save") != std::string::npos ||
-                     (points.Text("save") != "" && flags.find(" nosave") == std::string::npos);
+  const bool saves = flags.contains(" save") ||
+                     (points.Text("save") != "" && !flags.contains(" nosave"));
   if (!saves)
     co_return SafetyAnswer::Yes("Redis saves nothing when it stops, so it loses its keys");
   if (persistence.Text("rdb_last_bgsave_status") == "err" ||
@@ -282,7 +282,7 @@ class RunningRedis : public RunningStore {
   std::string AdviceFor(const StoreError& error) const override {
     // "NOPERM … to access one of the keys used as arguments", or "NOPERM No permissions to access a
     // key".
-    const bool of_key = std::string(error.what()).find("access") != std::string::npos;
+    const bool of_key = std::string(error.what()).contains("access");
     return error.symbol == "not-allowed" && of_key ? "\n  ?prefix=KEYS: names keys that you may use"
                                                    : "";
   }

@@ -58,7 +58,7 @@ void MavenRecipe::RequireBuilt(const std::string& version) const {
 void MavenRecipe::ExpireSnapshots(const std::string& version) const {
   const std::filesystem::path jars = ReleaseFolder(store, version) / "lib";
   const std::string names = ContentOfFile(jars / "artifacts") + ContentOfFile(jars / "order");
-  if (names.find("SNAPSHOT") != std::string::npos) std::filesystem::remove(jars / "artifacts");
+  if (names.contains("SNAPSHOT")) std::filesystem::remove(jars / "artifacts");
 }
 
 std::vector<std::string> MavenRecipe::BuildCommand(const std::string& version) const {

@@ -20,7 +20,7 @@ void AddReleaseFlag(TargetInfo* target, ReleaseSources sources) {
   if (sources.store.empty() || bin == target->flags.end() || bin->folder.empty()) return;
   const bool may_differ = bin->may_differ;
   target->releases = std::move(sources);
-  if (std::ranges::count(target->flags, "release", &TargetFlag::name) > 0) return;
+  if (std::ranges::contains(target->flags, "release", &TargetFlag::name)) return;
   target->flags.push_back({.name = "release",
                            .summary = "runs this release, which `cleave install` fetches",
                            .number = "VERSION",

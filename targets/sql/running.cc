@@ -313,7 +313,7 @@ asio::awaitable<bool> RunningSql::ListLeftovers(std::vector<Leftover>* found) {
       return other.scope == scope.name && other.schema == schema;
     };
     const bool ours =
-        !scope.name.empty() && (own_schema || std::ranges::count(scope.Tables(), name) > 0);
+        !scope.name.empty() && (own_schema || std::ranges::contains(scope.Tables(), name));
     if (!ours || std::ranges::any_of(*found, known)) continue;
     Leftover leftover;
     leftover.scope = scope.name;

@@ -71,8 +71,8 @@ void SpellPlaceholders(const DescriptionReader& in, const std::vector<std::strin
   const std::string original = text;
   for (re2::StringPiece rest = original;
        RE2::FindAndConsume(&rest, kDotted, &braces, &role, &fact);) {
-    const bool has_role = std::ranges::count(roles, role) > 0;
-    const bool has_fact = std::ranges::count(facts, fact) > 0;
+    const bool has_role = std::ranges::contains(roles, role);
+    const bool has_fact = std::ranges::contains(facts, fact);
     // The braces may repeat a word for each peer, or belong to some other language.
     if (!has_role && (!has_fact || role == "peer" || role == "other")) continue;
     const std::string written = Join({"{", role, ".", fact, "}"}, "");

@@ -44,7 +44,7 @@ class StackRun : public Target, public ReplicaProbe {
     auto warnings = only_clients_ ? only_clients_->Warnings() : std::vector<std::string>();
     for (const TargetPart& part : parts_) {
       for (std::string& one : part.target().Warnings()) {
-        if (std::ranges::count(warnings, one) == 0) warnings.push_back(std::move(one));
+        if (!std::ranges::contains(warnings, one)) warnings.push_back(std::move(one));
       }
     }
     return warnings;
@@ -147,7 +147,7 @@ class StackRun : public Target, public ReplicaProbe {
     TargetOptions options = {role.bug, WithReleaseFolder(*role.store, role.flags), of_test.seed,
                              role.store->offers.front().interface, true};
     const bool offered =
-        std::ranges::count(role.store->offers, of_test.interface, &Offer::interface) > 0;
+        std::ranges::contains(role.store->offers, of_test.interface, &Offer::interface);
     if (index == stack_->serving && stack_->StoreHasClients() && offered) {
       options.interface = of_test.interface;
       options.empty = of_test.empty;
@@ -162,7 +162,7 @@ class StackRun : public Target, public ReplicaProbe {
     for (const StackRole& role : stack_->roles) {
       for (const std::string fact : {"url", "port", "addresses"}) {
         const std::string written = Join({"{", role.name, ".", fact, "}"}, "");
-        if (text.find(written) == std::string::npos) continue;
+        if (!text.contains(written)) continue;
         if (!values_.at(PlaceholderOfRole(role.name, fact)).empty()) continue;
         throw std::runtime_error(Join({stack_->front.file.string() + ":", written,
                                        "has no value: use {" + role.name + ".host}"},

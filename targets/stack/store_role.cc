@@ -40,7 +40,7 @@ void ReadStoreOptions(const JsonReader& in, std::istream& words,
   }
   for (std::string word; words >> word;) {
     if (word == "--nodes") in.Fail(R"(give the number of nodes as "nodes", beside "target")");
-    if (std::ranges::count(known, word) == 0)
+    if (!std::ranges::contains(known, word))
       in.Fail(UnknownWord("option of " + role->store->name, word, known));
     std::string name = word.substr(2), value = "true";
     const auto named = [&] { return std::ranges::find(flags, name, &TargetFlag::name); };

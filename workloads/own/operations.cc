@@ -253,7 +253,7 @@ class OwnPhase {
 
   void RequireFunction(const std::string& f) const {
     const std::vector<std::string>& functions = options_.functions;
-    if (functions.empty() || std::ranges::count(functions, f) > 0) return;
+    if (functions.empty() || std::ranges::contains(functions, f)) return;
     program_->Fail("the target's client has no function '" + f + "', only " + Join(functions));
   }
 

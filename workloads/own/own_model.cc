@@ -75,7 +75,7 @@ class OwnModel : public OutsideModel {
     for (const uint32_t i : operations) {
       const Operation& op = history_.operations()[i];
       const bool failed = op.outcome == Outcome::kFail, crashed = op.outcome == Outcome::kInfo;
-      const bool reads = std::ranges::count(file_.reads, history_.FunctionName(op.function)) > 0;
+      const bool reads = std::ranges::contains(file_.reads, history_.FunctionName(op.function));
       if (failed ? std::ranges::count(file_.refusals, ErrorWordOf(history_, i)) == 0
                  : crashed && reads) {
         continue;
@@ -113,7 +113,7 @@ class OwnModel : public OutsideModel {
     std::vector<uint32_t> kinds = {op.output};
     const auto add = [&](uint32_t kind) {
       if (loaded_->steps.contains(StepKey(state, kind))) return;
-      if (std::ranges::count(kinds, kind) == 0) kinds.push_back(kind);
+      if (!std::ranges::contains(kinds, kind)) kinds.push_back(kind);
     };
     const std::vector<ModelOp>& ops = loaded_->ops;
     const auto at = static_cast<size_t>(

@@ -38,7 +38,7 @@ bool ChooseWorkloadSettings(const std::map<std::string, std::string>& given, Wor
   for (const TargetFlag& setting : file->settings) {
     if (!given.contains(setting.name)) continue;
     std::string value = given.at(setting.name);
-    if (setting.any.empty() && std::ranges::count(setting.values, value) == 0) {
+    if (setting.any.empty() && !std::ranges::contains(setting.values, value)) {
       throw UsageError(UnknownWord("value of setting " + setting.name, value, setting.values));
     }
     if (setting.any == "PATH" && !value.empty()) value = std::filesystem::absolute(value);

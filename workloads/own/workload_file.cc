@@ -61,7 +61,7 @@ std::vector<std::string> InterpretersIn(const std::string& folders, const std::s
   std::istringstream list(folders);
   for (std::string folder; std::getline(list, folder, ':');) {
     const std::string program = fs::absolute(fs::path(folder) / name);
-    if (access(program.c_str(), X_OK) == 0 && std::ranges::count(found, program) == 0) {
+    if (access(program.c_str(), X_OK) == 0 && !std::ranges::contains(found, program)) {
       found.push_back(program);
     }
   }
@@ -76,7 +76,7 @@ std::vector<std::vector<std::string>> CommandsOfWorkload(const fs::path& file,
   const std::string source = ContentOfFile(file), type = file.extension();
   const bool program = access(file.c_str(), X_OK) == 0 &&
                        (source.starts_with("#!") || source.starts_with("\177ELF"));
-  const bool alone = program && source.find("cleave_workload") == std::string::npos;
+  const bool alone = program && !source.contains("cleave_workload");
   if ((type == ".sh" || (alone && source.starts_with("#!"))) &&
       source.substr(0, source.find('\n')).ends_with('\r')) {
     throw WorkloadError(file.string() + " has the line ends of Windows (CRLF), so it cannot run. " +
@@ -94,7 +94,7 @@ std::vector<std::vector<std::string>> CommandsOfWorkload(const fs::path& file,
   std::vector<std::string> interpreters = InterpretersIn(folders, name);
   if (interpreters.size() > 1) interpreters.resize(1);
   for (const std::string& other : InterpretersIn(fetched + "/usr/bin", name)) {
-    if (std::ranges::count(interpreters, other) == 0) interpreters.push_back(other);
+    if (!std::ranges::contains(interpreters, other)) interpreters.push_back(other);
   }
   if (interpreters.empty()) {
     throw WorkloadError(file.string() + " needs " + name + ", which is not in PATH: install it");

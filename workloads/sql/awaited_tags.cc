@@ -32,7 +32,7 @@ void AwaitedTags::TakeCall(const Event& event) {
   ValueTable values;
   const Transaction transaction = ReadTransaction(values, values.FromJson(event.value));
   const auto has = [&transaction](Verb verb) {
-    return std::ranges::count(transaction.statements, verb, &Statement::verb) > 0;
+    return std::ranges::contains(transaction.statements, verb, &Statement::verb);
   };
   CellTags& cell = cells_[transaction.cell];
   Call& call = open_[event.process] = {transaction.cell, cell.deletes, has(Verb::kDelete)};

@@ -10,7 +10,7 @@ namespace {
 bool HasStep(const Json& steps, std::initializer_list<std::string_view> names) {
   return steps.is_array() && std::ranges::any_of(steps, [names](const Json& step) {
            return step.is_array() && !step.empty() && step[0].is_string() &&
-                  std::ranges::count(names, step[0].get_ref<const std::string&>()) > 0;
+                  std::ranges::contains(names, step[0].get_ref<const std::string&>());
          });
 }
 

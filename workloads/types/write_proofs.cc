@@ -19,7 +19,7 @@ std::optional<ShowingRead> DumpWithTag(const Json& update, const Json& answer) {
   const auto shows = [entry = "," + std::to_string(tag) + ","](const Json& dump) {
     const JsonView rows = FieldOf(JsonView(dump), "rows");
     for (size_t at = 0; at < rows.size(); ++at) {
-      if ((std::string(rows[at][3].text()) + ",").find(entry) != std::string::npos) return true;
+      if ((std::string(rows[at][3].text()) + ",").contains(entry)) return true;
     }
     return false;
   };

@@ -38,7 +38,7 @@ TEST(OnlineAppend, AgreesWithTheWholeHistoryAtEveryLevel) {
     SCOPED_TRACE(options.consistency_models[0] + ": " + text);
     const CheckResult whole = CheckAppend(history, options);
     // Without real time, only the end shows that nobody wrote an element.
-    if (std::ranges::count(whole.anomalies, "unwritten", &Anomaly::name) > 0) continue;
+    if (std::ranges::contains(whole.anomalies, "unwritten", &Anomaly::name)) continue;
     const bool invalid = whole.verdict == Verdict::kInvalid;
     ASSERT_EQ(online->violation().has_value(), invalid);
     found += invalid;

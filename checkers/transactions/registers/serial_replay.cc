@@ -49,7 +49,7 @@ class SerialRun {
     for (int attempt = 1; !Search(); ++attempt) {
       const size_t early = early_.size();
       for (const uint32_t t : in_the_way_) {
-        if (std::ranges::count(early_, t) == 0) early_.push_back(t);
+        if (!std::ranges::contains(early_, t)) early_.push_back(t);
       }
       if (real_time || attempt == kMostAttempts || early_.size() == early) {
         early_.push_back(stuck_at_);

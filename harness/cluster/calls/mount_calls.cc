@@ -20,7 +20,7 @@ std::string RenamedPath(int proc, const HeldCall& call, int folder, uint64_t add
   std::array<char, PATH_MAX> buffer = {};
   // A read must not cross into a page that is not mapped.
   constexpr size_t kPiece = 256;
-  while (path.find('\0') == std::string::npos && path.size() < buffer.size()) {
+  while (!path.contains('\0') && path.size() < buffer.size()) {
     const size_t size = kPiece - (address + path.size()) % kPiece;
     if (!call.Read(address + path.size(), buffer.data(), size)) return "";
     path.append(buffer.data(), size);

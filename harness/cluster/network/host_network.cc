@@ -36,7 +36,7 @@ void HostNetwork::CheckAddresses() const {
                              "; give the address that the nodes use among themselves");
   }
   const auto from_own = [&own](const IpAddress& peer) {
-    return std::ranges::count(own, peer.Source().value_or(IpAddress{})) > 0;
+    return std::ranges::contains(own, peer.Source().value_or(IpAddress{}));
   };
   for (const NodePaths& node : nodes_) {
     if (&node == &nodes_[self_] || node.addresses.empty()) continue;
@@ -158,7 +158,7 @@ std::vector<Link> HostNetwork::DisturbedLinks(Disturbance::Kind kind) const {
   std::vector<Link> links = ListLinks("relayed", Relayed());
   if (!relay_) return links;
   const std::vector<Link> asked = relay_->Links(kind);
-  std::erase_if(links, [&](const Link& link) { return std::ranges::count(asked, link) == 0; });
+  std::erase_if(links, [&](const Link& link) { return !std::ranges::contains(asked, link); });
   return links;
 }
 

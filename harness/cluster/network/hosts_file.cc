@@ -22,7 +22,7 @@ HostsFile::HostsFile(const std::filesystem::path& path, std::vector<Host> hosts)
     std::string address;
     words >> address;
     for (std::string name; address.starts_with("127.") && words >> name;) {
-      if (std::ranges::count(hosts_, name, &Host::name) == 0) hosts_.push_back({name, {address}});
+      if (!std::ranges::contains(hosts_, name, &Host::name)) hosts_.push_back({name, {address}});
     }
   }
   Write();

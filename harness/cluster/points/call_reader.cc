@@ -98,7 +98,7 @@ std::vector<CallRule> RulesFor(WatchedCalls watched) {
   }
   for (const CallLayout& layout : kCallLayouts) {
     // An open may give the descriptor of a socket to a log file.
-    const bool of_logs = std::ranges::count(kCallsOfLogs, layout.number) > 0 ||
+    const bool of_logs = std::ranges::contains(kCallsOfLogs, layout.number) ||
                          layout.kind == std::string_view("create");
     if (watched == WatchedCalls::kLogs && !of_logs) continue;
     rules.push_back({layout.number});

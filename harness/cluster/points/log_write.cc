@@ -39,9 +39,9 @@ std::string LinesWrittenBy(const HeldCall& call, std::string* begun) {
     text.resize(known + more);
     if (!call.Read(part.address, text.data() + known, more)) return "";
   }
-  if (text.find('\0') != std::string::npos) return "";
+  if (text.contains('\0')) return "";
   text.erase(0, text.find_first_not_of("\r\n"));
-  if (text.find('\n') == std::string::npos && text.size() < kLogBytesRead) {
+  if (!text.contains('\n') && text.size() < kLogBytesRead) {
     *begun = std::move(text);
     return "";
   }
@@ -58,7 +58,7 @@ std::string LinesWrittenBy(const HeldCall& call, std::string* begun) {
 bool IsPathOfLog(std::string_view path) {
   const std::filesystem::path file(path);
   const std::string name = file.filename(), folder = file.parent_path().filename();
-  return name.find(".log") != std::string::npos || name.ends_with("log.txt") || name == "LOG" ||
+  return name.contains(".log") || name.ends_with("log.txt") || name == "LOG" ||
          name.ends_with(".out") || name.ends_with(".err") || folder == "log" || folder == "logs";
 }
 

@@ -57,7 +57,7 @@ struct AgentLink::Connection {
     if (!greeted) text.insert(0, channel->skipped().substr(0, kMost));
     std::erase_if(text, [](unsigned char c) { return c < ' ' && c != '\n'; });
     text.erase(text.find_last_not_of("\n ") + 1);
-    if (text.find("Host key verification failed") == std::string::npos) return text;
+    if (!text.contains("Host key verification failed")) return text;
     return text + " Cleave accepts only known host keys: log in once with ssh and check the key.";
   }
 

@@ -45,7 +45,7 @@ Keys WordsAt(const Json& object, const std::string& key) {
 std::string PlainAt(const Json& object, const std::string& key, const std::string& signs) {
   std::string text = JsonReader(object).Text(key);
   const auto plain = [&](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) || signs.find(c) != std::string::npos;
+    return std::isalnum(static_cast<unsigned char>(c)) || signs.contains(c);
   };
   Demand(text[0] != '-' && std::ranges::all_of(text, plain),
          '"' + key + "\" may have only letters, digits and " + signs +
@@ -101,7 +101,7 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
     machine.exec = WordsAt(node, form);
     for (const std::string& secret : SecretsIn(Join(machine.exec, " "))) AddSecret(secret);
     machine.label = Redact(Join(machine.exec, " "));
-    if (machine.exec[0].find('/') != std::string::npos) machine.exec[0] = folder / machine.exec[0];
+    if (machine.exec[0].contains('/')) machine.exec[0] = folder / machine.exec[0];
   }
   return machine;
 }

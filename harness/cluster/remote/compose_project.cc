@@ -35,7 +35,7 @@ asio::awaitable<void> ListContainers(std::vector<std::string> argv, ListedContai
     // The key "links" adds names such as "app/db".
     std::istringstream each(names);
     for (std::string name; std::getline(each, name, ',');) {
-      if (name.find('/') == std::string::npos) (*found)[id] = name;
+      if (!name.contains('/')) (*found)[id] = name;
     }
   }
 }

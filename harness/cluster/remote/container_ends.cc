@@ -19,7 +19,7 @@ uint16_t InspectedPort(const std::string& text) {
 
 /// Docker has what was asked for in IPAMConfig. Podman has it only in the command line.
 bool HasFixedAddress(Json& network, const std::string& command, const std::string& address) {
-  return (DumpJson(network["IPAMConfig"]) + command).find(address + "\"") != std::string::npos;
+  return (DumpJson(network["IPAMConfig"]) + command).contains(address + "\"");
 }
 
 bool HasFixedPort(Json& container, const std::string& port) {

@@ -159,7 +159,7 @@ asio::awaitable<void> EngineFault::Said(const char* word) {
     const bool ended = !guard_->Running();
     std::string text(1 << 15, '\0');
     text.resize(std::max<ssize_t>(0, pread(output_.get(), text.data(), text.size(), 0)));
-    if (text.find(std::string("guard: ") + word) != std::string::npos) co_return;
+    if (text.contains(std::string("guard: ") + word)) co_return;
     if (ended || looks == 0) {
       throw std::runtime_error(title_ + ": its engine has not " + word +
                                " the fault: " + text.substr(0, 500));

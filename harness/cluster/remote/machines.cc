@@ -20,7 +20,7 @@ struct LinkWork {
 };
 
 void AddOnce(const std::string& text, std::vector<std::string>* texts) {
-  if (!text.empty() && std::ranges::count(*texts, text) == 0) texts->push_back(text);
+  if (!text.empty() && !std::ranges::contains(*texts, text)) texts->push_back(text);
 }
 
 std::vector<Machine*> MachinesOfLinks(const Machines& machines) {

@@ -15,7 +15,7 @@
 namespace cleave {
 namespace {
 
-bool IsIpv6Text(const std::string& text) { return text.find(':') != std::string::npos; }
+bool IsIpv6Text(const std::string& text) { return text.contains(':'); }
 
 /// -1 for two families.
 int CommonBits(const std::string& one, const std::string& other) {
@@ -55,7 +55,7 @@ std::string MainAddress(const Machine& machine, const Json& greeting) {
   std::vector<std::string> own = greeting.at("addresses");
   std::string skipped, ssh;
   std::istringstream(greeting.value("ssh", "")) >> skipped >> skipped >> ssh;
-  if (std::ranges::count(own, ssh) > 0) return ssh;
+  if (std::ranges::contains(own, ssh)) return ssh;
   if (!own.empty() && !machine.container.empty() && !machine.running.is_null()) {
     std::ranges::sort(own);
     return BestForClients(own, machine, greeting);
@@ -73,7 +73,7 @@ std::vector<std::string> StruckAddresses(const Machine& machine, const Json& gre
   const bool all = !machine.container.empty();
   for (const Json& interface : greeting.at("interfaces")) {
     const auto own = interface.get<std::vector<std::string>>();
-    if (!all && std::ranges::count(own, machine.address) == 0) continue;
+    if (!all && !std::ranges::contains(own, machine.address)) continue;
     for (const std::string& address : own) {
       if (address == machine.address) continue;
       if (all || IsIpv6Text(address) || IsIpv6Text(machine.address)) struck.push_back(address);
@@ -97,7 +97,7 @@ void TakeAddresses(const Json& greeting, Machine* machine) {
   if (machine->address.empty()) machine->address = MainAddress(*machine, greeting);
   const std::vector<std::string> own = greeting.at("addresses");
   // With a wrong address, the clients would write to a stranger, and faults would cut nothing.
-  if (std::ranges::count(own, machine->address) == 0 &&
+  if (!std::ranges::contains(own, machine->address) &&
       !asio::ip::make_address(machine->address).is_loopback()) {
     throw std::runtime_error(machine->Title() + " does not have the address " + machine->address +
                              ", but " + (own.empty() ? "only loopback" : Join(own)));

@@ -41,7 +41,7 @@ class RemoteNetwork : public Network {
     for (const auto& agent : machines_.links) {
       if (agent->absent()) continue;
       for (const Json& held : Said(*agent, "held")) {
-        if (std::ranges::count(links, held.at("link").get<Link>()) == 0) continue;
+        if (!std::ranges::contains(links, held.at("link").get<Link>())) continue;
         sum += held.at("packets").get<uint64_t>();
       }
     }

@@ -26,7 +26,7 @@ bool IsFolderOfHost(Json& container, const std::string& path) {
     if (LiesIn(path, place) && place > nearest.value("Destination", "")) nearest = mount;
   }
   return nearest["Type"] == "bind" &&
-         DumpJson(nearest["Options"]).find("upperdir=") == std::string::npos;
+         !DumpJson(nearest["Options"]).contains("upperdir=");
 }
 
 /// What the agent has seen, corrected by what the engine knows.
@@ -67,7 +67,7 @@ std::string WhyDataWouldVanish(const Json& running, const Json& fleeting, bool c
 bool GetsAnotherAddress(Json& container, const std::string& address) {
   if (container["Config"]["Labels"].contains("com.docker.compose.project")) return false;
   const std::string made = DumpJson(container["Config"]["CreateCommand"]);
-  const auto has = [&](const std::string& text) { return made.find(text) != std::string::npos; };
+  const auto has = [&](const std::string& text) { return made.contains(text); };
   return (has("\"run\"") || has("\"create\"")) && !has(address) &&
          container["HostConfig"]["NetworkMode"] == "bridge";
 }

@@ -200,7 +200,7 @@ std::string OtherFailureInWords(const Original& original, const Replays& old_bui
   };
   if (new_build.anomalies.empty() || std::ranges::any_of(new_build.anomalies, is_known)) return "";
   const SeenAnomaly& first = new_build.anomalies[0];
-  const bool same_kind = std::ranges::count(known, first.kind, &SeenAnomaly::kind) > 0;
+  const bool same_kind = std::ranges::contains(known, first.kind, &SeenAnomaly::kind);
   return (same_kind ? "The new build shows the same anomaly in another form:\n    "
                     : "The new build fails in another way:\n    ") +
          Printable(first.name + ": " + SentenceOf(first)) + "\n";

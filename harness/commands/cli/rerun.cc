@@ -56,7 +56,7 @@ Plan PlanOfOriginal(const Original& original, Redactor* redact) {
     CheckSuiteRows(&suite);
   } catch (const UsageError& error) {
     const bool found = OnMachines(original.request.options()) &&
-                       std::ranges::count(original.words, "--failovers") > 0;
+                       std::ranges::contains(original.words, "--failovers");
     throw UsageError(std::string("cannot repeat the run: ") + error.what() +
                      (found ? "\n  if --failovers found the coordinators, name them in the cluster "
                               "file: see docs/failovers.md"
@@ -86,7 +86,7 @@ TestRequest RequestOfOldBuild(const Original& original, const TestRequest& recor
   }
   const TestRequest lost = recorded.Edited([](const GivenOption& given) {
     const bool file = given.option->Sets(&TestOptions::target) && IsTargetFile(given.text);
-    return given.text.find(kRedacted) != std::string::npos || (file && !fs::exists(given.text));
+    return given.text.contains(kRedacted) || (file && !fs::exists(given.text));
   });
   const TestRequest restored =
       changes.Edited([&lost](const GivenOption& given) { return lost.Mentions(given); });

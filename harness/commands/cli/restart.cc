@@ -33,7 +33,7 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
         "it, on the machine where they ran, and suites remove it from runs that passed");
   }
   if (from.empty()) from = copies.back();
-  if (std::ranges::count(copies, from) == 0) throw UsageError(UnknownWord("copy", from, copies));
+  if (!std::ranges::contains(copies, from)) throw UsageError(UnknownWord("copy", from, copies));
   // A stored run may come from anybody.
   RequireConsent({"start servers on the run's data, whose configuration can execute commands"},
                  arguments.yes);

@@ -29,7 +29,7 @@ Sighting SightingNamed(const std::string& wanted, const std::vector<Sighting>& s
   for (const Sighting& one : sightings) {
     const SeenAnomaly& seen = *one.anomaly;
     if (wanted.empty() || seen.name == wanted || seen.kind == wanted) return one;
-    if (std::ranges::count(names, seen.name) == 0) names.push_back(seen.name);
+    if (!std::ranges::contains(names, seen.name)) names.push_back(seen.name);
   }
   throw UsageError(UnknownWord("anomaly of this search", wanted, names));
 }

@@ -117,8 +117,8 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
   const UserDescription& file = stage.store.file();
   const bool several = stage.serving.size() > 1;
   const auto lacks_function = [&](const char* name) {
-    return std::ranges::count(file.table, "write", &TableFunction::name) > 0 &&
-           std::ranges::count(file.table, name, &TableFunction::name) == 0;
+    return std::ranges::contains(file.table, "write", &TableFunction::name) &&
+           !std::ranges::contains(file.table, name, &TableFunction::name);
   };
   const bool unsure = std::ranges::any_of(stage.result.kinds, [](const ResponseKind& kind) {
     return kind.of_client && !kind.of_read && kind.understood.grade == Understanding::kUnexplained;

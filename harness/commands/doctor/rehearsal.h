@@ -25,7 +25,7 @@ struct Rehearsal {
   void Add(Mark mark, std::string subject, std::string words) {
     findings.push_back({mark, std::move(subject), std::move(words)});
   }
-  bool Fits() const { return std::ranges::count(findings, kProblem, &Finding::mark) == 0; }
+  bool Fits() const { return !std::ranges::contains(findings, kProblem, &Finding::mark); }
 
   std::vector<Finding> findings;
   std::vector<ResponseKind> kinds;

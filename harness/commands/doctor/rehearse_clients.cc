@@ -69,7 +69,7 @@ class ClientRehearsal {
   static std::string Names(const std::set<std::string>& nodes) {
     return Join({nodes.begin(), nodes.end()});
   }
-  bool Offers(const char* f) const { return std::ranges::count(offer_.functions, f) > 0; }
+  bool Offers(const char* f) const { return std::ranges::contains(offer_.functions, f); }
   bool HasKeys() const { return type_.keyed && Offers("write") && Offers("read"); }
   bool Replaces() const { return stage_.plan.target->traits.writes_replace; }
   bool Accumulates() const { return !type_.keyed && Offers("add") && Offers("read"); }
@@ -191,7 +191,7 @@ class ClientRehearsal {
       const Completion done = co_await clients_.Ask(*write.first, read);
       const std::string number = DumpJson(write.second.value);
       const std::string said = DumpJson(done.value) + done.text;
-      if (said.find(number) != said.npos || said.find(Base64Encode(number)) != said.npos)
+      if (said.contains(number) || said.contains(Base64Encode(number)))
         co_return true;
     }
     co_return false;
@@ -204,8 +204,8 @@ class ClientRehearsal {
     const auto refuses = [](const auto& node) { return node.second.outcome != Outcome::kOk; };
     const bool knows_absence =
         std::ranges::any_of(stage_.store.file().table, [](const TableFunction& one) {
-          return std::ranges::count(one.probe.requests().back().answers, "absent",
-                                    &AnswerRule::means) > 0;
+          return std::ranges::contains(one.probe.requests().back().answers, "absent",
+                                    &AnswerRule::means);
         });
     const auto end =
         RehearsalClock::now() + (knows_absence ? kLongestCall : std::chrono::seconds(0));
@@ -441,7 +441,7 @@ asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
   const Workload& workload = stage.plan.workload;
   // A client of its own, or the setup, may be prepared for one data type only.
   const bool all =
-      !file.table.empty() && DumpJson(file.json).find("{interface}") == std::string::npos;
+      !file.table.empty() && !DumpJson(file.json).contains("{interface}");
   std::vector<std::string> left_out;
   for (const Offer& offer : file.offers) {
     const bool usual = offer.interface == workload.interface && workload.write_again;

@@ -88,7 +88,7 @@ asio::awaitable<void> WriteToSlowDisks(const RehearsedStore& stage, FollowedWrit
 
 bool WritesKeys(const Plan& plan) {
   return std::ranges::any_of(plan.target->offers, [&plan](const Offer& offer) {
-    const auto offers = [&](const char* f) { return std::ranges::count(offer.functions, f) > 0; };
+    const auto offers = [&](const char* f) { return std::ranges::contains(offer.functions, f); };
     return offer.interface == plan.workload.interface && DataTypeNamed(offer.interface).keyed &&
            offers("write");
   });

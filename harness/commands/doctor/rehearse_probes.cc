@@ -63,7 +63,7 @@ asio::awaitable<void> RehearseGroups(const RehearsedStore& stage) {
 /// Adds the number of objects, or a finding.
 asio::awaitable<void> RehearseDumpOf(const RehearsedStore& stage, const AuditPlan& audit,
                                      Node& node, std::map<std::string, size_t>* objects) {
-  if (std::ranges::count(stage.serving, &node) == 0) co_return;
+  if (!std::ranges::contains(stage.serving, &node)) co_return;
   const std::function<bool()> never = [] { return false; };
   AuditAnswer answer = co_await audit.dump(node, never);
   for (int tries = 1; answer.kind == AuditAnswer::kNotReady && tries < kTriesOfProbe; ++tries) {

@@ -98,7 +98,7 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
   std::vector<std::string> actions = ClusterActions(machines, trials ? server : "", announced);
   for (const FaultRisk& risk : LookAtSettings(WithNeedsOfFaults(machines, announced))) {
     const std::string words = trials && !risk.of_majority ? risk.Words() : "";
-    if (!words.empty() && std::ranges::count(actions, words) == 0) actions.push_back(words);
+    if (!words.empty() && !std::ranges::contains(actions, words)) actions.push_back(words);
   }
   if (machines.running()) AddDoubtAboutData(machines, announced, &actions);
   RequireConsent(actions, yes);

@@ -17,7 +17,7 @@ std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight)
     if (tonight.Of("shape=" + word).begun > 0 || AnyFaultHas({word}, kForcesElections)) continue;
     const std::string fault = RequestedFault(word).fault;
     const bool due = has_room || tonight.Of("fault=" + fault).begun == 0;
-    if (std::ranges::count(named, word) > 0 || (due && std::ranges::count(named, fault) > 0)) {
+    if (std::ranges::contains(named, word) || (due && std::ranges::contains(named, fault))) {
       return word;
     }
   }

@@ -39,7 +39,7 @@ class Explorer : public RunSearch {
           described.space.contains("fault=" + word) || described.space.contains("shape=" + word);
       if (!offered) continue;
       described.impossible.push_back(
-          {word, why.substr(0, why.find('\n')), std::ranges::count(named, word) > 0});
+          {word, why.substr(0, why.find('\n')), std::ranges::contains(named, word)});
     }
     return described;
   }
@@ -173,7 +173,7 @@ class Explorer : public RunSearch {
       const auto allowed = [this](const GivenOption& given) { return MayChoose(given); };
       const TestOptions& chosen = options.options();
       for (const std::string& avoided : AvoidedInStorm(space_.setup().avoid)) {
-        const bool has = std::ranges::count(chosen.storm_without, avoided) == 0;
+        const bool has = !std::ranges::contains(chosen.storm_without, avoided);
         if (has && AnyFaultHas(chosen.nemesis, kSendsRequests | kStrikesRequests)) return false;
       }
       return std::ranges::all_of(options.given(), allowed) && space_.Refusal(options).empty();

@@ -40,8 +40,8 @@ SearchSpace::SearchSpace(ExploreSetup setup)
   const TestOptions& options = base_.options;
   limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid), base_.target->stack};
   RequireAvoidable(limits_.avoid);
-  needs_variant_ = std::ranges::count(limits_.avoid, kTargetDefaults) > 0 &&
-                   std::ranges::count(setup_.survives, kTargetDefaults) == 0 && !options.running &&
+  needs_variant_ = std::ranges::contains(limits_.avoid, kTargetDefaults) &&
+                   !std::ranges::contains(setup_.survives, kTargetDefaults) && !options.running &&
                    !base_.target->variants.empty();
   AddNodes();
   if (!base_.target->traits.process_per_operation) {
@@ -112,7 +112,7 @@ const Weighted& SearchSpace::Values(std::string_view dimension) const {
 }
 
 bool SearchSpace::Has(std::string_view dimension, const std::string& value) const {
-  return std::ranges::count(Values(dimension), value, &Weighted::value_type::first) > 0;
+  return std::ranges::contains(Values(dimension), value, &Weighted::value_type::first);
 }
 
 void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
@@ -165,7 +165,7 @@ void SearchSpace::AddWorkloads() {
   const double declared = PreferencesOfSearch().declared_weight;
   for (const std::string& name : listed) Add("workload", name, declared, Refusal("workload", name));
   for (const WorkloadInfo& info : Workloads()) {
-    if (std::ranges::count(listed, info.name) > 0 || info.search.weight == 0) continue;
+    if (std::ranges::contains(listed, info.name) || info.search.weight == 0) continue;
     const bool offered = Offers(*base_.target, MakeWorkload(info, *base_.target, {}));
     const bool own = info.name == base_.options.workload && info.name != TargetInfo{}.workload &&
                      limits_.roles.empty();
@@ -319,14 +319,14 @@ void SearchSpace::AddSingleNode() {
 
 void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string>& survives) {
   const bool usual =
-      (!fault.only_by_name && base_.target->faults) || std::ranges::count(survives, fault.name) > 0;
+      (!fault.only_by_name && base_.target->faults) || std::ranges::contains(survives, fault.name);
   std::vector<std::string> shapes;
   if (usual)
     shapes = limits_.roles.empty() ? ShapesLeft(fault.name, limits_) : ShapesOnRoles(fault);
   const size_t usual_shapes = shapes.size();
   for (const std::string& word : survives) {
     const RequestedFault declared(word);
-    if (declared.fault != fault.name || !declared.shape || std::ranges::count(shapes, word) > 0)
+    if (declared.fault != fault.name || !declared.shape || std::ranges::contains(shapes, word))
       continue;
     if (!IsAvoided(limits_.avoid, fault.name, *declared.shape)) shapes.push_back(word);
   }

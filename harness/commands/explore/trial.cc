@@ -220,7 +220,7 @@ class Trial {
   void PickSettings() {
     for (const auto& choices : ChoicesOfOwnWorkload(*space_.base().target, ChosenWorkload())) {
       const std::string setting =
-          Pick("setting", [&](const auto& one) { return std::ranges::count(choices, one) > 0; });
+          Pick("setting", [&](const auto& one) { return std::ranges::contains(choices, one); });
       if (!setting.empty()) options_.Add(TestOptionNamed("set"), setting);
     }
     const std::vector<Thresholds>& thresholds = turns_.kind().thresholds;

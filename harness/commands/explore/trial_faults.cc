@@ -79,7 +79,7 @@ class FaultChooser {
   std::string Pick(const std::string& dimension, const ChoiceTurns::Filter& fits = nullptr) {
     return turns_.Pick(space_, dimension, fits);
   }
-  bool Has(const std::string& word) const { return std::ranges::count(faults_, word) > 0; }
+  bool Has(const std::string& word) const { return std::ranges::contains(faults_, word); }
   bool Chooses() const { return !space_.Fixed("nemesis"); }
 
   void Set(const std::string& option, const std::string& value) {

@@ -67,7 +67,7 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
     ChoiceCounts::Count& count = counts->choices[choice];
     const bool may_miss =
         choice.starts_with("sequence=") || (scripted && choice == "order=" + kind);
-    if (may_miss && std::ranges::count(run.explored.covered, choice) == 0) {
+    if (may_miss && !std::ranges::contains(run.explored.covered, choice)) {
       ++count.missed;
       continue;
     }
@@ -76,9 +76,9 @@ void CountOutcome(const NightRun& run, ChoiceCounts* counts) {
     // Nearly every run lacks the rare variants, so their absence explains no failure.
     count.failed += run.first.judgement.verdict == Verdict::kInvalid && !choice.ends_with("=none");
   }
-  counts->late_syncs += std::ranges::count(run.explored.covered, kSignOfLateSync) > 0;
-  counts->led_runs += std::ranges::count(run.explored.covered, kSignOfLeader) > 0;
-  counts->leaderless_runs += std::ranges::count(run.explored.covered, kSignOfNoLeader) > 0;
+  counts->late_syncs += std::ranges::contains(run.explored.covered, kSignOfLateSync);
+  counts->led_runs += std::ranges::contains(run.explored.covered, kSignOfLeader);
+  counts->leaderless_runs += std::ranges::contains(run.explored.covered, kSignOfNoLeader);
   if (run.first.p50 < 0) return;
   // One slow run alone is not enough, because some workloads wait by design.
   counts->strain = 0.6 * counts->strain + (WasSlow(run) ? 0.4 : 0);
@@ -112,7 +112,7 @@ std::string ChoiceTurns::Pick(const SearchSpace& space, const std::string& dimen
   std::pair<double, std::string> best = {HUGE_VAL, ""};
   for (auto [value, weight] : space.Values(dimension)) {
     const std::string choice = prefix + value;
-    if (std::ranges::count(chosen_, choice) > 0 || (fits && !fits(value))) continue;
+    if (std::ranges::contains(chosen_, choice) || (fits && !fits(value))) continue;
     const ChoiceCounts::Count& count = tonight_.Of(choice);
     // A choice that has mostly failed leads to a bug that is found or accepted, and masks others.
     weight *= std::pow((count.ended - count.failed + 1.0) / (count.ended + 1), 2);

@@ -136,13 +136,13 @@ class CurlTranslator {
     }
     if (scheme.empty()) scheme = "http";
     if (port.empty()) port = scheme == "http" ? "80" : "443";
-    if (port != "{port}" && std::ranges::count(draft_.ports, std::stoi(port)) == 0) {
+    if (port != "{port}" && !std::ranges::contains(draft_.ports, std::stoi(port))) {
       throw UsageError("curl asks port " + port + ", which is not among --ports. These are the " +
                        "ports on which the nodes serve their clients");
     }
     if (!path.starts_with('/')) path.insert(0, "/");
     if (in_query_ && !data_.empty()) {
-      path += (path.find('?') == std::string::npos ? "?" : "&") + Join(data_, "&");
+      path += (!path.contains('?') ? "?" : "&") + Join(data_, "&");
     }
     // A certificate, or a server that checks the header Host, knows only the README's name.
     if (host != "localhost" && host != "127.0.0.1") host = "{ip}";

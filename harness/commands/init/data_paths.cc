@@ -48,7 +48,7 @@ bool IsTextFile(const fs::path& path) {
   if (std::error_code none; !is_regular_file(path, none)) return false;
   std::string head(4096, '\0');
   head.resize(std::ifstream(path).read(head.data(), std::ssize(head)).gcount());
-  return !head.empty() && head.find('\0') == std::string::npos;
+  return !head.empty() && !head.contains('\0');
 }
 
 UserPaths FilesUnderGit(const fs::path& folder) {
@@ -187,7 +187,7 @@ class DataChoices {
       return made.parent_path() == place.parent_path() &&
              made.native().size() == place.native().size() && !survey_.written.contains(made);
     };
-    return std::ranges::count(TemporaryFolders(), place.parent_path()) > 0 &&
+    return std::ranges::contains(TemporaryFolders(), place.parent_path()) &&
            !made_.contains(place) && std::ranges::any_of(made_, is_twin);
   }
 

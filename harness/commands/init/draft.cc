@@ -37,7 +37,7 @@ std::string JsonInLines(const Json& json, const std::map<std::string, std::strin
 }  // namespace
 
 void Draft::Note(const std::string& note) {
-  if (std::ranges::count(notes, note) == 0) notes.push_back(note);
+  if (!std::ranges::contains(notes, note)) notes.push_back(note);
 }
 
 std::string Draft::Text() const {

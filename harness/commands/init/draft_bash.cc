@@ -51,7 +51,7 @@ std::string AssignmentsForLine(const std::string& line, Draft* draft) {
     }
   }
   for (const std::string& word : MatchesInLine(line, R"(([\w./+-]+))")) {
-    if (word.find('/') != std::string::npos || FindUserProgram(word).empty()) continue;
+    if (word.contains('/') || FindUserProgram(word).empty()) continue;
     const std::string folder = std::filesystem::path(ProgramOfUser(word, *draft)).parent_path();
     if (!folder.empty()) assignments.insert("PATH=\"" + folder + ":$PATH\"; ");
   }

@@ -35,16 +35,16 @@ std::optional<std::string> PrintedText(const ShellCommand& command) {
   for (; echoes && !words.empty() && RE2::FullMatch(words[0], "-[en]+"); words.erase(words.begin()))
     options += words[0];
   std::string text = Join(words, " ");
-  const bool plain = words.size() == 1 && text.find('%') == std::string::npos;
+  const bool plain = words.size() == 1 && !text.contains('%');
   if (text.starts_with('-') || !(echoes || (NameOfProgram(command) == "printf" && plain)))
     return std::nullopt;
   // A text that ends with an escape was written for the echo of sh or zsh, which needs no -e.
-  if (options.find('e') != std::string::npos || RE2::PartialMatch(text, R"(\\[rn]$)")) {
+  if (options.contains('e') || RE2::PartialMatch(text, R"(\\[rn]$)")) {
     RE2::GlobalReplace(&text, R"(\\r)", "\r");
     RE2::GlobalReplace(&text, R"(\\n)", "\n");
-    if (text.find('\\') != std::string::npos) return std::nullopt;
+    if (text.contains('\\')) return std::nullopt;
   }
-  return options.find('n') == std::string::npos ? text + "\n" : text;
+  return !options.contains('n') ? text + "\n" : text;
 }
 
 /// A client that knows all nodes keeps them. One that names a single node gets each in turn.
@@ -61,7 +61,7 @@ Json CommandForAnyNode(const ShellCommand& command, Draft* draft, std::string* i
     const std::string pattern = "\\b" + std::to_string(port) + "\\b";
     if (RE2::PartialMatch(all, pattern)) named.insert(pattern);
   }
-  if (named.size() != 1 && all.find("{port}") == std::string::npos) {
+  if (named.size() != 1 && !all.contains("{port}")) {
     draft->Note(
         "the client's command chooses its node itself, so a report cannot tell which one "
         "answered.");
@@ -93,7 +93,7 @@ Json RequestWithInput(std::string text, const ShellCommand& client, Draft* draft
   static const RE2 kEnding(R"( -(?:[vn4N]*[wq] ?\d+|[vn4N]+)\b)");
   std::string words = Join(client.words, " ");
   if (whole) RE2::GlobalReplace(&words, kEnding, "");
-  if (words.find(" -") != std::string::npos || (!whole && NameOfProgram(client) == "ncat"))
+  if (words.contains(" -") || (!whole && NameOfProgram(client) == "ncat"))
     return nullptr;
   Json request = {{"url", "tcp://{ip}:{port}"}, {"send", text}, {"expect", "^"}};
   if (!whole) request["newline"] = "";

@@ -86,7 +86,7 @@ void DraftRoles(std::vector<NodeLayout>* nodes, Draft* draft) {
 }  // namespace
 
 std::string ProgramOfUser(const std::string& word, const Draft& draft) {
-  const bool is_path = word.find('/') != std::string::npos;
+  const bool is_path = word.contains('/');
   const std::filesystem::path found =
       is_path ? draft.folder / word : std::filesystem::path(FindUserProgram(word));
   if (is_path && (draft.is_early || draft.made.contains(found.lexically_normal()))) return word;
@@ -97,7 +97,7 @@ std::string ProgramOfUser(const std::string& word, const Draft& draft) {
   }
   if (is_path) return word;
   const std::string usual = ":" + MinimalEnvironment({}).at("PATH") + ":";
-  const bool known = usual.find(":" + found.parent_path().string() + ":") != std::string::npos;
+  const bool known = usual.contains(":" + found.parent_path().string() + ":");
   return known ? word : absolute(found).string();
 }
 

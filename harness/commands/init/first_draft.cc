@@ -19,9 +19,7 @@ void RequireCommands(const ReadmeCommands& commands) {
     throw UsageError(
         "give --write and --read, or --client with a URL such as redis://localhost:6379");
   }
-  const auto lacks = [](const std::string& line, const char* name) {
-    return line.find(name) == line.npos;
-  };
+  const auto lacks = [](const std::string& line, const char* name) { return !line.contains(name); };
   if (lacks(commands.write, "{key") || lacks(commands.write, "{value")) {
     throw UsageError(
         "--write must be a command with {key} and {value}, such as 'curl -X PUT "
@@ -70,11 +68,11 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, const 
   }
   // A read sends no value. So a {value} in it is the store's own syntax, as in GraphQL.
   std::string read = commands.read;
-  if (read.find("{{value}}") == read.npos) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
+  if (!read.contains("{{value}}")) RE2::GlobalReplace(&read, R"(\{value\})", "{{value}}");
   Json requests = {{"write", DraftRequest(commands.write, &draft)},
                    {"read", DraftRequest(read, &draft)}};
   // Such a read returns all keys. The experiment finds the true path.
-  if (read.find("{key") == read.npos) requests["read"]["value"] = "$.{key}";
+  if (!read.contains("{key")) requests["read"]["value"] = "$.{key}";
   const auto has_no_address = [](const Json& request) {
     return request.contains("command") && !RE2::PartialMatch(DumpJson(request), R"(\{(port|ip)\})");
   };

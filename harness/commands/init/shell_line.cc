@@ -82,7 +82,7 @@ class ShellSplitter {
     while (!RE2::PartialMatch(rest_, kEndOfWord)) {
       const bool home = (word.empty() || word.ends_with('=')) && RE2::PartialMatch(rest_, kHome);
       const char c = Next();
-      if (std::string_view(";&<()`").find(c) != std::string::npos) throw NeedsShell();
+      if (std::string_view(";&<()`").contains(c)) throw NeedsShell();
       if (home) {
         word += EnvironmentVariable("HOME");
       } else if (c == '\'' || c == '"') {

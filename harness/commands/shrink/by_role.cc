@@ -68,7 +68,7 @@ void TidyRecordedFault(int nodes, ScheduledFault* fault) {
   for (const char* derived : {"shape", "instead-of"}) value.erase(derived);
   if (At(value, "one-way") == false) value.erase("one-way");
   bool all = std::cmp_equal(ListAt(value, "nodes").size(), nodes) &&
-             std::ranges::count(InfoOf(*fault).shapes, "all") > 0;
+             std::ranges::contains(InfoOf(*fault).shapes, "all");
   if (value.contains("links")) {
     all = std::cmp_equal(value["links"].size(), nodes * (nodes - 1)) && !value.contains("one-way");
     value.erase("nodes");

@@ -34,7 +34,7 @@ std::vector<Contest::Entry*> Contest::Admit(const std::vector<Scenario>& candida
   std::vector<Entry*> entries;
   for (const Scenario& candidate : candidates) {
     Entry& entry = EntryOf(candidate);
-    if (entry.allowed && std::ranges::count(entries, &entry) == 0) entries.push_back(&entry);
+    if (entry.allowed && !std::ranges::contains(entries, &entry)) entries.push_back(&entry);
   }
   return entries;
 }

@@ -311,7 +311,7 @@ FailureTally MeasureFresh(const Scenario& scenario, Trials& trials, const Shrink
   for (size_t left = options.fresh_runs; left > 0 && trials.Now() < options.budget;) {
     const std::vector<const Scenario*> batch(std::min(left, options.jobs), &scenario);
     const std::vector<TrialResult> results = trials.Run(batch, options.budget);
-    if (std::ranges::count(results, TrialEnd::kStopped, &TrialResult::end) > 0) break;
+    if (std::ranges::contains(results, TrialEnd::kStopped, &TrialResult::end)) break;
     left -= batch.size();
     for (const TrialResult& result : results) tally.Add(result);
   }

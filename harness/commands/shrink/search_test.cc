@@ -133,7 +133,7 @@ TEST(ShrinkSearch, ARareRaceKeepsItsOneLogLine) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     ModelTrials trials(seed, [](const Scenario& s) {
       const std::vector<std::string> lines = StalledLines(s);
-      const bool opens = HasStorm(s) && std::ranges::count(lines, "k") > 0;
+      const bool opens = HasStorm(s) && std::ranges::contains(lines, "k");
       return opens ? 0.8 / static_cast<double>(lines.size()) : 0;
     });
     const auto steps = ShrinkWhole(StormyRun("rounds", 16), trials, {4}).steps;

@@ -63,7 +63,7 @@ Scenarios LastStrikes(const Original& original, const Scenario& scenario) {
     count = std::min(count, end);
     // A strike that has come during another one needs that one.
     if (end > count && all[(end - count - 1) % all.size()].overlaps) ++count;
-    if (std::ranges::count(windows, std::pair(end, count)) == 0) windows.emplace_back(end, count);
+    if (!std::ranges::contains(windows, std::pair(end, count))) windows.emplace_back(end, count);
   };
   const auto [first, last] = std::ranges::minmax(original.accused);
   for (const auto& [back, count] : {std::pair(0, 1), {1, 1}, {0, 3}, {2, 1}, {0, 6}}) {

@@ -22,7 +22,7 @@ TestRequest FixedRequest(const TestRequest& recorded, const TestRequest& changes
            (with_time_limit && given.option->Sets(&TestOptions::time_limit));
   });
   for (const auto& [option, text] : fixed.given()) {
-    if (text.find(kRedacted) == std::string::npos) continue;
+    if (!text.contains(kRedacted)) continue;
     const bool one_word = text.find_first_of(" \t\n;&|") == std::string::npos;
     throw UsageError("the run did not store its secret. Give it again at the end: -- --" +
                      option->name + " " + (one_word ? text : CommandLine({text})));

@@ -68,7 +68,7 @@ void RestoreOldBuild(const Json& build, const Build& today, TwoBuilds* builds) {
       builds->notes.push_back("the old build lacks " + path + ", which has been removed");
     }
     // Both builds get today's client, so that a weaker one cannot pass for a fix.
-    const bool of_test = std::ranges::count(ListAt(build, "unserved"), Json(path)) > 0;
+    const bool of_test = std::ranges::contains(ListAt(build, "unserved"), Json(path));
     if (now.empty() || file.value() == now || of_test) continue;
     const std::string change = path + " has changed since the run";
     const fs::path copy = KeptFile(TextAt(files, path));

@@ -32,11 +32,11 @@ TEST(ShrinkWords, EachRemainingRoundOfAStormSaysWhatItDoes) {
               "node, and then repeats 2 rounds");
     EXPECT_THAT(steps[2], testing::StartsWith("in round 9: The node that is cut off"));
     const LeaderRound round = DrawLeaderRound(ReadLeaderStorm(value), 3, 4);
-    const auto says = [&](const std::string& words) { return steps[2].find(words) != words.npos; };
+    const auto says = [&](const std::string& words) { return steps[2].contains(words); };
     EXPECT_EQ(says("gets " + std::to_string(round.tail) + " write"), round.tail > 0);
     EXPECT_EQ(says("stays away"), !round.returns);
     EXPECT_EQ(says("lose power"), round.blackout);
-    EXPECT_EQ(says("A kill"), std::ranges::count(round.restarts, StormBlow::kKill) > 0);
+    EXPECT_EQ(says("A kill"), std::ranges::contains(round.restarts, StormBlow::kKill));
     EXPECT_EQ(says("wakes up"), round.late_answers != LeaderRound::kNever);
   }
 }
@@ -48,7 +48,7 @@ TEST(ShrinkWords, ARoundInADrawnOrderSaysWhomItStrikesAndWhen) {
         {"shape", "leaders"}, {"seed", seed}, {"wide", true}, {"reorders", true}, {"rounds", {9}}};
     const std::optional<FaultOrder> order = DrawLeaderRound(ReadLeaderStorm(value), 3, 3).order;
     const std::string line = RoundsInWords(value, 3).at(0);
-    const auto says = [&line](const std::string& words) { return line.find(words) != line.npos; };
+    const auto says = [&line](const std::string& words) { return line.contains(words); };
     ASSERT_EQ(says("The next majority does without"), order.has_value()) << line;
     if (!order) continue;
     ++drawn;

@@ -204,7 +204,7 @@ std::vector<std::string> TestCommand(const ChildRun& run, const fs::path& store)
   // A run that upgrades to the release of its search begins with another one.
   const TestRequest fixed = run.test->request.Edited([&run](const GivenOption& given) {
     return !given.option->Is(TestOption::kOfTarget) ||
-           std::ranges::count(run.explored, "--" + given.option->name) == 0;
+           !std::ranges::contains(run.explored, "--" + given.option->name);
   });
   std::ranges::move(fixed.Words(), std::back_inserter(words));
   std::ranges::copy(run.explored, std::back_inserter(words));

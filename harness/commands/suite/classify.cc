@@ -35,7 +35,7 @@ std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectatio
   for (const KnownFailure& known : expectation.known) {
     for (const std::string& pattern : known.anomalies) {
       const size_t at = pattern.find('@');
-      if (at != std::string::npos && facts.find(pattern.substr(at + 1)) == std::string::npos)
+      if (at != std::string::npos && !facts.contains(pattern.substr(at + 1)))
         continue;
       const std::string anomaly = pattern.substr(0, at);
       const auto is_id = [&](const std::string& id) { return NamesAnomaly(anomaly, kIdMark + id); };

@@ -40,7 +40,7 @@ bool NeedsShrinking(const SearchFinding& finding, const NightRun& failed) {
   for (const NightRun* run : finding.runs) {
     const Json& used = ListAt(run->explored.shrunk, "to-skip");
     const bool other = std::any_of(used.begin(), used.end(), [&skipped](const Json& name) {
-      return name.is_string() && skipped.find("," + name.get<std::string>() + ",") != skipped.npos;
+      return name.is_string() && skipped.contains("," + name.get<std::string>() + ",");
     });
     if (finding.ShrunkIn(*run) && !other)
       attempts += run->explored.shrunk.contains("command") ? kShrinkAttempts : 1;
@@ -93,7 +93,7 @@ std::optional<QueuedRun> ExploreQueue::Shrinking(size_t place) const {
   left = std::min(left, SecondsLeft()) - kShrinkEnds;
   if (left < kShortestShrink) return std::nullopt;
   for (const SearchFinding& finding : FindingsOfSearch(runs)) {
-    if (std::ranges::count(finding.runs, &run) == 0 || !NeedsShrinking(finding, run)) continue;
+    if (!std::ranges::contains(finding.runs, &run) || !NeedsShrinking(finding, run)) continue;
     QueuedRun queued{index_, run.seed, place};
     const double useful = std::max(kUsefulShrink, kUsefulRunsOfShrink * run.first.seconds);
     queued.shrink = std::min({left, std::max(left / 2, useful), kLongestShrink});

@@ -103,7 +103,7 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
     // Each shard knows only the files of its own tests.
     std::vector<std::string>& files = whole->commits.try_emplace(hash, commit).first->second.files;
     for (const std::string& file : commit.files) {
-      if (std::ranges::count(files, file) == 0) files.push_back(file);
+      if (!std::ranges::contains(files, file)) files.push_back(file);
     }
   }
   whole->started = std::min(whole->started, night.started);

@@ -10,7 +10,7 @@ std::vector<std::string> SuiteWords(const JsonReader& row, const std::string& ke
   if (const Json* list = row.Find(key); list != nullptr && list->is_array() && !list->empty()) {
     for (const Json& word : *list) {
       words.push_back(word.is_string() ? word.get<std::string>() : DumpJson(word));
-      const bool usable = !words.back().empty() && words.back().find('\0') == std::string::npos;
+      const bool usable = !words.back().empty() && !words.back().contains('\0');
       if (!usable || !(word.is_string() || word.is_number())) row.Expect(key, "a text", word);
     }
     return words;

@@ -20,8 +20,7 @@ asio::awaitable<void> WritePythonCatalog(const TestOptions& options, std::set<st
   const fs::path folder = options.folder;
   std::string lines = options.run + " " + options.check + " " + options.setup, python;
   std::ranges::replace_if(
-      lines,
-      [](char c) { return std::string_view(";&|()<>'\"").find(c) != std::string_view::npos; }, ' ');
+      lines, [](char c) { return std::string_view(";&|()<>'\"").contains(c); }, ' ');
   std::istringstream words(lines);
   for (std::string word; words >> word;) {
     // That of a virtual environment may be the only one that has the SDK.

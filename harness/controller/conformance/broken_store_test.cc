@@ -87,7 +87,7 @@ std::string LevelWithLag(const Candidate& candidate, TestOptions options) {
 }
 
 bool HasGroup(const Workload& workload) {
-  return std::ranges::count(workload.functions, "subscribe") > 0;
+  return std::ranges::contains(workload.functions, "subscribe");
 }
 
 /// The keys that a write names. A store with one object has the key null.
@@ -196,7 +196,7 @@ class BrokenRun {
     const std::string headline = summary.substr(0, summary.find('\n'));
     if (how_.defect == Defect::kNone) {
       EXPECT_EQ(verdict, Verdict::kValid);
-      EXPECT_EQ(headline.find("checked only") != std::string::npos,
+      EXPECT_EQ(headline.contains("checked only"),
                 !setup_.workload.proves.empty());
       if (HasGroup(setup_.workload)) {
         EXPECT_THAT(headline, HasSubstr("the group skips or repeats no message"));
@@ -210,7 +210,7 @@ class BrokenRun {
                                 : "k1 from offset 1 on (last error: abort: it is broken)"));
     } else if (how_.defect >= Defect::kNoWrites) {
       EXPECT_EQ(verdict, refusals_ > 0 ? Verdict::kVacuous : Verdict::kValid);
-      EXPECT_TRUE(refusals_ == 0 || summary.find("it is broken") != std::string::npos);
+      EXPECT_TRUE(refusals_ == 0 || summary.contains("it is broken"));
     } else if (how_.defect == Defect::kInventedValue) {
       EXPECT_TRUE(invented_) << "InventValue needs a case for this data type";
       EXPECT_EQ(judgement.results.at(0).verdict, Verdict::kInvalid);
@@ -253,7 +253,7 @@ class BrokenRun {
       if (how_.defect == Defect::kOldKeysReadOnly) {
         if (gap == "writes to the keys that were in use") return true;
       } else if (gap.starts_with("calls of") && !how_.function.empty()) {
-        if (gap.find(" " + how_.function) != std::string::npos) return true;
+        if (gap.contains(" " + how_.function)) return true;
       }
     }
     const auto answers = answers_.find(how_.function);

@@ -138,7 +138,7 @@ Op WithSecondPoll(Op op) {
 bool ExpectRightVerdicts(const BugRow& row, const WorkloadInfo& info, uint64_t seed) {
   Workload workload =
       info.make({.seed = seed, .concurrency = BrokerRun::kThreads, .nodes = 1, .key_count = 2});
-  if (!row.needs.empty() && std::ranges::count(workload.functions, row.needs) == 0) return false;
+  if (!row.needs.empty() && !std::ranges::contains(workload.functions, row.needs)) return false;
   if (seed % 3 == 0) workload.generator = gen::Map(WithSecondPoll, workload.generator);
   BrokerRun run(workload, row.bug, seed, seed % 2 == 0);
   const Backlog backlog = run.Play(60);

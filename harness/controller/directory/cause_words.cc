@@ -108,7 +108,7 @@ class CrashDescriber {
       }
       if (masked) path = MaskedPath(path + (call.ChangesNames() ? "/" : ""));
       if (!masked) path = call.ChangesNames() ? FolderInWords(path) : AsCode(path);
-      if (std::ranges::count(all, path) == 0) all.push_back(path);
+      if (!std::ranges::contains(all, path)) all.push_back(path);
     }
     return all;
   }

@@ -22,7 +22,7 @@ const unsigned char kForkLibrary[] = {
 bool IsLoadedByGlibc(const std::filesystem::path& program) {
   std::string head(4096, '\0');
   std::ifstream(program, std::ios::binary).read(head.data(), std::ssize(head));
-  return ElfInterpreter(head).find("/ld-linux") != std::string_view::npos;
+  return ElfInterpreter(head).contains("/ld-linux");
 }
 
 }  // namespace

@@ -21,8 +21,7 @@ std::vector<std::string> WordsToExecute(const std::string& line) {
   std::istringstream in(line);
   const std::vector<std::string> words(std::istream_iterator<std::string>(in), {});
   const bool direct = std::ranges::all_of(line, plain) && !words.empty() &&
-                      words[0].find('/') != std::string::npos &&
-                      words[0].find('=') == std::string::npos;
+                      words[0].contains('/') && !words[0].contains('=');
   return direct ? words : std::vector<std::string>{"/bin/sh", "-c", line};
 }
 

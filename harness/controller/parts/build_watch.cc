@@ -68,7 +68,7 @@ bool SearchesForCodeIn(int pid, const fs::path& folder) {
   for (std::string variable; std::getline(variables, variable, '\0');) {
     const std::string name = variable.substr(0, variable.find('='));
     const bool of_libraries = name.ends_with("PATH") && name != "PATH";
-    if (of_libraries && variable.find(folder.string()) != std::string::npos) return true;
+    if (of_libraries && variable.contains(folder.string())) return true;
   }
   return false;
 }
@@ -389,12 +389,12 @@ class BuildWatch : public RecordPart {
       later.push_back(At(description_, field));
       for (const fs::path& file : FilesOfField(field)) {
         std::string text = ContentOfFile(file);
-        if (text.find('\0') == std::string::npos) later.push_back(std::move(text));
+        if (!text.contains('\0')) later.push_back(std::move(text));
       }
     }
     return std::ranges::any_of(WordsOfCommands(later), [this](const std::string& word) {
-      if (word.find("CLEAVE_BIN") != std::string::npos) return true;
-      return word.find('/') == std::string::npos && IsCodeFile(bin_ / word);
+      if (word.contains("CLEAVE_BIN")) return true;
+      return !word.contains('/') && IsCodeFile(bin_ / word);
     });
   }
 

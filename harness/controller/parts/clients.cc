@@ -30,7 +30,7 @@ void SetUpLateAnswers(const LiveRun& run) {
   const bool has_table = At(run.setup.target.Description(), "client").contains(workload.interface);
   // Such a workload would go on without knowing what the history says, e.g. that it holds a lock.
   const bool follows_answers = workload.file || workload.on_event || workload.on_result ||
-                               std::ranges::count(workload.functions, "release") > 0;
+                               std::ranges::contains(workload.functions, "release");
   if (!has_table || follows_answers || run.plan.options.running) return;
   run.setup.listen = [&context = run.nemesis.context()] {
     constexpr int64_t kFailovers = 4, kUsualFailover = 2 * kSecond;

@@ -83,7 +83,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     const auto unmatched = std::ranges::find(patterns_, false, &EffectPattern::matched);
     if (unmatched == patterns_.end()) co_return;
     const auto has_no_clients = [this](const auto& one) {
-      return std::ranges::count(NodesWithClients(setup_), one.second.node) == 0;
+      return !std::ranges::contains(NodesWithClients(setup_), one.second.node);
     };
     const auto worker = std::ranges::find_if(nodes_, has_no_clients);
     throw WorkloadError(

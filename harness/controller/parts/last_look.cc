@@ -30,7 +30,7 @@ class LastLook : public RunPart {
 
   asio::awaitable<void> At(std::vector<Node*> nodes) {
     std::erase_if(nodes, [this](Node* node) {
-      return !node->Running() || std::ranges::count(setup_.clients->nodes(), node) == 0;
+      return !node->Running() || !std::ranges::contains(setup_.clients->nodes(), node);
     });
     std::vector<Op> reads;
     std::set<std::string> seen;

@@ -32,7 +32,7 @@ asio::awaitable<void> AimAtLeadingRole(const LiveRun* run) {
   if (!leader) co_return;  // The schedule's first wait reports that.
   NodeSet leaders = {*leader};
   const StoreShape& shape = run->setup.view->groups().shape();
-  const bool serves = std::ranges::count(NodesWithClients(run->setup), *leader, &Node::name) > 0;
+  const bool serves = std::ranges::contains(NodesWithClients(run->setup), *leader, &Node::name);
   for (const ReplicaGroup& group : shape.groups) {
     if (shape.grouped() && !serves) leaders.insert(group.members.begin(), group.members.end());
   }

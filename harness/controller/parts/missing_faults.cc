@@ -43,7 +43,7 @@ void SetUpMissingFaults(const LiveRun& run) {
   std::vector<MissingFault> faults;
   for (const std::string& name : ExpandPackages(options.packages, options.nodes)) {
     const FaultInfo* const fault = FindFault(name);
-    if (fault == nullptr || std::ranges::count(options.nemesis, name) > 0) continue;
+    if (fault == nullptr || std::ranges::contains(options.nemesis, name)) continue;
     const std::string why = WhyFaultIsMissing(run, *fault);
     if (!why.empty()) faults.push_back({name, why, true});
   }
@@ -55,7 +55,7 @@ void SetUpMissingFaults(const LiveRun& run) {
   };
   const FaultInfo& power = *FindFault("power-loss");
   if (IsLocal(options) && std::ranges::any_of(options.nemesis, does_less) &&
-      std::ranges::count(faults, power.name, &MissingFault::fault) == 0) {
+      !std::ranges::contains(faults, power.name, &MissingFault::fault)) {
     if (const std::string why = WhyFaultIsMissing(run, power); !why.empty())
       faults.push_back({power.name, why});
   }

@@ -32,7 +32,7 @@ std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
   // For random faults, the plan has left these out already.
   std::erase_if(shapes, [&](const Json& shape) {
     return !options.sequences.empty() && shape.contains("shape") &&
-           std::ranges::count(options.nemesis, fault) > 0 &&
+           std::ranges::contains(options.nemesis, fault) &&
            IsAvoided(target.avoid, fault, shape["shape"].get<std::string>());
   });
   constexpr int kUndoSoon = 200;
@@ -58,7 +58,7 @@ void SetUpOvertime(const LiveRun& run) {
   OvertimeStage stage;
   const std::vector<std::string> named = FaultsByName(options);
   for (const std::string& word : FaultsToProve(options.nemesis, options.nemesis.size())) {
-    auto& faults = std::ranges::count(named, word) > 0 ? stage.named : stage.package;
+    auto& faults = std::ranges::contains(named, word) ? stage.named : stage.package;
     faults.push_back(RequestedFault(word).fault);
   }
   stage.rest = std::clamp(options.nemesis_interval / 2, kSecond / 4, 2 * kSecond);

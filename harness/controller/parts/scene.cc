@@ -145,7 +145,7 @@ class KeptScene : public FailureScene {
 
   /// The node's server is about to start. A long delay would make another fault of the power loss.
   void EndCopyOf(const Node* node) {
-    if (abandoned_ || std::ranges::count(copied_nodes_, node) == 0) return;
+    if (abandoned_ || !std::ranges::contains(copied_nodes_, node)) return;
     const auto before = std::chrono::steady_clock::now();
     abandoned_ = !CollectCopy(std::min<std::chrono::nanoseconds>(kLongestWait, TimeForCopies()));
     spent_ += (std::chrono::steady_clock::now() - before) / 1ns;

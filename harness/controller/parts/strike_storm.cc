@@ -15,7 +15,7 @@ class StrikeStormPart : public RunPart {
   explicit StrikeStormPart(const LiveRun& run)
       : workload_(run.setup.workload), equipment_(EquipStorm(run.plan)) {
     stage_.without = equipment_.without;
-    stage_.slows_disks = std::ranges::count(equipment_.faults, "power-loss") > 0 &&
+    stage_.slows_disks = std::ranges::contains(equipment_.faults, "power-loss") &&
                          !IsAvoided(run.plan.target->avoid, "disk-slow", "one");
     const WorkloadInfo* const info = FindWorkload(run.plan.options.workload);
     has_free_transactions_ = info != nullptr && info->search.keyed;

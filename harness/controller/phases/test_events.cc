@@ -82,7 +82,7 @@ void RunningTest::RecordEffect(Event event) {
 }
 
 void RunningTest::StopFor(const std::string& anomaly) {
-  const bool wanted = std::ranges::count(setup_.ends_at, anomaly) > 0 && Phase() == kMain;
+  const bool wanted = std::ranges::contains(setup_.ends_at, anomaly) && Phase() == kMain;
   hurry_ = hurry_ || wanted;  // Otherwise final reads go on: they show what became of everything.
   if (wanted || !setup_.options.keep_going) StopSoon(kMain);
 }

@@ -209,7 +209,7 @@ void ExpectStatistics(const PlainRun& run, std::string html, const std::string& 
     const auto ms = run.Latency(percent, [&](const Call& c) { return c.f == f && c.type == "ok"; });
     row += (ms.empty() ? "–" : Duration(static_cast<int64_t>(ms[0]) * 1'000'000)) + "|";
   }
-  if (std::ranges::count(run.calls, f, &Call::f) > 0) {
+  if (std::ranges::contains(run.calls, f, &Call::f)) {
     EXPECT_THAT(html, testing::HasSubstr(row));
   }
 }

@@ -47,7 +47,7 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
     if (info.name == options.workload || info.search.weight == 0) continue;
     const Workload workload = MakeWorkload(info, target, WorkloadOptions{});
     if (!Offers(target, workload)) continue;
-    const bool transacts = std::ranges::count(workload.functions, history.FunctionName(kTxn)) > 0;
+    const bool transacts = std::ranges::contains(workload.functions, history.FunctionName(kTxn));
     if (lacks_transactions && transacts) {
       untried->push_back("transactions (--workload " + info.name + ")");
       lacks_transactions = false;

@@ -61,7 +61,7 @@ struct FieldLooks {
       const ValueKind kind = history.values().kind(cell);
       if (kind == ValueKind::kTrue || (Answers(i) && column.ret[i] != kNull)) return 0;
       if (kind == ValueKind::kNumber &&
-          history.values().ToText(cell).find('.') != std::string::npos)
+          history.values().ToText(cell).contains('.'))
         return 0;
     }
     const bool describes = order.size() >= kFewest &&

@@ -212,7 +212,7 @@ bool LooksLikeTable(std::string_view text) {
   std::vector<std::string> cells;
   rows.Next(&cells);
   rows.Next(&cells);
-  return width >= 4 && cells.size() == width && text.find('\0') == text.npos;
+  return width >= 4 && cells.size() == width && !text.contains('\0');
 }
 
 ValueId CellValue(std::string_view cell, ValueTable* values) {
@@ -237,7 +237,7 @@ ValueId CellValue(std::string_view cell, ValueTable* values) {
   constexpr std::string_view kNulls[] = {"",      "null", "NULL", "Null", "nil", "<nil>",
                                          "(nil)", "None", "none", "NaN",  "nan", "NA",
                                          "N/A",   "n/a",  "#N/A", "\\N",  "-"};
-  if (std::ranges::count(kNulls, text) > 0) return kNull;
+  if (std::ranges::contains(kNulls, text)) return kNull;
   if (text == "true" || text == "True" || text == "TRUE") return values->Bool(true);
   if (text == "false" || text == "False" || text == "FALSE") return values->Bool(false);
   if (text.starts_with('[') || text.starts_with('{')) {

@@ -161,7 +161,7 @@ ValueId GoJsonReader::Value(int depth, bool loose) {
   } else {
     Object([&](ValueId name) {
       const ValueId value = Value(depth + 1, loose && name != repeated_);
-      if (IsEmpty(value) && (value == kNull || std::ranges::count(kept_, name) == 0)) return;
+      if (IsEmpty(value) && (value == kNull || !std::ranges::contains(kept_, name))) return;
       parts_.push_back(name);
       parts_.push_back(value);
     });

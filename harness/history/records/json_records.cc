@@ -110,7 +110,7 @@ class JsonRecordReader {
   /// simdjson rounds fractions and refuses long integers, so these are taken out first.
   simdjson::error_code Parse(std::string_view text, Element* root) {
     literals_.clear();
-    if (text.find('.') == text.npos && !parser_.parse(text.data(), text.size(), false).get(*root)) {
+    if (!text.contains('.') && !parser_.parse(text.data(), text.size(), false).get(*root)) {
       return simdjson::SUCCESS;
     }
     WithoutLongNumbers rest = TakeOutLongNumbers(text);
@@ -148,7 +148,7 @@ class JsonRecordReader {
       if (name == operations && field.value.is_array()) continue;
       const RecordColumn column = RecordColumns({&name, 1}, given_)[0];
       if (column.named && column.role == RecordRole::kIgnored) continue;
-      if (field.value.is_object() && PlainName(name).find("init") == name.npos) {
+      if (field.value.is_object() && !PlainName(name).contains("init")) {
         TakeBeside(field.value, "", line);  // such as "config"
         continue;
       }
@@ -275,7 +275,7 @@ class JsonRecordReader {
       // With an exponent, the clock cannot take the point for a separator of thousands.
       std::string time = Literal(value);
       std::ranges::replace(time, 'E', 'e');
-      if (time.find('e') == time.npos) time += "e0";
+      if (!time.contains('e')) time += "e0";
       return table_.SetTime(column, time);
     } else {
       return table_.SetTime(column, simdjson::minify(value));
@@ -344,7 +344,7 @@ void ReadJsonRecords(TextSource* source, size_t lines, const RecordNames& names,
   // Go's Marshal writes a whole array on one line.
   const std::string_view line = source->pending().substr(0, source->pending().find('\n'));
   reader.NumberRecords(line.starts_with('[') &&
-                       (line.find("},{") != line.npos || line.find("}, {") != line.npos));
+                       (line.contains("},{") || line.contains("}, {")));
   ReadJsonArray(source, lines, collector,
                 [&](std::string_view text, size_t at) { reader.Take(text, at); });
   reader.Finish();

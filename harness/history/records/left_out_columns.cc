@@ -35,7 +35,7 @@ CellCensus TakeCensus(const LeftOutColumn& column, RecordReading& in, RecordOutc
     const std::string text = in.Text(cell);
     census.outcomes = outcomes.Named(cell) || in.values.kind(cell) >= ValueKind::kList ||
                       text == "200" || SoundsLikeOutage(text) || SoundsAbsent(text);
-    census.fractions = census.fractions || (text.find('.') != text.npos && ParseDecimal(text));
+    census.fractions = census.fractions || (text.contains('.') && ParseDecimal(text));
   }
   return census;
 }

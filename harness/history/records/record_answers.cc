@@ -215,7 +215,7 @@ void RecordAnswers::OfUpdate(const Record& r, TimedOperation* op) {
     done.value = output;
     return;
   }
-  if (f == kCas && std::ranges::count(in_.values.Elements(op->input), output) > 0) return;
+  if (f == kCas && std::ranges::contains(in_.values.Elements(op->input), output)) return;
   const bool swaps = in_.Writes(f) && in_.registers && !in_.versioned;
   if (LeaveOutAnswer(swaps ? RecordGuess::kUpdateAnswers : RecordGuess::kLostAnswer, r,
                      Role::kOutput, f)) {

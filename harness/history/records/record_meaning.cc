@@ -178,7 +178,7 @@ class RecordMeaning {
       if (in_.IsZero(r[role]) || r[role] == op->input) continue;
       if (role == Role::kValue && in_.Observes(f)) continue;
       if (role == Role::kSeenVersion && in_.versioned && in_.Observes(f)) continue;
-      if (f == kCas && std::ranges::count(values_.Elements(op->input), r[role]) > 0) continue;
+      if (f == kCas && std::ranges::contains(values_.Elements(op->input), r[role])) continue;
       if (f == kCas && role == Role::kValue && !r.Has(Role::kExpected) && !r.Has(Role::kNew))
         continue;
       // A Go program may fill in a value before it chooses the function.

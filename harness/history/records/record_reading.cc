@@ -34,7 +34,7 @@ void RecordReading::Use(FunctionId f, const std::string& name) {
   registers = registers && OnRegister(f);
   observes_.resize(std::max<size_t>(observes_.size(), f + 1));
   names_.resize(observes_.size());
-  observes_[f] = std::ranges::count(kObservers, name) > 0;
+  observes_[f] = std::ranges::contains(kObservers, name);
   names_[f] = Excerpt(name);
 }
 

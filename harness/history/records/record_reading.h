@@ -52,7 +52,7 @@ class RecordReading {
 
   /// What an option mends in all records is said once, so that it hides no other error.
   void Fail(const Record& r, const std::string& reason) {
-    if (reason.find("give --") == reason.npos || noted_.insert(reason).second)
+    if (!reason.contains("give --") || noted_.insert(reason).second)
       FailRecord(r.origin, reason, collector);
   }
   void NoteOnce(const Origin& origin, const std::string& text);

@@ -111,7 +111,7 @@ RecordColumn UsualColumn(const std::string& name) {
     column.role = UsualRole(PlainName(name));
     if (column.role == RecordRole::kUnrecognised) FindTimeRole(PlainName(name), &column);
     if (IsDuration(PlainName(name))) column.role = RecordRole::kIgnored;
-    if (column.unit == 1e9 && name.find("\xc2\xb5s") != name.npos) column.unit = 1e3;  // µs
+    if (column.unit == 1e9 && name.contains("\xc2\xb5s")) column.unit = 1e3;  // µs
     return column;
   }
   const std::string inner = PlainName(name.substr(dot + 1));
@@ -154,7 +154,7 @@ std::string PlainName(std::string_view name) {
 bool NamesInitialValue(std::string_view name) {
   constexpr std::string_view kNames =
       " initial init initialvalue initvalue initialval initval initialstate initstate startvalue ";
-  return !name.ends_with('?') && kNames.find(" " + PlainName(name) + " ") != kNames.npos;
+  return !name.ends_with('?') && kNames.contains(" " + PlainName(name) + " ");
 }
 
 std::vector<std::string> RecordRoleNames() {
@@ -170,7 +170,7 @@ std::vector<RecordColumn> RecordColumns(std::span<const std::string> names,
   for (const auto& [option, name] : given.columns) {
     const auto* row = std::ranges::find(kRoleRows, option, &RoleRow::option);
     if (row == std::end(kRoleRows)) continue;
-    const bool exact = std::ranges::count(names, name) > 0;
+    const bool exact = std::ranges::contains(names, name);
     for (size_t i = 0; i < names.size(); ++i) {
       const bool alike = !PlainName(name).empty() && PlainName(names[i]) == PlainName(name);
       if (exact ? names[i] == name : alike) {
@@ -190,7 +190,7 @@ std::vector<RecordColumn> RecordColumns(std::span<const std::string> names,
     // Beside "start" and "end", "call" is what was called and "return" is what it returned.
     const std::string plain = PlainName(column.name);
     constexpr std::string_view kResults[] = {"return", "returned", "ret", "response", "resp"};
-    if (std::ranges::count(kResults, plain) > 0) column.role = RecordRole::kOutput;
+    if (std::ranges::contains(kResults, plain)) column.role = RecordRole::kOutput;
     if (plain == "call") column.role = RecordRole::kFunction;
     if (column.role == RecordRole::kNode) column.role = RecordRole::kIgnored;
   }
@@ -198,7 +198,7 @@ std::vector<RecordColumn> RecordColumns(std::span<const std::string> names,
 }
 
 bool HasRole(std::span<const RecordColumn> columns, RecordRole role) {
-  return std::ranges::count(columns, role, &RecordColumn::role) > 0;
+  return std::ranges::contains(columns, role, &RecordColumn::role);
 }
 
 std::string RivalColumns(std::span<const RecordColumn> columns) {

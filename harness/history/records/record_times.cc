@@ -30,7 +30,7 @@ bool MeansNever(std::string_view text) {
   constexpr std::string_view kWords[] = {"",         "null",    "nil",    "none", "nan",
                                          "na",       "n",       "nat",    "inf",  "never",
                                          "infinity", "timeout", "pending"};
-  return std::ranges::count(kWords, PlainName(text)) > 0;
+  return std::ranges::contains(kWords, PlainName(text));
 }
 
 /// Cuts the unit off "12.5 ms". Returns 0 if there is none.
@@ -101,7 +101,7 @@ std::optional<std::string> RecordClock::Parse(std::string_view text, double unit
   if (MeansNever(text)) return std::nullopt;
   Kind kind = Kind::kNone;
   std::optional<std::string> problem;
-  if (text.find(':') != text.npos) {
+  if (text.contains(':')) {
     problem = Date(text, time, &kind);
   } else {
     std::string_view number = text;

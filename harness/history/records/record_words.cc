@@ -35,7 +35,7 @@ constexpr std::pair<std::string_view, std::string_view> kFunctionWords[] = {
 
 bool HasWordPart(std::string_view text, std::initializer_list<std::string_view> parts) {
   const std::string plain = PlainName(text);
-  return std::ranges::any_of(parts, [&](auto part) { return plain.find(part) != plain.npos; });
+  return std::ranges::any_of(parts, [&](auto part) { return plain.contains(part); });
 }
 
 }  // namespace
@@ -51,7 +51,7 @@ std::optional<RecordStatus> StatusNamed(const ValueTable& values, ValueId value)
 std::optional<RecordStatus> StatusOfWord(std::string_view word) {
   const std::string padded = " " + PlainName(word) + " ";
   for (const auto& [status, words] : kStatusWords) {
-    if (words.find(padded) != words.npos) return status;
+    if (words.contains(padded)) return status;
   }
   return std::nullopt;
 }
@@ -65,7 +65,7 @@ bool SoundsLikeOutage(std::string_view error) {
 
 bool SoundsAbsent(std::string_view value) {
   constexpr std::string_view kWords[] = {"nil", "redisnil", "null", "none", "empty", "undefined"};
-  return value == "-1" || std::ranges::count(kWords, PlainName(value)) > 0 ||
+  return value == "-1" || std::ranges::contains(kWords, PlainName(value)) ||
          HasWordPart(value, {"notfound", "nosuch", "notexist", "nonexist", "nokey", "novalue",
                              "norows", "noent", "missing", "absent"});
 }
@@ -73,7 +73,7 @@ bool SoundsAbsent(std::string_view value) {
 std::string UsualFunctionName(std::string_view name) {
   const std::string word = " " + PlainName(name) + " ";
   for (const auto& [usual, words] : kFunctionWords) {
-    if (words.find(word) != words.npos) return std::string(usual);
+    if (words.contains(word)) return std::string(usual);
   }
   return Lowercase(std::string(name));
 }

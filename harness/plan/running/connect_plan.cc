@@ -54,7 +54,7 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
   for (const StoreUrl& url : urls) {
     AddSecretsOfUrl(url);
     if (url.scheme.empty() || schemes.empty()) continue;
-    if (std::ranges::count(schemes, InOwnDialect(url).scheme) > 0) continue;
+    if (std::ranges::contains(schemes, InOwnDialect(url).scheme)) continue;
     throw UsageError("--connect: a URL of " + target.name + " begins with " +
                      Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
   }
@@ -92,7 +92,7 @@ void RequireClientSideFaults(const TestOptions& options) {
   for (const std::string& word : options.nemesis) {
     const FaultInfo* fault = ResolveFault(word);
     if (fault == nullptr || IsAction(*fault)) continue;
-    if (std::ranges::count(possible, fault->name) > 0) continue;
+    if (std::ranges::contains(possible, fault->name)) continue;
     throw UsageError("the fault " + fault->name +
                      " is impossible with --connect, because it needs the store's machines "
                      "(--cluster)\n  possible: " +
@@ -180,7 +180,7 @@ void PlanRunningStore(Plan* plan) {
                      " only tests servers that Cleave starts; docs/connect.md lists the others");
   }
   for (const auto& [flag, value] : options.target_flags) {
-    if (std::ranges::count(target.connect.flags, flag) > 0) continue;
+    if (std::ranges::contains(target.connect.flags, flag)) continue;
     if (plan->workload.file && plan->workload.file->values.contains(flag)) continue;
     throw UsageError((IsSetting(target, flag) ? "--set " : "--") + flag +
                      " configures a server that Cleave starts, and this store is running already");

@@ -131,7 +131,7 @@ class HarmSurvey {
       return known.why == fresh.why && known.risk == fresh.risk;
     });
     if (doubt == doubts_.end()) doubt = doubts_.insert(doubt, fresh);
-    if (std::ranges::count(doubt->faults, fault) == 0) doubt->faults.push_back(fault);
+    if (!std::ranges::contains(doubt->faults, fault)) doubt->faults.push_back(fault);
   }
 
   const Plan& plan_;
@@ -182,7 +182,7 @@ void KeepDataOfStore(asio::io_context& io, RemoteCluster& cluster, Plan* plan) {
   };
   KeepFaultsOn(cluster, refusal, plan);
   std::erase_if(found.actions, [plan](const std::string& action) {
-    return std::ranges::count(plan->way_back.actions, action) > 0;
+    return std::ranges::contains(plan->way_back.actions, action);
   });
   // The confirmation has named these risks, and now they have their reasons.
   if (!found.actions.empty()) RequireConsent(found.actions, true);

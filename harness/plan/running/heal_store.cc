@@ -23,7 +23,7 @@ namespace cleave {
 namespace {
 
 bool CompiledTargetTakes(const TargetInfo& target, const StoreUrl& url) {
-  return std::ranges::count(target.connect.schemes, InOwnDialect(url).scheme) > 0;
+  return std::ranges::contains(target.connect.schemes, InOwnDialect(url).scheme);
 }
 
 /// A guess could send the login of one store to another one, in that one's protocol.
@@ -117,7 +117,7 @@ std::vector<Leftover> LeftoversOfDeadRuns(const std::vector<Leftover>& found,
   std::vector<Leftover> dead;
   for (const Leftover& leftover : found) {
     OwnerState owner = StateOfOwner(leftover.owner, std::chrono::system_clock::now());
-    if (owner.life == Life::kUnknown && std::ranges::count(ended, leftover.scope) > 0) {
+    if (owner.life == Life::kUnknown && std::ranges::contains(ended, leftover.scope)) {
       owner = {Life::kDead, "you say that its run has ended"};
     }
     if (owner.life == Life::kDead) {
@@ -155,7 +155,7 @@ bool HealStore(const StoreHealing& healing, std::ostream& out) {
     throw std::runtime_error(Redact(error.what()));
   }
   for (const std::string& scope : healing.ended) {
-    if (std::ranges::count(found, scope, &Leftover::scope) > 0) continue;
+    if (std::ranges::contains(found, scope, &Leftover::scope)) continue;
     throw UsageError("--ended: the store has nothing of a run named " + scope);
   }
   if (found.empty()) {

@@ -58,7 +58,7 @@ std::vector<RoutedUrl> RouteUrls(const TargetInfo& target, const std::string& te
     if (each.route.ports.empty() && port != 0) each.route.ports = {port};
     // A proxy beside the store has another port than the usual one.
     std::ranges::stable_partition(
-        each.route.ports, [&](uint16_t seen) { return std::ranges::count(usual, seen) > 0; });
+        each.route.ports, [&](uint16_t seen) { return std::ranges::contains(usual, seen); });
   }
   return routed;
 }

@@ -80,7 +80,7 @@ std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)
   for (const std::string& word : options->nemesis) {
     const FaultInfo* fault = ResolveFault(word);
     const std::string why = fault != nullptr ? why_not(*fault) : "";
-    if (!why.empty() && std::ranges::count(named, word) > 0) {
+    if (!why.empty() && std::ranges::contains(named, word)) {
       return "the fault " + word + " is impossible on this cluster: " + why;
     }
     (why.empty() ? kept : left_out[why]).push_back(word);
@@ -159,7 +159,7 @@ void TakeClusterFile(TestOptions* options) {
   const std::string note =
       "these containers are left alone, because the store does not answer in them: " +
       Join(file.left_out);
-  if (!file.left_out.empty() && std::ranges::count(options->warnings, note) == 0) {
+  if (!file.left_out.empty() && !std::ranges::contains(options->warnings, note)) {
     options->warnings.push_back(note);
   }
   options->cluster = absolute(options->cluster);
@@ -238,7 +238,7 @@ std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFil
   std::vector<std::string> needs;
   for (const std::string& word : faults) {
     for (const std::string& need : MechanismsOf(word)) {
-      if (!file.running() && std::ranges::count(needs, need) == 0) needs.push_back(need);
+      if (!file.running() && !std::ranges::contains(needs, need)) needs.push_back(need);
     }
   }
   return std::make_unique<RemoteCluster>(io, WithNeedsOfFaults(file, faults), needs);

@@ -23,11 +23,11 @@ constexpr const char* kSayItReturns =
     R"(if it comes back by itself, add "needs_bootstrap": false to "running" in the cluster file)";
 
 void AddIfNew(const std::string& text, std::vector<std::string>* texts) {
-  if (!text.empty() && std::ranges::count(*texts, text) == 0) texts->push_back(text);
+  if (!text.empty() && !std::ranges::contains(*texts, text)) texts->push_back(text);
 }
 
 bool Concerns(const FaultRisk& risk, const FaultInfo& fault) {
-  return std::ranges::count(MechanismsOnMachines(fault), risk.faults) > 0;
+  return std::ranges::contains(MechanismsOnMachines(fault), risk.faults);
 }
 
 /// Until the run has asked the probe for the groups, any two nodes may be the majority of one.
@@ -55,7 +55,7 @@ bool AsksForMajority(const Plan& plan, const std::string& fault,
   }
   const SequenceLimits careful = {options.nodes, options.nemesis, MajorityWords({fault})};
   return std::ranges::any_of(FaultSequences(), [&](const FaultSequence& sequence) {
-    return std::ranges::count(options.sequences, sequence.name) > 0 &&
+    return std::ranges::contains(options.sequences, sequence.name) &&
            FaultsFor(sequence, careful).empty();
   });
 }

@@ -28,8 +28,8 @@ bool HasEndingOfCode(const fs::path& file) {
   constexpr std::string_view kEndings[] = {".beam", ".cjs", ".class", ".dll", ".exs", ".jar",
                                            ".js",   ".lua", ".mjs",   ".php", ".pl",  ".py",
                                            ".rb",   ".sh",  ".so",    ".ts",  ".wasm"};
-  return std::ranges::count(kEndings, file.extension().string()) > 0 ||
-         file.filename().string().find(".so.") != std::string::npos;
+  return std::ranges::contains(kEndings, file.extension().string()) ||
+         file.filename().string().contains(".so.");
 }
 
 bool IsCodeFile(const fs::path& file) {
@@ -57,7 +57,7 @@ CodeFiles CodeOfProcess(int pid, const CodeFiles& build) {
   std::istringstream mappings(ContentOfFile(process / "maps"));
   for (std::string line; std::getline(mappings, line);) {
     const size_t path = line.find('/');
-    if (path == std::string::npos || line.find(" r-xp ") == std::string::npos) continue;
+    if (path == std::string::npos || !line.contains(" r-xp ")) continue;
     if (!IsLibraryOfSystem(line.substr(path))) files.insert(line.substr(path));
   }
 
@@ -78,7 +78,7 @@ std::set<std::string> WordsOfCommands(const Json& commands) {
     std::string text = value.get<std::string>();
     words.insert(text);  // A path may have blanks.
     const auto separates = [](char c) {
-      return std::string_view("\"'`;&|()=,").find(c) != std::string_view::npos;
+      return std::string_view("\"'`;&|()=,").contains(c);
     };
     std::ranges::replace_if(text, separates, ' ');
     std::istringstream parts(text);

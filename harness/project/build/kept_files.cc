@@ -29,7 +29,7 @@ fs::path FolderOfKeptFiles() { return CachePath("builds"); }
 bool MayBeKept(const fs::path& file, const std::string& text) {
   if (text.starts_with("\177ELF")) return true;
   if (!text.starts_with("#!") && !HasEndingOfCode(file)) return false;
-  return Redact(text) == text && text.find("PRIVATE KEY-----") == std::string::npos;
+  return Redact(text) == text && !text.contains("PRIVATE KEY-----");
 }
 
 /// 1990, in seconds. ZIP, and so a jar or a wheel, has no dates before 1980.

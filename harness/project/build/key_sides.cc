@@ -49,7 +49,7 @@ KeySides SidesOfKeys(const Json& description, std::map<std::string, std::string>
     EraseRules(&entry);
     const std::string text = DumpJson(entry);
     for (const auto& [name, value] : flags) {
-      if (text.find("{" + name + "}") == std::string::npos) continue;
+      if (!text.contains("{" + name + "}")) continue;
       entry.push_back(name + "=" + value);
       used.insert(name);
     }

@@ -30,7 +30,7 @@ bool HoldsPackages(const fs::path& folder) {
 /// Other people's projects lie below these folders.
 bool HoldsOtherProjects(const fs::path& folder) {
   return LiesIn(EnvironmentVariable("HOME"), folder.native()) ||
-         std::ranges::count(TemporaryFolders(), folder) > 0;
+         std::ranges::contains(TemporaryFolders(), folder);
 }
 
 CodeFiles NamedInProject(const Json& description, const fs::path& folder, uintmax_t most_script) {

@@ -114,8 +114,8 @@ std::vector<size_t> ServersOfNodes(const UserDescription& file, const ScriptAcco
   const std::vector<int>& ports = file.port_lists.at("port");
   for (const int port : ports) {
     for (size_t i = 0; i < account.servers.size(); ++i) {
-      const bool listens = std::ranges::count(account.servers[i].ports, port) > 0;
-      if (!listens || std::ranges::count(servers, i) > 0) continue;
+      const bool listens = std::ranges::contains(account.servers[i].ports, port);
+      if (!listens || std::ranges::contains(servers, i)) continue;
       servers.push_back(i);
       break;
     }

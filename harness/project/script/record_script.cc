@@ -40,7 +40,7 @@ std::set<std::string> FilesReadByScript(const SeenStart& seen) {
     // A build may ask git for its version, and git then reads every file of the frozen project.
     if (seen.InServer(i) || std::ranges::any_of(seen.programs[i].opened, is_index)) continue;
     for (const fs::path& file : OldFilesOpenedBy(seen, i, fs::current_path())) {
-      if (file.native().find("/.git/") == std::string::npos) files.insert(file);
+      if (!file.native().contains("/.git/")) files.insert(file);
     }
   }
   return files;

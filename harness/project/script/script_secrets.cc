@@ -17,7 +17,7 @@ namespace {
 bool NamesFile(const SeenStart& seen, const std::string& value) {
   const std::string project = std::filesystem::current_path();
   const auto is_named = [&](const std::filesystem::path& file) {
-    return file.native().find(value) != std::string::npos &&
+    return file.native().contains(value) &&
            (LiesIn(file, project) ||
             std::ranges::find(seen.edits, file, &FileEdit::path) != seen.edits.end());
   };
@@ -67,7 +67,7 @@ std::set<std::pair<std::string, std::string>> SecretsOfStart(const SeenStart& se
     const bool expanded = inherited && !name.ends_with("PATH") &&
                           RE2::PartialMatch(scripts, R"(\$[{(]?)" + name + R"(\b)");
     const bool marked = (IsSecretName(name) && value.size() >= 4) || !SecretsIn(value).empty();
-    if (typed.find(value) != std::string::npos) continue;
+    if (typed.contains(value)) continue;
     if (!marked && !(expanded && MayBeSecret(value))) continue;
     if (!marked && NamesFile(seen, value)) continue;
     if (expanded || (value != "true" && value != "false")) secrets.emplace(name, value);

@@ -324,7 +324,7 @@ void TracedShell::NoteFile(int program, const fs::path& path, bool writes) {
     std::error_code irregular;
     HandedFile file = {writers_[path]};
     if (file_size(inside, irregular) <= kLongestHandedText) file.text = ContentOfFile(inside);
-    if (file.text && file.text->find('\0') != std::string::npos) file.text.reset();
+    if (file.text && file.text->contains('\0')) file.text.reset();
     if (!irregular) seen.handed[path] = file;
   }
   if (!writes) return;

@@ -38,7 +38,7 @@ ThreadState StateOfThread(pid_t pid) {
   int64_t call = 0, first = 0;
   if (!(state >> call)) return ThreadState::kRuns;
   // A thread that waits for the tracer still shows the call from which it is returning.
-  if (ContentOfFile(proc + "/stat").find(") S ") == std::string::npos) return ThreadState::kRuns;
+  if (!ContentOfFile(proc + "/stat").contains(") S ")) return ThreadState::kRuns;
   if (call == SYS_wait4 || call == SYS_waitid) return ThreadState::kWaits;
   if (call == SYS_futex || call == SYS_epoll_pwait) return ThreadState::kIdle;
   if (call != SYS_read || !(state >> std::hex >> first)) return ThreadState::kSleeps;
@@ -99,7 +99,7 @@ class StartWatcher {
   std::chrono::seconds TimeOfLine() const { return LacksServer() ? kLongestBuild : kLongestScript; }
 
   std::chrono::milliseconds Patience(size_t line) const {
-    const bool begun = std::ranges::count(seen_.programs, line, &SeenProgram::line) > 0;
+    const bool begun = std::ranges::contains(seen_.programs, line, &SeenProgram::line);
     if (!begun && !shell_.threads().empty()) return kSlowestServer;
     if (shell_.threads().size() <= 1) return kBetweenLooks;
     // A server may wait for its peers before it listens.

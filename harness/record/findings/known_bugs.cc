@@ -45,7 +45,7 @@ KnownBug ReadKnownBug(const JsonReader& in, const Json& gallery) {
   bug.where = in.Text("where", bug.about.by_design.empty() ? "before" : kBetweenPlace);
   const std::vector<std::string> places = {"before", kBetweenPlace, kFailoverPlace,
                                            kEitherWritePlace};
-  if (std::ranges::count(places, bug.where) == 0) in.Fail(UnknownWord("place", bug.where, places));
+  if (!std::ranges::contains(places, bug.where)) in.Fail(UnknownWord("place", bug.where, places));
   if (bug.where == "before") bug.where.clear();
   bug.functions = in.Texts("functions");
   if (in.Find("affected") != nullptr) bug.versions.ranges = in.Texts("affected");
@@ -58,7 +58,7 @@ KnownBug ReadKnownBug(const JsonReader& in, const Json& gallery) {
 bool HasAlternative(const std::string& text, const std::string& alternatives) {
   std::istringstream in(alternatives);
   for (std::string one; std::getline(in, one, '|');) {
-    if (text.find(one) != std::string::npos) return true;
+    if (text.contains(one)) return true;
   }
   return alternatives.empty();
 }
@@ -130,7 +130,7 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const SeenAnomali
   const bool says_it = HasAlternative(message, bug.message) ||
                        (seen.explanation.empty() && seen.bug.id == bug.about.id);
   const bool kept = seen.broken.empty() ? seen.explanation.empty() && seen.bug.id == bug.about.id
-                                        : std::ranges::count(seen.broken, bug.keeps) == 0;
+                                        : !std::ranges::contains(seen.broken, bug.keeps);
   if (!bug.keeps.empty() && !kept) return false;
   return std::ranges::any_of(bug.anomalies, names_it) && std::ranges::all_of(bug.options, given) &&
          std::ranges::none_of(bug.unless, given) && says_it && HasNeedsOf(bug, options, all, seen);
@@ -141,7 +141,7 @@ std::string VersionOfStore(const KnownBug& bug, const std::string& version) {
   if (bug.store.empty()) return version;
   const std::string name = " " + bug.store.substr(0, bug.store.find(' ')) + " ";
   const std::string list = version + ",";
-  if (list.find(name) == std::string::npos) return "";
+  if (!list.contains(name)) return "";
   const size_t begin = list.find(name) + name.size();
   return list.substr(begin, list.find(',', begin) - begin);
 }
@@ -167,12 +167,12 @@ std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const 
     const JsonReader in(json, file.string());
     in.RequireKeys({"version", "targets", "bugs"}, {"version", "targets", "bugs"});
     if (json["version"] != 1) in.Fail("its version needs a newer Cleave");
-    if (std::ranges::count(in.Texts("targets"), target) == 0) continue;
+    if (!std::ranges::contains(in.Texts("targets"), target)) continue;
     const Json gallery = exists(rows, absent) ? ReadUserJson(rows) : Json();
     for (const Json& entry : json["bugs"]) {
       const JsonReader bug = in.Part("bugs", entry);
       const std::vector<std::string> only = bug.Texts("targets");
-      if (only.empty() || std::ranges::count(only, target) > 0)
+      if (only.empty() || std::ranges::contains(only, target))
         bugs.push_back(ReadKnownBug(bug, gallery));
     }
   }
@@ -219,7 +219,7 @@ std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, cons
   std::vector<KnownCause> causes;
   for (const SeenAnomaly& seen : all) {
     const PublishedBug& bug = seen.bug;
-    if (bug.id.empty() || std::ranges::count(causes, bug.id, &KnownCause::id) > 0) continue;
+    if (bug.id.empty() || std::ranges::contains(causes, bug.id, &KnownCause::id)) continue;
     causes.push_back({seen.number, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
   }
   return causes;

@@ -47,7 +47,7 @@ void AddAnomaliesOfCheck(const CheckResult& check, size_t number, SeenAnomalies*
     AnomalyContext::Names functions = ContextOf(needs).functions;
     if (functions) {
       const std::vector<std::string> own = NamesOrNone(ContextOf(one.needs).functions);
-      std::erase_if(*functions, [&own](const auto& f) { return std::ranges::count(own, f) == 0; });
+      std::erase_if(*functions, [&own](const auto& f) { return !std::ranges::contains(own, f); });
     }
     if (ListAt(one.needs, "faults").size() < ListAt(needs, "faults").size()) needs = one.needs;
     AddContext({.functions = std::move(functions), .places = std::move(places)}, &needs);

@@ -62,7 +62,7 @@ bool InVersionRange(const std::string& version, const std::string& range) {
     std::vector<unsigned> parts = FirstVersion(version);
     parts.resize(bound.size());
     const char order = parts == bound ? '=' : parts < bound ? '<' : '>';
-    inside &= relation.empty() ? order == '=' : relation.find(order) != std::string::npos;
+    inside &= relation.empty() ? order == '=' : relation.contains(order);
   }
   return inside;
 }

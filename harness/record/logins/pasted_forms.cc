@@ -151,7 +151,7 @@ std::string ReadLibpqValue(const std::string& text, size_t* at) {
   const std::string_view ends = quoted ? "'" : kPastedBlanks;
   std::string value;
   size_t i = *at + (quoted ? 1 : 0);
-  for (; i < text.size() && ends.find(text[i]) == ends.npos; ++i) {
+  for (; i < text.size() && !ends.contains(text[i]); ++i) {
     if (text[i] == '\\' && i + 1 < text.size()) ++i;
     value += text[i];
   }

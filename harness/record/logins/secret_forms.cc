@@ -44,7 +44,7 @@ bool IsSecretName(std::string name) {
   name.erase(name.find_last_not_of("0123456789_") + 1);
   if (name == "pwd" || name.ends_with("bypass") || name.ends_with("_file")) return false;
   for (const char* part : {"passw", "passphrase", "secret", "credential"}) {
-    if (name.find(part) != std::string::npos) return true;
+    if (name.contains(part)) return true;
   }
   for (const char* end :
        {"pass", "pwd", "_pw", "token", "auth", "cookie", "_key", "apikey", "accesskey"}) {

@@ -43,7 +43,7 @@ class SharedSecrets {
 
 bool IsKnownSecret(const std::string& text) {
   const auto known = SharedSecrets::Get();
-  return std::ranges::count(known->secrets, text) > 0;
+  return std::ranges::contains(known->secrets, text);
 }
 
 bool Overwrite(const std::string& secret, const std::string& with, std::string* text) {
@@ -103,12 +103,12 @@ void AddSecret(const std::string& value) {
   if (std::ranges::all_of(forms, IsKnownSecret)) return;
   SharedSecrets::Change([&forms](SecretList& list) {
     for (const std::string& form : forms) {
-      if (std::ranges::count(list.secrets, form) == 0) list.secrets.push_back(form);
+      if (!std::ranges::contains(list.secrets, form)) list.secrets.push_back(form);
     }
     std::ranges::sort(list.secrets, std::greater(), &std::string::size);
   });
   // Logs are quoted line by line, and a private key has several.
-  if (value.find('\n') == std::string::npos) return;
+  if (!value.contains('\n')) return;
   std::istringstream lines(value);
   for (std::string line; std::getline(lines, line);) AddSecret(line);
 }

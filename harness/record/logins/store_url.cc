@@ -66,8 +66,8 @@ bool IsSecretParameter(const std::string& name) {
 
 bool IsTlsParameter(const std::pair<const std::string, std::string>& parameter) {
   const std::string name = Lowercase(parameter.first);
-  return name.find("ssl") != std::string::npos || name.starts_with("tls") ||
-         name.find("cert") != std::string::npos || name == "key" || name == "channel_binding";
+  return name.contains("ssl") || name.starts_with("tls") ||
+         name.contains("cert") || name == "key" || name == "channel_binding";
 }
 
 /// JDBC drivers take the login only as parameters. `secrets`: with the passwords.
@@ -102,7 +102,7 @@ std::string TextOfUrl(StoreUrl url, bool secrets) {
 void ReadUrlServer(std::string text, StoreUrl* url) {
   std::string port;
   if (text.starts_with("[")) {
-    if (text.find(']') == std::string::npos) RefuseUrl("a ] is missing");
+    if (!text.contains(']')) RefuseUrl("a ] is missing");
     std::string rest = CutUrlAt(']', &text);
     port = CutUrlAt(':', &rest);
     if (!rest.empty()) RefuseUrl("only a port may follow a ]");
@@ -146,7 +146,7 @@ void ReadUrlQuery(std::string query, StoreUrl* url) {
 }
 
 void ReadUrlLogin(std::string login, StoreUrl* url) {
-  const bool lone = login.find(':') == std::string::npos && !url->parameters.contains("password");
+  const bool lone = !login.contains(':') && !url->parameters.contains("password");
   url->password = PercentDecoded(CutUrlAt(':', &login));
   url->user = PercentDecoded(login);
   if (lone && IsLonePassword(url->scheme, url->user)) std::swap(url->user, url->password);
@@ -172,7 +172,7 @@ void ReadOneUrl(std::string text, std::vector<StoreUrl>* urls) {
   }
   ReadUrlQuery(CutUrlAt('?', &text), &url);
   const std::string path = CutUrlAt('/', &text);
-  if (path.find('@') != std::string::npos || path.starts_with("/")) RefuseUrl("a / is misplaced");
+  if (path.contains('@') || path.starts_with("/")) RefuseUrl("a / is misplaced");
   RequireNoStraySecret(path);
   url.path = PercentDecoded(path);
   if (const size_t at = text.rfind('@'); at != std::string::npos) {
@@ -202,8 +202,8 @@ std::string PercentEncoded(const std::string& text, std::string_view also_plain)
   std::string encoded;
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || kPlain.find(c) != kPlain.npos ||
-        also_plain.find(c) != also_plain.npos) {
+    if (std::isalnum(byte) != 0 || kPlain.contains(c) ||
+        also_plain.contains(c)) {
       encoded += c;
     } else {
       encoded += {'%', kDigits[byte / 16], kDigits[byte % 16]};
@@ -224,7 +224,7 @@ std::string PercentDecoded(std::string text) {
 }
 
 std::string HostAndPort(const std::string& host, uint16_t port) {
-  return (host.find(':') == std::string::npos ? host : "[" + host + "]") +
+  return (!host.contains(':') ? host : "[" + host + "]") +
          (port == 0 ? "" : ":" + std::to_string(port));
 }
 
@@ -243,7 +243,7 @@ std::string StoreUrl::Parameter(const std::string& name, const char* variable) c
 
 void StoreUrl::RequireParameters(const std::vector<std::string>& known) const {
   for (const auto& [name, value] : parameters) {
-    if (std::ranges::count(known, name) > 0) continue;
+    if (std::ranges::contains(known, name)) continue;
     throw std::runtime_error(UnknownWord("parameter", name, known));
   }
 }

@@ -48,7 +48,7 @@ bool ClientPlaces::MayMove(int32_t thread) const {
   // A move ends the client's connection. A lock or a user's workload may keep state in it.
   const Workload& workload = setup_.workload;
   const bool has_state = workload.file != nullptr || !workload.client_file.empty() ||
-                         std::ranges::count(workload.functions, "release") > 0;
+                         std::ranges::contains(workload.functions, "release");
   return !has_state && static_cast<size_t>(thread) / nodes_.size() % kOneStaysOf != 0;
 }
 

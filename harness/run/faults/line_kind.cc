@@ -76,7 +76,7 @@ std::string_view AfterHead(std::string_view text) {
     if (token == "]" && depth > 0) --depth;
     if (depth > 0 || !IsPlainWord(token) || rest.starts_with(" |")) continue;
     const std::string_view word = token.ends_with(':') ? token.substr(0, token.size() - 1) : token;
-    if (std::ranges::count(kHeadWords, word) == 0) return from;
+    if (!std::ranges::contains(kHeadWords, word)) return from;
   }
   return text;
 }

@@ -38,7 +38,7 @@ inline asio::awaitable<void> ForAllButRouters(
   const bool routers = ReplicaNodes(setup, asked) != asked;
   const std::function<asio::awaitable<void>(Node&)> each =
       [&](Node& node) -> asio::awaitable<void> {
-    if (!routers || std::ranges::count(asked, &node) == 0) co_await work(node);
+    if (!routers || !std::ranges::contains(asked, &node)) co_await work(node);
   };
   co_await ForEachNode(setup.cluster, each);
 }

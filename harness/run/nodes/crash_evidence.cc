@@ -39,7 +39,7 @@ struct CrashFrame {
 /// The names of an ELF file's sections stand near its end.
 bool HasSymbolTable(const std::filesystem::path& file) {
   return std::ranges::any_of(LastWords(file, 0, 16 << 10), [](const std::string& bytes) {
-    return bytes.find(".symtab") != std::string::npos;
+    return bytes.contains(".symtab");
   });
 }
 

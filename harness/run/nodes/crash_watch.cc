@@ -93,7 +93,7 @@ const MemoryErrorText* MemoryErrorIn(const std::string& line) {
   // GCC's UBSan prints only "store.cc:12:7: runtime error: …".
   static constexpr MemoryErrorText kUndefined = {": runtime error: ", true};
   for (const MemoryErrorText& known : kMemoryErrorTexts) {
-    if (line.find(known.text) != std::string::npos) return &known;
+    if (line.contains(known.text)) return &known;
   }
   const size_t at = line.find(kUndefined.text);
   if (at == std::string::npos) return nullptr;
@@ -119,7 +119,7 @@ bool IsShellsReportOfSegfault(std::string_view line) {
 /// Whether the target declares an exit that such a report goes with.
 bool IsDeclared(const Program& program, const std::string& report) {
   return std::ranges::any_of(program.exits, [&](const ExpectedExit& exit) {
-    return exit.log.empty() ? exit.signal == SIGSEGV : report.find(exit.log) != std::string::npos;
+    return exit.log.empty() ? exit.signal == SIGSEGV : report.contains(exit.log);
   });
 }
 
@@ -220,7 +220,7 @@ const char* CrashWatch::CauseOf(const Node& node, const Life& life, ServerExit e
   for (const ExpectedExit& expected : exits) {
     if (expected.code >= 0 && expected.code != exit.code) continue;
     if (expected.signal != 0 && expected.signal != exit.signal) continue;
-    if (words.find(expected.log) != std::string::npos) return "design";
+    if (words.contains(expected.log)) return "design";
   }
   if (SignalBehind(exit) == SIGKILL) return "outside";
   const bool orderly = exit.signal == 0 && ending != ExitKind::kMemoryError;
@@ -234,7 +234,7 @@ const char* CrashWatch::WhoElse(const Node& node, const Life& life, ExitKind end
   if (!FullDisk(complains).empty()) return "environment";
   const bool held = SizeOfLog(node.log_directory() / kInterruptedCallsFile) > life.interruptions;
   const bool says = MentionsAny(words, {"interrupted system call", "InterruptedError"}) ||
-                    words.find("EINTR") != std::string::npos;
+                    words.contains("EINTR");
   return held && says ? "interrupted" : "crash";
 }
 
@@ -307,7 +307,7 @@ void CrashWatch::RecordWorkerCrash(const Node& node, Life& life) {
 
 void CrashWatch::TakeLine(const Node& node, Life& life, const ServerLogLine& line) {
   const auto in_line = [&line](std::string_view text) {
-    return line.text.find(text) != std::string::npos;
+    return line.text.contains(text);
   };
   if (!life.memory_error && std::ranges::any_of(kTextsOfAbort, in_line)) life.aborted_first = true;
   const auto declared = std::ranges::find_if(life.program.failures, in_line);
@@ -323,7 +323,7 @@ void CrashWatch::TakeLine(const Node& node, Life& life, const ServerLogLine& lin
   const std::string report = QuoteLogFrom(line.content, line.offset);
   // A bad disk makes a SIGBUS of the access to a mapped file, and runtimes report that alike.
   of_memory =
-      of_memory && report.find("SIGBUS") == std::string::npos && !IsDeclared(life.program, report);
+      of_memory && !report.contains("SIGBUS") && !IsDeclared(life.program, report);
   life.memory_error = life.memory_error || of_memory;
   if (failure.empty() && of_memory && known->is_failure) failure = known->text;
   const ExitKind ending = of_memory ? ExitKind::kMemoryError : ExitKind::kAborted;

@@ -38,9 +38,9 @@ size_t PlaceOfSign(const std::vector<std::string>& lines) {
   for (size_t i = lines.size(); i-- > 0;) {
     // Go indents a further panic of the clean-up.
     if (i > 0 && lines[i].starts_with("\tpanic: ") &&
-        lines[i - 1].find("panic: ") != std::string::npos)
+        lines[i - 1].contains("panic: "))
       continue;
-    const auto in_line = [&](auto sign) { return lines[i].find(sign) != std::string::npos; };
+    const auto in_line = [&](auto sign) { return lines[i].contains(sign); };
     if (std::ranges::any_of(kSignsOfCause, in_line)) return i;
   }
   return lines.size();
@@ -101,7 +101,7 @@ size_t PlaceAboveStacks(const std::vector<std::string>& lines) {
     // Go indents only the file of a frame, and not its function.
     const bool of_go = (line.starts_with("goroutine ") && line.ends_with("]:")) ||
                        (i + 1 < lines.size() && lines[i + 1].starts_with('\t') &&
-                        lines[i + 1].find(".go:") != std::string::npos);
+                        lines[i + 1].contains(".go:"));
     if (line.find_first_not_of(" \t") == 0 && !of_glog && !of_go) return i;
   }
   return lines.size();

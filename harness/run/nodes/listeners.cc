@@ -27,7 +27,7 @@ std::string ListenersInWords(const Node& node) {
   std::vector<std::string> places;
   for (const NodeListener& one : ListenersOf(node)) {
     std::string host = one.address.empty() ? "*" : one.address;
-    if (host.find(':') != std::string::npos) host = Join({"[", host, "]"}, "");
+    if (host.contains(':')) host = Join({"[", host, "]"}, "");
     places.push_back(host + ":" + std::to_string(one.port) + (one.udp ? "/udp" : ""));
   }
   return "listens on " + (places.empty() ? "no port" : Join(places));

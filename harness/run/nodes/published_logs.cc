@@ -78,7 +78,7 @@ void PublishLogsOfData(const fs::path& data, const fs::path& to) {
     if (access(at->path().c_str(), R_OK) != 0) continue;
     const FileOfNode log(*at);
     const uint64_t begin = log.size() - std::min(log.size(), kEndOfDataLog);
-    if (log.Bytes(begin, log.size()).find('\0') != std::string::npos) continue;
+    if (log.Bytes(begin, log.size()).contains('\0')) continue;
     log.CopyClean(begin, log.size(), to / at->path().lexically_relative(data), O_TRUNC);
     --room;
   }
@@ -142,7 +142,7 @@ void PublishedLogs::PublishNode(const fs::path& node, std::vector<std::string>* 
   constexpr auto kOptions = fs::directory_options::skip_permission_denied;
   for (fs::recursive_directory_iterator at(node, kOptions), end; at != end; ++at) {
     const fs::path name = at->path().lexically_relative(node);
-    if (std::ranges::count(kFoldersOfData, name.native()) > 0) at.disable_recursion_pending();
+    if (std::ranges::contains(kFoldersOfData, name.native())) at.disable_recursion_pending();
     // Secrets cannot be found in a packed file.
     if (!IsPlainFile(*at) || IsNameOfPackedFile(name)) continue;
     try {

@@ -17,8 +17,8 @@ namespace {
 bool IsNameOfServerLog(const std::string& name) {
   if (name.starts_with("client.log") || name.starts_with("operator.log")) return false;
   if (IsNameOfPackedFile(name)) return false;
-  return name.ends_with(".log") || name.find(".log.") != std::string::npos ||
-         name.find(".log-") != std::string::npos;
+  return name.ends_with(".log") || name.contains(".log.") ||
+         name.contains(".log-");
 }
 
 std::filesystem::path PathOfOpenLog(const ScopedFd& file) {
@@ -59,7 +59,7 @@ std::vector<ServerLogs::Log> ServerLogs::Open() const {
     ScopedFd file(open(entry.path().c_str(), O_RDONLY | O_CLOEXEC));
     struct stat status = {};
     if (fstat(file.get(), &status) != 0) continue;
-    if (std::ranges::count(logs, status.st_ino, &Log::inode) > 0) continue;  // a link to a log
+    if (std::ranges::contains(logs, status.st_ino, &Log::inode)) continue;  // a link to a log
     logs.push_back({name, std::move(file), status.st_ino});
   }
   std::ranges::stable_partition(logs, [this](const Log& log) { return log.name == output_; });
@@ -82,7 +82,7 @@ void ServerLogs::Read(bool ended, const std::function<void(const ServerLogLine&)
   // A log that was moved away or removed may have got lines since the last look.
   const size_t present = logs.size();
   for (Log& known : logs_) {
-    if (std::ranges::count(logs, known.inode, &Log::inode) == 0) logs.push_back(std::move(known));
+    if (!std::ranges::contains(logs, known.inode, &Log::inode)) logs.push_back(std::move(known));
   }
 
   for (size_t i = 0; i < logs.size(); ++i) {

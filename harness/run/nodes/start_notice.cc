@@ -45,7 +45,7 @@ std::string SceneOfWait(const Node& node, bool recovers, bool crashed) {
   if (recovers) lines += "\n  --recovery-time says how long Cleave waits.";
   if (crashed) return lines;
   const std::string log = EndOfNewestLog(node);
-  if (log.find('\n') == std::string::npos) return lines;
+  if (!log.contains('\n')) return lines;
   std::istringstream quoted(log);
   for (std::string line; std::getline(quoted, line);) lines += "\n  " + line;
   return lines;

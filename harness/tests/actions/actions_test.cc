@@ -66,7 +66,7 @@ class PlannedActions : public testing::Test {
       const ChosenTrial trial = ChooseTrial(space, {}, counts, 100, random);
       CountTrial({trial.options.Words(), trial.chosen}, &counts);
       for (const std::string& word : trial.options.options().nemesis) {
-        if (std::ranges::count(space.base().target->actions, word, &StoreAction::name) > 0) {
+        if (std::ranges::contains(space.base().target->actions, word, &StoreAction::name)) {
           actions.insert(word);
         }
       }
@@ -201,7 +201,7 @@ TEST_P(ShippedActionsEndToEnd, EachSucceedsAndTheStoreKeepsItsPromise) {
       RunShell(std::string("timeout 400 ") + kProgram + " test " + GetParam() +
                " --nemesis actions --rate 50 --time-limit 90s --quiet --store " +
                (folder_ / "store").string());
-  if (result.output.find("cleave install") != std::string::npos) GTEST_SKIP() << result.output;
+  if (result.output.contains("cleave install")) GTEST_SKIP() << result.output;
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 

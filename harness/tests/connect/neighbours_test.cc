@@ -153,8 +153,8 @@ TEST_P(NeighboursEndToEnd, StillWorkAfterEachRunOrRefusal) {
     const std::string options = row.options;
     std::string line = "\"$CLEAVE\" test " + std::string(place.target) + " --connect \"" +
                        place.scheme + row.url + "\" --op-timeout 20s " + options;
-    if (options.find("--concurrency") == std::string::npos) line += " --concurrency 3";
-    if (options.find("--ops") == std::string::npos) line += " --ops 100 --rate 200";
+    if (!options.contains("--concurrency")) line += " --concurrency 3";
+    if (!options.contains("--ops")) line += " --ops 100 --rate 200";
     SCOPED_TRACE(line);
     if (*row.arrange != '\0') ExpectEnd(row.arrange, 0);
     ExpectEnd(line, row.exit_code, row.says);

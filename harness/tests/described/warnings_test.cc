@@ -28,7 +28,7 @@ TEST(WarningsEndToEnd, ReachTheVerdictTheReportAndTheSuitesPage) {
   const std::string here = "cd " + directory.path().string() + " && ";
   const ProgramResult night = RunShell(here + kProgram + " suite suite.json --output night");
   ASSERT_EQ(night.exit_code, 0) << night.output;
-  EXPECT_TRUE(night.output.find("warning: worn") != std::string::npos) << night.output;
+  EXPECT_TRUE(night.output.contains("warning: worn")) << night.output;
   RunShell(here + kProgram + " check night/runs/*/* >verdict 2>night/checked; true");
   for (const char* file :
        {"index.html", "summary.md", "runs/*/*/report.html", "runs/*/*/output.log", "checked"}) {
@@ -36,7 +36,7 @@ TEST(WarningsEndToEnd, ReachTheVerdictTheReportAndTheSuitesPage) {
     for (const char* warning :
          {"The store stayed slow", "The memory of n1 grew", "The open descriptors of n1 grew",
           "The data directory of n1 grew"}) {
-      EXPECT_TRUE(output.find(warning) != std::string::npos)
+      EXPECT_TRUE(output.contains(warning))
           << file << " lacks: " << warning << "\n"
           << night.output;
     }

@@ -50,7 +50,7 @@ class ConnectEndToEnd : public SecuredStoreTest {
     }
     for (const std::string& workload : workloads) {
       const ProgramResult run = Shell(Line(Url(), "--ops 100 --rate 200 --workload " + workload));
-      if (run.output.find("cannot run workload") != std::string::npos) continue;
+      if (run.output.contains("cannot run workload")) continue;
       EXPECT_EQ(run.exit_code, 0) << workload << "\n" << run.output;
     }
   }

@@ -85,7 +85,7 @@ TEST_F(Exploring, TheFaultsOfAStoreWithoutALeaderFollowFromItsPromise) {
     EXPECT_THAT(words, testing::AllOf(HasSubstr("storm:strikes"),
                                       testing::Not(HasSubstr("storm:leaders"))));
     for (const char* text : {"blackout", "composed", "storm:kill"}) {
-      EXPECT_EQ(words.find(text) != words.npos, promise == "linearizable") << text;
+      EXPECT_EQ(words.contains(text), promise == "linearizable") << text;
     }
   }
 }

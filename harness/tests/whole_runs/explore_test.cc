@@ -207,7 +207,7 @@ TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   }
   EXPECT_THAT(words, Not(testing::ContainsRegex("compaction-batch|default")));
   for (const std::string& line : Alternatives(words, '\n')) {
-    EXPECT_FALSE(line.ends_with("--nodes 1") && line.find("replace") != std::string::npos) << line;
+    EXPECT_FALSE(line.ends_with("--nodes 1") && line.contains("replace")) << line;
   }
   setup_.avoid = {"kill:all"};
   EXPECT_THAT(Trials("etcd --rate 50 --small-thresholds", 30),
@@ -272,9 +272,9 @@ TEST_F(Exploring, HalfOfTheStormsAndSomeOtherRunsHaveStallsAtLogLines) {
   setup_.avoid = {"storm:leaders", "storm:snapshots"};
   int storms = 0, stalled_storms = 0, others = 0;
   for (const std::string& run : Alternatives(Trials("hashicorp-raft", 50), '\n')) {
-    const bool storm = run.find("storm:") != run.npos && run.find(":strikes") == run.npos;
+    const bool storm = run.contains("storm:") && !run.contains(":strikes");
     storms += storm;
-    (storm ? stalled_storms : others) += run.find(",stall-point:log") != run.npos;
+    (storm ? stalled_storms : others) += run.contains(",stall-point:log");
   }
   EXPECT_NEAR(2 * stalled_storms, storms, 2);
   EXPECT_GE(stalled_storms, 7);
@@ -313,7 +313,7 @@ TEST_F(Exploring, RandomRequestsGetTheirShareUnlessTheyAreAvoided) {
   const std::vector<std::string> runs = Alternatives(Trials("redis-sentinel", 60), '\n');
   const auto count = [&runs](const char* text) {
     return std::ranges::count_if(runs, [text](const std::string& run) {
-      return run.find(text) != std::string::npos;
+      return run.contains(text);
     });
   };
   EXPECT_GE(count("--workload api"), 10);
@@ -358,7 +358,7 @@ TEST_F(Exploring, AStoreThatAnswersSlowlyGetsLongerTimeouts) {
   for (uint64_t seed = 0; seed < 12; ++seed) {
     NightRun run;
     run.explored = search->Next(seed, 1000).value();
-    brief += seed > 1 && Join(run.explored.words, " ").find("timeout 500ms") != std::string::npos;
+    brief += seed > 1 && Join(run.explored.words, " ").contains("timeout 500ms");
     run.first.seconds = 60;
     run.first.p50 = 200;
     search->Learn(&run);
@@ -371,7 +371,7 @@ TEST_F(Exploring, EachVariantHasThePaceOfItsOwnFailovers) {
   for (uint64_t seed = 0; seed < 30; ++seed) {
     NightRun run;
     run.explored = search->Next(seed, 1000).value();
-    const bool slow = std::ranges::count(run.explored.chosen, "variant=none") > 0;
+    const bool slow = std::ranges::contains(run.explored.chosen, "variant=none");
     std::vector<std::string> words = run.explored.words;
     words.emplace_back("etcd");
     // The longest rhythm of the fast variants is shorter than the shortest one of the slow.

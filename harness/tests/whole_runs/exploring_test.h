@@ -44,7 +44,7 @@ class Exploring : public testing::Test {
     for (uint64_t seed = 0; seed < runs; ++seed) {
       NightRun run;
       run.explored = search->Next(seed, 1000).value();
-      const bool drawn = std::ranges::count(run.explored.chosen, choice) > 0;
+      const bool drawn = std::ranges::contains(run.explored.chosen, choice);
       run.first.judgement = {VerdictNamed(drawn ? verdict_with : verdict_without).value()};
       draws += drawn;
       search->Learn(&run);

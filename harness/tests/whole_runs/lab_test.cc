@@ -22,7 +22,7 @@ TEST_P(LabEndToEnd, LeavesTheMachinesAsTheyWere) {
       std::filesystem::path(__FILE__).parent_path() / "../../cluster/remote/lab";
   const char* kind = GetParam().starts_with("Hosts") ? "ssh" : "podman";
   const char* file =
-      GetParam().find("With") == std::string::npos ? "lab_test.py " : "harm_test.py ";
+      !GetParam().contains("With") ? "lab_test.py " : "harm_test.py ";
   if (GetParam().starts_with("HostsWithTargets")) file = "targets_test.py ";
   if (GetParam().starts_with("Compose")) kind = "docker", file = "compose_test.py ";
   const ProgramResult result = RunShell("cd \"" + lab + "\" && CLEAVE=" + kProgram + " ./lab.sh " +

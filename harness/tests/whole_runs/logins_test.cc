@@ -147,7 +147,7 @@ TEST_F(LoginsEndToEnd, NoLoginReachesAServerThatLacksTheTlsThatWasAskedFor) {
     const std::string url = row.before + "://nobody:s3cr3t@127.0.0.1:" + server.port() + row.after;
     ExpectEnd(Connect(row.target, url), 255, row.tls ? "TLS|SSL" : ".");
     // Every login begins with the user's name. The rows without TLS show that it would be heard.
-    EXPECT_EQ(server.End().find("nobody") == std::string::npos, row.tls) << url;
+    EXPECT_EQ(!server.End().contains("nobody"), row.tls) << url;
   }
 }
 

@@ -68,7 +68,7 @@ class VerdictEndToEnd : public testing::Test {
         {"after": {"ms": 500}, "f": "stop-power-loss"})");
     const ProgramResult result =
         RunCleave("test " + target + " --workload set --rate 30" + faults + Store());
-    if (result.output.find("is not installed") != std::string::npos) GTEST_SKIP() << result.output;
+    if (result.output.contains("is not installed")) GTEST_SKIP() << result.output;
     EXPECT_THAT(result.output, HasSubstr("recovery: valid (every node"));
     EXPECT_GT(std::filesystem::file_size(DataOfRun(Latest()) / "nodes/n2/data" / file), 0u);
   }

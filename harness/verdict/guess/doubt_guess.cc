@@ -43,9 +43,9 @@ class GuessDoubts {
   }
 
  private:
-  bool Has(FunctionId f) const { return std::ranges::count(ops_, f, &Operation::function) > 0; }
+  bool Has(FunctionId f) const { return std::ranges::contains(ops_, f, &Operation::function); }
   bool Is(std::initializer_list<std::string_view> checkers) const {
-    return std::ranges::count(checkers, std::string_view(result_.checker)) > 0;
+    return std::ranges::contains(checkers, std::string_view(result_.checker));
   }
   bool OfOneRegister() const {
     const auto transaction = [&](const Operation& op) { return IsTransaction(values_, op); };

@@ -16,7 +16,7 @@ void ReadTuning(const JsonReader& in, std::vector<TargetFlag>* settings) {
     if (setting == settings->end()) in.Fail(UnknownWord("setting in \"tuning\"", name, names));
     setting->tries = in.Words("tuning", what, values);
     for (const std::string& value : setting->tries) {
-      if (!setting->any.empty() || std::ranges::count(setting->values, value) > 0) continue;
+      if (!setting->any.empty() || std::ranges::contains(setting->values, value)) continue;
       in.Fail(UnknownWord("value of " + name + " in \"tuning\"", value, setting->values));
     }
   }

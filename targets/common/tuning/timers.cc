@@ -32,7 +32,7 @@ std::vector<StoreTimer> TimersOfTarget(const std::string& target) {
       {kClusters, "cluster-node-timeout", "node_timeout", "2000", "15000"},
       {kClusters, "repl-diskless-sync-delay", "", "0", "5"}};
   std::erase_if(timers, [&](const StoreTimer& timer) {
-    return timer.targets.find(" " + target + " ") == std::string_view::npos;
+    return !timer.targets.contains(" " + target + " ");
   });
   return timers;
 }

@@ -101,7 +101,7 @@ std::string RarePathsLine(const TargetInfo& target, const std::map<std::string, 
   const std::vector<std::string> entered = EnteredPaths(target.paths, run);
   std::vector<std::string> others;
   for (const RarePath& path : target.paths) {
-    if (std::ranges::count(entered, path.name) == 0) others.push_back(path.name);
+    if (!std::ranges::contains(entered, path.name)) others.push_back(path.name);
   }
   return "rare paths: entered " + (entered.empty() ? "none" : Join(entered)) +
          (others.empty() ? "" : "; not seen: " + Join(others));

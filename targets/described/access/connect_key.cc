@@ -14,7 +14,7 @@ bool ConnectKey::HasScheme(const std::string& scheme) const {
 }
 
 bool ConnectKey::LeavesOut(const std::string& name) const {
-  return std::ranges::count(without, name) > 0;
+  return std::ranges::contains(without, name);
 }
 
 ConnectKey ReadConnectKey(const JsonReader& file) {

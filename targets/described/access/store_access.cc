@@ -121,7 +121,7 @@ void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, Unus
   std::vector<std::string> tokens = SourcesOf(declared, "token");
   const std::vector<std::string> users = SourcesOf(declared, "user");
   const size_t shared = std::erase_if(
-      tokens, [&](const std::string& one) { return std::ranges::count(users, one) > 0; });
+      tokens, [&](const std::string& one) { return std::ranges::contains(users, one); });
   if (out->token.empty()) out->token = AmbientValue(tokens, "token");
   if (shared == 0 || !named.empty() || usual.empty() || !out->password.empty()) return;
   if (!out->token.empty() && out->token != usual) {
@@ -133,7 +133,7 @@ void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, Unus
 
 /// Nothing if the user has not said it.
 std::optional<bool> TakeTls(const ConnectKey& declared, const StoreAccess& given, StoreUrl* url) {
-  bool on = std::ranges::count(declared.tls_schemes, url->scheme) > 0 || declared.schemes.empty() ||
+  bool on = std::ranges::contains(declared.tls_schemes, url->scheme) || declared.schemes.empty() ||
             !(given.cacert + given.cert + given.key + given.server_name).empty();
   if (!declared.takes.contains("tls")) return on ? std::optional(true) : std::nullopt;
   std::vector<std::string> names = declared.takes.at("tls");
@@ -219,7 +219,7 @@ StoreUrl StoreAccess::AppliedTo(StoreUrl url, const ConnectKey& declared) const 
   url.password = password;
   if (!tls) return url;
   const std::vector<std::string>& secure = declared.tls_schemes;
-  if (!secure.empty() && std::ranges::count(secure, url.scheme) == 0) url.scheme = secure[0];
+  if (!secure.empty() && !std::ranges::contains(secure, url.scheme)) url.scheme = secure[0];
   if (url.port == 0) url.port = declared.tls_port;
   for (const AccessField& field : kAccessFields) {
     const std::string& value = this->*field.member;

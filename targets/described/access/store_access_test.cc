@@ -159,7 +159,7 @@ TEST_F(AmbientAccess, EachVariableThatCannotBeHonouredIsNamed) {
       sources.insert(sources.end(), own.begin(), own.end());
     }
     for (const std::string& source : sources) {
-      if (!source.starts_with("!$") || source.find('/') != std::string::npos) continue;
+      if (!source.starts_with("!$") || source.contains('/')) continue;
       EXPECT_THAT(Login(store, file.connect.tls_schemes.at(0) + "://a", {{source.substr(2), "x"}}),
                   testing::HasSubstr(source.substr(1)));
     }

@@ -26,7 +26,7 @@ bool GetsFromUrl(const UserDescription& file, Command texts, const std::string& 
   if (UsesPlaceholder(texts, "peers") || UsesPlaceholder(texts, "others")) {
     texts.push_back(file.peer);
   }
-  return UsesPlaceholder(texts, name) && std::ranges::count(ConnectPlaceholders(file), name) > 0;
+  return UsesPlaceholder(texts, name) && std::ranges::contains(ConnectPlaceholders(file), name);
 }
 
 /// What all requests of the clients take from the URL.

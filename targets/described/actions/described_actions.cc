@@ -18,7 +18,7 @@ void ReadPlaceOfAction(const JsonReader& in, const UserDescription& store, Store
   std::vector<std::string> places = {"leader", "follower"};
   for (const NodeRole& role : store.roles) places.push_back(role.name);
   action->on = in.Text("on");
-  if (!action->on.empty() && std::ranges::count(places, action->on) == 0) {
+  if (!action->on.empty() && !std::ranges::contains(places, action->on)) {
     in.Fail(UnknownWord("node in \"on\"", action->on, places));
   }
   const bool by_leader = action->on == "leader" || action->on == "follower";
@@ -76,7 +76,7 @@ void ReadMembership(const DescriptionReader& in, UserDescription* out) {
   if (join.empty() || leave.empty() || out->start.empty()) {
     in.Fail(R"(changes of members need all of "join", "leave" and "start")");
   }
-  if (std::ranges::count(out->actions, kMembership, &StoreAction::name) > 0) {
+  if (std::ranges::contains(out->actions, kMembership, &StoreAction::name)) {
     in.Fail(R"("join" and "leave" make the fault membership: rename the action "membership")");
   }
   StoreAction& action = out->actions.emplace_back(MembershipAction());
@@ -94,7 +94,7 @@ Json WholeAction(const Json& value) {
   if (!value.contains("url") && !value.contains("command")) return value;
   Json whole;
   for (const auto& [key, part] : value.items()) {
-    (std::ranges::count(kKeysOfAction, key) > 0 && key != "do" ? whole : whole["do"])[key] = part;
+    (std::ranges::contains(kKeysOfAction, key) && key != "do" ? whole : whole["do"])[key] = part;
   }
   return whole;
 }
@@ -120,7 +120,7 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     action.group = part.Text("group");
     action.not_with = part.Texts("not_with");
     for (const std::string& type : action.not_with) {
-      if (std::ranges::count(out->offers, type, &Offer::interface) > 0) continue;
+      if (std::ranges::contains(out->offers, type, &Offer::interface)) continue;
       part.Fail("\"not_with\" names " + type + ", which is not in \"offers\"");
     }
     ReadPlaceOfAction(part, *out, &action);
@@ -185,7 +185,7 @@ std::vector<std::string> WarningsOfShellVariables(const UserDescription& descrip
     for (const RequestForm& form : probe.requests()) text += " " + Join(form.command, " ");
     for (const auto& [name, none] : of_move) {
       const std::string variable = "${" + name + "}";
-      if (!field.starts_with("actions.") || text.find(variable) == std::string::npos) continue;
+      if (!field.starts_with("actions.") || !text.contains(variable)) continue;
       warnings.push_back(Join({"in \"", field, "\", ", variable, " is a $ and the placeholder {",
                                name, "} of a move: write ${{", name, "}} for the shell's variable"},
                               ""));

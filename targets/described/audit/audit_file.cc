@@ -84,7 +84,7 @@ AuditFields ReadAuditFields(const JsonReader& in) {
   }
   fields.restart_unless = in.Texts("restart_unless");
   for (const std::string& setting : fields.restart_unless) {
-    if (setting.find('=') == std::string::npos)
+    if (!setting.contains('='))
       in.Expect("restart_unless", R"(settings with values, e.g. ["storage=memory"])", setting);
   }
   plan.rolling = in.Flag("rolling");
@@ -123,7 +123,7 @@ AuditFields ReadAuditFile(const std::filesystem::path& file) {
   AuditFields fields = ReadAuditFields(in);
   fields.request = ReadRequestOfDump(in, ProbeReader(in, {}));
   for (const std::string& name : PlaceholdersIn(Join(WordsOfFields(fields)))) {
-    if (std::ranges::count(known, name) == 0) in.Fail(UnknownWord("placeholder", name, known));
+    if (!std::ranges::contains(known, name)) in.Fail(UnknownWord("placeholder", name, known));
   }
   return fields;
 }
@@ -203,7 +203,7 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
   if (brief && plan.restart != AuditPlan::kNever) plan.restart = AuditPlan::kUnknown;
   for (const TargetFlag& flag : info.flags) {
     const std::string value = options.Flag(flag.name, flag.values.empty() ? "" : flag.values[0]);
-    if (std::ranges::count(fields.restart_unless, flag.name + "=" + value) > 0)
+    if (std::ranges::contains(fields.restart_unless, flag.name + "=" + value))
       plan.restart = AuditPlan::kNever;
   }
   for (const auto& entry : fields.commands) {

@@ -124,8 +124,8 @@ asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {
 
 asio::awaitable<void> BorrowedClients::TryFunctions(StoreUrl url, Refusals* refusals) const {
   for (const TrialCall& call : DataTypeNamed(offer_.interface).trials) {
-    if (std::ranges::count(offer_.functions, call.f) == 0 ||
-        std::ranges::count(refusals->functions, call.f) > 0) {
+    if (!std::ranges::contains(offer_.functions, call.f) ||
+        std::ranges::contains(refusals->functions, call.f)) {
       continue;
     }
     const Invocation invocation{.f = call.f, .value = ParseJson(call.value), .key = "trial"};

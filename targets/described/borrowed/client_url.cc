@@ -133,7 +133,7 @@ void ReadClientUrl(const DescriptionReader& in, UserDescription* out) {
   }
   for (const auto& [name, value] : parts.parameters) {
     if (client.protocol != ClientUrl::kPostgres) in.Fail("the URL of \"client\" takes no ?" + name);
-    if (std::ranges::count(kClientUrlParameters, name) > 0) continue;
+    if (std::ranges::contains(kClientUrlParameters, name)) continue;
     in.Fail(UnknownWord("parameter in the URL of \"client\"", name, kClientUrlParameters));
   }
   if (json->is_object()) ReadDefiniteErrors(fields, &client);
@@ -142,7 +142,7 @@ void ReadClientUrl(const DescriptionReader& in, UserDescription* out) {
                           "use `cleave test " + lender.name + " --connect URL`)");
   for (const TargetFlag& flag : lender.flags) {
     const Json* settings = in.Find("settings");
-    if (std::ranges::count(kLentFlags, flag.name) > 0 && settings && settings->contains(flag.name))
+    if (std::ranges::contains(kLentFlags, flag.name) && settings && settings->contains(flag.name))
       in.Fail("\"settings\" cannot have " + flag.name + ", because the client has --" + flag.name);
   }
   out->offers = lender.offers;
@@ -156,10 +156,10 @@ std::string UsualProbeOf(const ClientUrl& client) {
 void LendClient(const ClientUrl& client, TargetInfo* info) {
   const TargetInfo lender = client.Lender();
   for (const TargetFlag& flag : lender.flags) {
-    if (std::ranges::count(kLentFlags, flag.name) > 0) info->flags.push_back(flag);
+    if (std::ranges::contains(kLentFlags, flag.name)) info->flags.push_back(flag);
   }
   for (const auto& [workload, variants] : lender.workload_variants) {
-    if (std::ranges::count(info->offers, workload, &Offer::interface) == 0) continue;
+    if (!std::ranges::contains(info->offers, workload, &Offer::interface)) continue;
     info->workload_variants[workload] = variants;
   }
   for (const TargetFlag& flag : info->flags) info->connect.flags.push_back(flag.name);

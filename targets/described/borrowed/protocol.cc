@@ -93,7 +93,7 @@ class BorrowedEtcd : public BorrowedProtocol {
   /// The client of locks repeats a failed release in the background, so that is never definite.
   bool HasCode(const StoreError& error, const std::string& code) const override {
     return error.symbol == "etcd-error" && options_.interface != "lock" &&
-           std::string_view(error.what()).find(code) != std::string_view::npos;
+           std::string_view(error.what()).contains(code);
   }
 
  private:

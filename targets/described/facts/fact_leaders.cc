@@ -32,7 +32,7 @@ std::string FactLeaders::Group::Leader() const {
 }
 
 bool FactLeaders::Claims(const std::string& node) const {
-  return first_ && std::ranges::count(groups_.at(*first_).claims, node, &Claim::node) > 0;
+  return first_ && std::ranges::contains(groups_.at(*first_).claims, node, &Claim::node);
 }
 
 std::optional<std::string> FactLeaders::Leader() const {

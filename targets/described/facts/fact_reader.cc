@@ -47,7 +47,7 @@ bool IsRoleOfLeader(const FactSource& source, const Json& role) {
 /// A value of that name that a position determines is none.
 std::string GroupAmong(const FactSource& source, const Json& values) {
   const auto determines_it = [](const FactPosition& position) {
-    return std::ranges::count(position.values, "group") > 0;
+    return std::ranges::contains(position.values, "group");
   };
   if (!values.contains("group") || std::ranges::any_of(source.positions, determines_it))
     return source.group;
@@ -127,7 +127,7 @@ ToldFacts FactReader::TakeAnswers(const std::string& node, const FactSource& sou
 std::vector<ToldFacts> FactReader::TakeLine(const std::string& node, const std::string& file,
                                             const std::string& line, bool delayed) {
   std::vector<ToldFacts> all;
-  const bool coloured = line.find('\x1b') != std::string::npos;
+  const bool coloured = line.contains('\x1b');
   for (const FactSource& source : sources_) {
     if (!source.log) continue;
     Json values = coloured ? source.ValuesOfLine(WithoutColours(line)) : Json();
@@ -208,7 +208,7 @@ std::vector<std::string> FactReader::RolesWithoutLeader() const {
 
 std::string WhyNoLeaderAmong(const std::vector<std::string>& roles) {
   const auto sounds_so = [](const std::string& role) {
-    return Lowercase(role).find("lead") != role.npos;
+    return Lowercase(role).contains("lead");
   };
   const auto likely = std::ranges::find_if(roles, sounds_so);
   return "no node was seen to lead, and the roles were " + Join(roles) +

@@ -93,7 +93,7 @@ class ComparisonParser {
     Skip(token, token);
     if (!IsNameOfValue(token)) return [number = std::stold(token)](const Json&) { return number; };
     if (Skip("(")) return Call(token);
-    if (std::ranges::count(names, token) == 0) names.push_back(token);
+    if (!std::ranges::contains(names, token)) names.push_back(token);
     return [token](const Json& values) { return At(values, token).get<RuleNumber>(); };
   }
 

@@ -46,7 +46,7 @@ void ReadFactPositions(const JsonReader& in, FactSource* source) {
 void RequireNamesOfFacts(const JsonReader& in, const FactSource& source,
                          const std::vector<std::string>& told) {
   for (const std::string& name : source.declared) {
-    if (std::ranges::count(told, name) == 0) in.Fail(UnknownWord("value", name, told));
+    if (!std::ranges::contains(told, name)) in.Fail(UnknownWord("value", name, told));
   }
   const bool of_terms = std::ranges::count(told, "term") + std::ranges::count(told, "role") > 0;
   if (source.declared.empty() && !of_terms && source.role.empty()) {

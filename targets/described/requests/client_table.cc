@@ -53,7 +53,7 @@ void RequireComparison(const JsonReader& in, const TableFunction& cas) {
   const RequestForm& writer = forms[cas.writer];
   const auto may_fail = [&](const RequestForm& form) {
     return TakesBefore(form) ||
-           std::ranges::count(form.answers, "mismatch", &AnswerRule::means) > 0;
+           std::ranges::contains(form.answers, "mismatch", &AnswerRule::means);
   };
   if (writer.needed.contains("old")) {
     if (may_fail(writer)) return;
@@ -96,7 +96,7 @@ TableFunction ReadTableFunction(const JsonReader& in, const FunctionOfType& know
   if (known.name == "txn") function.steps.emplace(in, known.type);
   if (known.name == "create") {
     const auto& answers = probe.requests()[function.writer].answers;
-    if (std::ranges::count(answers, "mismatch", &AnswerRule::means) == 0) {
+    if (!std::ranges::contains(answers, "mismatch", &AnswerRule::means)) {
       in.Fail(R"("create" could never fail: add an answer that means "mismatch")");
     }
     if (in.Find("cas") == nullptr) in.Fail(R"("create" needs "cas")");

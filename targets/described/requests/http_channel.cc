@@ -33,12 +33,12 @@ std::string HttpBodyOf(const RequestForm& form, const RequestFiller& filler) {
   const auto header = form.headers.find("content-type");
   const std::string type = header == form.headers.end() ? "" : header->second;
   RequestFiller::Escape escape = RequestFiller::kAsItIs;
-  if (type.find("json") != std::string::npos) escape = RequestFiller::kForJson;
+  if (type.contains("json")) escape = RequestFiller::kForJson;
   // curl calls every body a form, and a server may ignore that.
   const auto& text = form.body.get_ref<const std::string&>();
   static const RE2 kJson(R"(^\s*(\[|\{\s*"))");
-  if (type.find("urlencoded") != std::string::npos) {
-    if (text.find('=') != std::string::npos) escape = RequestFiller::kForUrl;
+  if (type.contains("urlencoded")) {
+    if (text.contains('=')) escape = RequestFiller::kForUrl;
     if (RE2::PartialMatch(text, kJson)) escape = RequestFiller::kForJson;
   }
   return filler.Text(text, escape);

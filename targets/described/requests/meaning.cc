@@ -62,7 +62,7 @@ class Interpreter {
   }
 
   std::shared_ptr<const RE2> Filled(const std::shared_ptr<const RE2>& pattern) const {
-    if (!pattern || pattern->pattern().find("{key}") == std::string::npos) return pattern;
+    if (!pattern || !pattern->pattern().contains("{key}")) return pattern;
     return std::make_shared<RE2>(WithKey(pattern->pattern(), RE2::QuoteMeta(filler_.Key())));
   }
 
@@ -149,7 +149,7 @@ class Interpreter {
     const bool any_status = rule.statuses.empty() && (MaySucceed() || by_words);
     if (!any_status && std::ranges::none_of(rule.statuses, has_status)) return false;
     const std::string text = WithKey(rule.text, filler_.Key());
-    if (response_.body.find(text) == text.npos && response_.errors.find(text) == text.npos) {
+    if (!response_.body.contains(text) && !response_.errors.contains(text)) {
       return false;
     }
     if ((rule.match && !Matches(rule.match)) || !Unmet(rule.where).empty()) return false;
@@ -201,7 +201,7 @@ std::string SteadyWordsOf(std::string text, const std::string& key) {
   static const RE2 kWords(R"(\b([A-Za-z_]+(?: [A-Za-z_]+){0,5})\b)"), kTags("<[^>]*>");
   static const RE2 kTelling("(?i)\\b(not|no|nil|null|none|missing|unknown)\\b|found");
   if (!key.empty()) RE2::GlobalReplace(&text, RE2::QuoteMeta(key), "0");
-  if (text.starts_with("<") && text.find("</") != text.npos) RE2::GlobalReplace(&text, kTags, "\n");
+  if (text.starts_with("<") && text.contains("</")) RE2::GlobalReplace(&text, kTags, "\n");
   const auto rank = [](const std::string& words) {
     return std::pair(RE2::PartialMatch(words, kTelling), words.size());
   };

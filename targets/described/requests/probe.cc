@@ -77,7 +77,7 @@ std::vector<RequestForm> ProbeReader::ReadSteps(const JsonReader& in, const std:
     RequestForm& form = forms.emplace_back(ReadRequestForm(part, file_, takes, given, folder_));
     RequireFixedAddress(part, form);
     form.field = place;
-    if (use.of_client && std::ranges::count(takes, "value") > 0) form.taken.try_emplace("value");
+    if (use.of_client && std::ranges::contains(takes, "value")) form.taken.try_emplace("value");
     for (const auto& [name, where] : form.values) {
       if (!last && (use.given.contains(name) || name == "prefix")) {
         part.Fail("{" + name + R"(} is a placeholder already: choose another name in "values")");

@@ -59,7 +59,7 @@ bool RequestFiller::LacksValue(const Json& text) const {
 }
 
 std::string RequestFiller::Text(const std::string& text, Escape escape) const {
-  if (text.find('{') == std::string::npos) return text;
+  if (!text.contains('{')) return text;
   Placeholders filled;
   for (const std::string& name : PlaceholdersIn(text)) {
     const bool raw = SplitConversion(name).second == "raw";

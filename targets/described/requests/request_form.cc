@@ -92,7 +92,7 @@ class RequestReader {
     ReadUrl(in);
     if (form_.path.empty()) form_.path = "/";
     form_.method = Uppercase(in.Text("method", in.Find("body") != nullptr ? "POST" : "GET"));
-    if (std::ranges::count(methods, form_.method) == 0) {
+    if (!std::ranges::contains(methods, form_.method)) {
       in.Fail(UnknownWord("\"method\"", form_.method, methods));
     }
     form_.title.insert(0, form_.method + " ");
@@ -179,7 +179,7 @@ class RequestReader {
     const auto picks = [](const auto& value) { return value.second.Picks(); };
     if (form_.expect_text || !form_.expect.empty() || std::ranges::any_of(form_.taken, picks) ||
         std::ranges::any_of(form_.values, picks) ||
-        std::ranges::count(form_.answers, "ok", &AnswerRule::means) > 0) {
+        std::ranges::contains(form_.answers, "ok", &AnswerRule::means)) {
       return;
     }
     in.Fail(R"(any text could be an error: say what success looks like, e.g. "expect": "^OK")");
@@ -200,7 +200,7 @@ class RequestReader {
     if (!form_.host.starts_with('{')) form_.server_name = std::exchange(form_.host, "{ip}");
     form_.encrypted = scheme.ends_with('s');
     form_.title = login.empty() ? url : scheme + "://" + url.substr(url.find('@') + 1);
-    if (!login.empty() && login.find(':') == std::string::npos) login += ':';
+    if (!login.empty() && !login.contains(':')) login += ':';
     form_.login = Template(in, PercentDecoded(login));
     for (std::string* part : {&form_.host, &form_.port, &form_.path}) *part = Template(in, *part);
   }
@@ -338,7 +338,7 @@ class RequestReader {
     }
     std::vector<std::string> meanings = {"ok", "absent"};
     for (const UserError& error : UserErrors()) meanings.emplace_back(error.code);
-    if (std::ranges::count(meanings, rule.means) == 0) {
+    if (!std::ranges::contains(meanings, rule.means)) {
       in.Fail(UnknownWord("meaning in \"means\"", rule.means, meanings));
     }
     return rule;
@@ -396,7 +396,7 @@ std::pair<std::string, std::string> SplitConversion(const std::string& placehold
   const size_t mark = placeholder.rfind("__");
   if (mark == std::string::npos) return {placeholder, ""};
   const std::string conversion = placeholder.substr(mark + 2);
-  if (std::ranges::count(kConversions, conversion) == 0) return {placeholder, ""};
+  if (!std::ranges::contains(kConversions, conversion)) return {placeholder, ""};
   return {placeholder.substr(0, mark), conversion};
 }
 

@@ -9,7 +9,7 @@ namespace {
 
 StoreError WithAdviceOnTls(const StoreError& error, const RequestForm& form, bool running) {
   const std::string text = error.what();
-  if (text.find("certificate cannot be verified") == std::string::npos) return error;
+  if (!text.contains("certificate cannot be verified")) return error;
   std::string key = form.transport == Transport::kLines ? "lines" : "http";
   if (form.grpc) key = "grpc";
   const std::string advice = running ? "; ?cacert=FILE in the URL names its authority"

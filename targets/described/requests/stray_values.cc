@@ -79,7 +79,7 @@ void StrayValues::NoteRead(const Invocation& read, const RequestAnswer& answer, 
   form.kinds.insert(kind);
   form.places.resize(text.numbers.size());
   const std::string key = PlainText(read.key), prefix = key.substr(0, key.rfind('k'));
-  const bool one_word = answer.body.is_string() && text.form.find(' ') == std::string::npos;
+  const bool one_word = answer.body.is_string() && !text.form.contains(' ');
   for (size_t i = 0; i < text.numbers.size(); ++i) {
     const int64_t number = text.numbers[i];
     const bool of_key = WasWritten(key, number) || std::ranges::any_of(text.keys, [&](auto& named) {

@@ -107,7 +107,7 @@ class TableClient : public Client {
     const std::string key = PlainText(call.key);
     const bool reads = IsReadFunction(call.f);
     if (reads && std::exchange(has_read_value_, false) && state_->DoubtsAbsence() &&
-        key.find('k') != key.npos) {
+        key.contains('k')) {
       ++state_->reads_of_no_key;
       Invocation of_no_key = call;
       of_no_key.key = key.substr(0, key.rfind('k')) + kKeyNeverWritten;

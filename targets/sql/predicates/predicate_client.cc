@@ -17,7 +17,7 @@ bool IsConflict(const std::string& symbol) {
   constexpr const char* kConflicts[] = {
       "serialization-failure", "deadlock",      "lock-wait-timeout", "lock-not-available",
       "record-changed",        "duplicate-key", "rolled-back"};
-  return std::ranges::count(kConflicts, symbol) > 0;
+  return std::ranges::contains(kConflicts, symbol);
 }
 
 Json ResultJson(const Statement& statement, Dialect dialect, const SqlResult& result) {
@@ -91,7 +91,7 @@ class PredicateClient : public Client {
   asio::awaitable<Dialect> AskDialect() {
     if (database_.statements.postgres) co_return Dialect::kPostgres;
     const SqlResult result = co_await connection_->Run("SELECT VERSION()");
-    const bool mariadb = result.rows.at(0).at(0).value_or("").find("MariaDB") != std::string::npos;
+    const bool mariadb = result.rows.at(0).at(0).value_or("").contains("MariaDB");
     co_return mariadb ? Dialect::kMariadb : Dialect::kMysql;
   }
 

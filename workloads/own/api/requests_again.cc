@@ -96,7 +96,7 @@ bool RequestsAgain::Take(const Event& event) {
 void RequestsAgain::Remember(const Json& request, bool ok) {
   if (sample_.size() == kMostSampled || begin_) return;
   const std::string scope = TextAt(request, "scope");
-  if (std::ranges::count(scopes_, scope) == 0) {
+  if (!std::ranges::contains(scopes_, scope)) {
     if (scopes_.size() == kMostSampledScopes) return;
     scopes_.push_back(scope);
   }

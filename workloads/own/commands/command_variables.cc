@@ -21,7 +21,7 @@ std::vector<std::pair<const char*, const char*>> UsualVariables(const TargetInfo
             {"MYSQL_TCP_PORT", "STORE_PORT"},
             {"MYSQL_PWD", "STORE_PASSWORD"}};
   }
-  const bool etcd = std::ranges::count(target.offers, "mvcc", &Offer::interface) > 0;
+  const bool etcd = std::ranges::contains(target.offers, "mvcc", &Offer::interface);
   if (etcd) return {{"ETCDCTL_ENDPOINTS", "STORE_URL"}};
   return {};
 }

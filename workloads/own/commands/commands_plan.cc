@@ -28,7 +28,7 @@ void ChooseUsualIsolation(const TargetInfo& target, TestOptions* options) {
   if (flag == target.flags.end() || target.connect.schemes.empty()) return;
   const char* const level =
       target.connect.schemes.front().starts_with("postgres") ? "read-committed" : "repeatable-read";
-  if (std::ranges::count(flag->values, level) > 0) options->target_flags.emplace(flag->name, level);
+  if (std::ranges::contains(flag->values, level)) options->target_flags.emplace(flag->name, level);
 }
 
 }  // namespace

@@ -224,7 +224,7 @@ void SurveyWatchdog(const std::vector<pid_t>& store, Json* survey) {
     std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;
     if (pid == 1 && name == "systemd") continue;
 
-    const bool own = std::ranges::count(store, pid) > 0;
+    const bool own = std::ranges::contains(store, pid);
     const std::string who =
         (own ? "the store's process " : "the process ") + std::to_string(pid) + " (" + name + ")";
     if (holds.kind() == SafetyAnswer::Kind::kYes) {

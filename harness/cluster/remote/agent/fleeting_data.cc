@@ -39,7 +39,7 @@ bool IsFleeting(const ListedMount& mount) {
   const bool of_kernel = folder.starts_with("/proc/") || folder.starts_with("/sys/") ||
                          (folder.starts_with("/dev/") && !folder.starts_with("/dev/shm/"));
   if (of_kernel || mount.path == "/" || !mount.options.starts_with("rw")) return false;
-  if (mount.root.find("/systemd-private-") != std::string::npos) return true;  // PrivateTmp
+  if (mount.root.contains("/systemd-private-")) return true;  // PrivateTmp
   return mount.root == "/" &&
          (mount.type == "tmpfs" || mount.type == "ramfs" || mount.type == "overlay");
 }

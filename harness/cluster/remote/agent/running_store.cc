@@ -87,7 +87,7 @@ std::string WhyNoStartOfUnit(const std::string& unit) {
 
 /// Distributions differ in the default, so only logind knows it. Without D-Bus, its files must do.
 SafetyAnswer LogindKillsThisSession() {
-  const bool in_session = ProcessFile(getpid(), "cgroup").find("/session-") != std::string::npos;
+  const bool in_session = ProcessFile(getpid(), "cgroup").contains("/session-");
   if (!in_session) return SafetyAnswer::No();
   constexpr const char* kAsk = R"sh({
     busctl --timeout 2 get-property org.freedesktop.login1 /org/freedesktop/login1 \
@@ -172,7 +172,7 @@ std::vector<pid_t> AdoptedStore::Pids() {
   std::vector<pid_t> pids;
   for (const auto& [process, parent] : parents) {
     const auto [started, pid] = process;
-    if (known_.contains(pid) || known_.contains(parent) || std::ranges::count(named, pid) > 0) {
+    if (known_.contains(pid) || known_.contains(parent) || std::ranges::contains(named, pid)) {
       known_[pid] = started;
       pids.push_back(pid);
     }

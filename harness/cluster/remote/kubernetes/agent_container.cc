@@ -183,7 +183,7 @@ void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening, const
   link.Lacks(kOfKills, no_cgroup.empty() ? WhyNoKill(pod, container, disposable) : no_cgroup);
   link.Lacks("fault cpu", "Cleave does not change the limits of a pod");
   link.Lacks("fault shutdown", "only the kubelet sends SIGTERM to a container: use delete-pod");
-  if (!machine.address.empty() && machine.url.find(machine.address) != std::string::npos) {
+  if (!machine.address.empty() && machine.url.contains(machine.address)) {
     link.Lacks(kOfDeletions, "--connect names its address, which would change");
   }
   link.Lacks(kOfDeletions, WhyNoDeletion(pod, container, disposable));
@@ -229,7 +229,7 @@ asio::awaitable<void> SetLimitsOfFiles(AgentLink& link, Json pod) {
   if (PodPart(machine.running, "pod/needs/deletion") == true) faults.emplace_back(kOfDeletions);
   std::erase_if(faults,
                 [&](const auto& fault) { return link.opened().at("lacks").contains(fault); });
-  if (faults.empty() || std::ranges::count(disposable, "/") > 0) co_return;
+  if (faults.empty() || std::ranges::contains(disposable, "/")) co_return;
   FaultRisk risk = {
       .faults = "",
       .harm = SafetyAnswer::No(),

@@ -28,7 +28,7 @@ std::string KubectlText(const ScopedFd& file) {
 std::string KubectlComplaint(const ScopedFd& errors) {
   std::string text = KubectlText(errors);
   while (text.size() > 5 && std::isdigit(static_cast<unsigned char>(text[1])) != 0 &&
-         text[5] == ' ' && text.find('\n') != std::string::npos) {
+         text[5] == ' ' && text.contains('\n')) {
     text.erase(0, text.find('\n') + 1);
   }
   return Redact(text.substr(0, 2000));

@@ -269,7 +269,7 @@ asio::awaitable<void> PodNode::DeletePod() {
       co_await Ask(words, DumpJson(options));
       done = true;
     } catch (const KubectlError& error) {
-      if (std::string_view(error.what()).find("unknown flag: --interactive") == url.npos) throw;
+      if (!std::string_view(error.what()).contains("unknown flag: --interactive")) throw;
     }
   }
   const AgentLink::Wait gone = {[this, uid] { return PodText(pod_, "metadata/uid") != uid; },

@@ -116,7 +116,7 @@ std::string StoreContainer(const Json& pod, const std::string& named) {
   if (name.empty() && notes.is_object()) {
     name = notes.value("kubectl.kubernetes.io/default-container", "");
   }
-  if (std::ranges::count(names, name) > 0) return name;
+  if (std::ranges::contains(names, name)) return name;
   throw UsageError("the pod " + PodText(pod, "metadata/name") + " has the containers " +
                    Join(names) + ": name the store's as \"container\"");
 }

@@ -79,7 +79,7 @@ void AddRisksOfPod(const Machine& machine, std::vector<FaultRisk>* risks) {
   const std::string name = PodText(machine.running, "pod/container");
   const Json& container = NamedPart(PodPart(machine.pod, "spec/containers"), name);
   const std::string image = PodText(container, "image");
-  if (PodText(container, "imagePullPolicy") == "Always" && image.find('@') == std::string::npos) {
+  if (PodText(container, "imagePullPolicy") == "Always" && !image.contains('@')) {
     risks->push_back({"restart",
                       SafetyAnswer::CannotTell("its imagePullPolicy is Always"),
                       {"a restart gets the same image", "",

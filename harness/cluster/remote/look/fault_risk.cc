@@ -33,7 +33,7 @@ FaultRisk RiskOfFailedLook(FaultRisk risk, const std::string& error) {
   constexpr std::array kDenials = {"(Forbidden)", "403 Forbidden", "authorization denied"};
   risk.harm = SafetyAnswer::CannotTell(error);
   risk.look_failed = std::ranges::none_of(
-      kDenials, [&](const char* words) { return error.find(words) != std::string::npos; });
+      kDenials, [&](const char* words) { return error.contains(words); });
   return risk;
 }
 

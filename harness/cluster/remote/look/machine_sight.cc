@@ -123,7 +123,7 @@ void MachineSight::AskEngine() {
   // The engine may run on another machine, where the number means another process.
   const std::string number = DumpJson(container["State"]["Pid"]);
   const std::string id = TextOrNothing(container["Id"]);
-  if (!id.empty() && ProcessFile(std::atoi(number.c_str()), "cgroup").find(id) != id.npos) {
+  if (!id.empty() && ProcessFile(std::atoi(number.c_str()), "cgroup").contains(id)) {
     first_process_ = std::atoi(number.c_str());
   }
   if (!machine_.running.contains("pid_1")) return;
@@ -159,7 +159,7 @@ std::vector<ListedSocket> MachineSight::Sockets() {
 }
 
 bool MachineSight::Holds(const ListedSocket& socket) {
-  return Ask("ls -l /proc/[0-9]*/fd").find("socket:[" + socket.inode + "]") != std::string::npos;
+  return Ask("ls -l /proc/[0-9]*/fd").contains("socket:[" + socket.inode + "]");
 }
 
 MachineSights LookAt(const std::vector<Machine>& machines) {

@@ -39,7 +39,7 @@ std::vector<std::string> MarkedLines(std::vector<std::string> engine,
   *vanished = 0;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with(kEngineMark)) marked.push_back(line.substr(kEngineMark.size()));
-    if (line.find("o such container") != std::string::npos) ++*vanished;
+    if (line.contains("o such container")) ++*vanished;
   }
   if (result.succeeded || (*vanished > 0 && !result.late)) return marked;
   result.output.erase(result.output.find_last_not_of("\n ") + 1);

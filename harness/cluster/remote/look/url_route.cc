@@ -124,7 +124,7 @@ UrlRoute RouteTo(const std::string& host, uint16_t port, const MachineSights& si
     return direct(sight.machine().address == address, address);
   };
   const auto own = [&](const MachineSight& sight, const std::string& address) {
-    return direct(std::ranges::count(sight.addresses, address) > 0, address);
+    return direct(std::ranges::contains(sight.addresses, address), address);
   };
   const auto published = [port](const MachineSight& sight, const std::string& address) {
     for (const PublishedPort& each : sight.published) {

@@ -21,7 +21,7 @@ struct LenientTool {
 
   bool Allows(const CheckResult& result) const {
     return result.checker == checker && std::ranges::all_of(result.anomalies, [&](const auto& a) {
-             return std::ranges::count(anomalies, std::string_view(a.name)) > 0;
+             return std::ranges::contains(anomalies, std::string_view(a.name));
            });
   }
 };

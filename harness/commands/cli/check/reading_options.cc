@@ -62,7 +62,7 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
     const Words roles = RecordRoleNames();
     for (const std::string& word : words) {
       const auto& role = names->columns.emplace_back(SidesOf("--columns", word, "call=sent")).first;
-      if (std::ranges::count(roles, role) > 0) continue;
+      if (std::ranges::contains(roles, role)) continue;
       throw CLI::ValidationError("--columns", UnknownWord("role", role, roles));
     }
   };
@@ -77,7 +77,7 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
       // An error may contain an equals sign, and a meaning cannot.
       SidesOf("--outcomes", word, "NoSuchKey=absent");
       const std::string meaning = word.substr(word.rfind('=') + 1);
-      if (std::ranges::count(meanings, meaning) == 0) {
+      if (!std::ranges::contains(meanings, meaning)) {
         throw CLI::ValidationError("--outcomes", UnknownWord("meaning", meaning, meanings));
       }
       names->outcomes.emplace_back(word.substr(0, word.rfind('=')), meaning);

@@ -35,7 +35,7 @@ bool HasPart(const ValueTable& values, ValueId whole, ValueId part) {
 
 /// `words` has each word between blanks.
 bool IsOneOf(const std::string& name, std::string_view words) {
-  return words.find(" " + PlainName(name) + " ") != words.npos;
+  return words.contains(" " + PlainName(name) + " ");
 }
 
 class UnusedInputFinder {
@@ -166,7 +166,7 @@ class UnusedInputFinder {
   /// Its events are auxiliary only if the model has no such function.
   void UninvokedFunction(const std::string& function) {
     const auto has = [&](const Signature& one) {
-      return std::ranges::count(one.functions, function) > 0;
+      return std::ranges::contains(one.functions, function);
     };
     if (!own_ && std::ranges::none_of(SignaturesOf(checker_), has)) return;
     Doubt("the events of " + VisibleText(function) +
@@ -210,7 +210,7 @@ class UnusedInputFinder {
         json.is_discarded() ? values_.FindString(word) : FindJsonText(values_, word);
     if (result != kNoValue) return true;
     return std::ranges::any_of(history_.errors(), [&](ValueId error) {
-      return error != kNoValue && values_.ToText(error).find(word) != std::string::npos;
+      return error != kNoValue && values_.ToText(error).contains(word);
     });
   }
 
@@ -222,7 +222,7 @@ class UnusedInputFinder {
   /// A field of any name is suspect if the anomalies vanish when it is the initial value.
   void FieldAsInitial(const FieldBeside& field) {
     if (given_.read.records.has_initial || !given_.file.initial.empty()) return;
-    const bool named = PlainName(field.name).find("init") != std::string::npos;
+    const bool named = PlainName(field.name).contains("init");
     const bool compound = values_.kind(field.value) >= ValueKind::kList;
     if (!named && (!invalid_ || IsOneOf(field.name, " format version seed operations count "))) {
       return;
@@ -268,7 +268,7 @@ class UnusedInputFinder {
   void FieldAsQuestion(const FieldBeside& field) {
     if (!IsOneOf(field.name, " consistency consistencymodel isolation level model ")) return;
     const std::string word(WordOf(values_, field.value));
-    if (std::ranges::count(PromiseNames(), word) > 0) {
+    if (std::ranges::contains(PromiseNames(), word)) {
       // A history that is valid at the strongest level is valid at each.
       if (!invalid_ || !judges_.promise.empty()) return;
       const PromisedCheck promised = FollowPromise(checker_, {word});

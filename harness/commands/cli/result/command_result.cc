@@ -44,7 +44,7 @@ void AddQualifications(const CommandEnd& end, Json* result) {
   if (!end.left_out.is_null()) (*result)["left_out"] = end.left_out;
   Json warnings = end.test_warnings;
   for (const std::string& warning : end.seen.warnings) {
-    if (std::ranges::count(warnings, Json(warning)) == 0) warnings.push_back(warning);
+    if (!std::ranges::contains(warnings, Json(warning))) warnings.push_back(warning);
   }
   for (const Json& warning : end.history_warnings) warnings.push_back(warning);
   for (const std::string& warning : results.Warnings(/*untested=*/true)) {
@@ -77,10 +77,10 @@ void CommandEnd::AddGaps(const RunAttempt& run) {
   if (run.judgement.left_out && !run.judgement.left_out->impossible.empty())
     seen.judgement.left_out = Omissions{run.judgement.left_out->impossible};
   for (const Json& gap : run.unchecked) {
-    if (std::ranges::count(seen.unchecked, gap) == 0) seen.unchecked.push_back(gap);
+    if (!std::ranges::contains(seen.unchecked, gap)) seen.unchecked.push_back(gap);
   }
   for (const std::string& warning : run.warnings) {
-    if (std::ranges::count(seen.warnings, warning) == 0) seen.warnings.push_back(warning);
+    if (!std::ranges::contains(seen.warnings, warning)) seen.warnings.push_back(warning);
   }
 }
 

@@ -40,8 +40,8 @@ std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
 std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
   std::vector<std::string> patterns;
   for (const std::string& word : words) {
-    const bool may_be_a_file = word.find('/') != std::string::npos || word.ends_with(".txt");
-    const bool only_a_file = word.ends_with(".txt") && word.find('@') == std::string::npos;
+    const bool may_be_a_file = word.contains('/') || word.ends_with(".txt");
+    const bool only_a_file = word.ends_with(".txt") && !word.contains('@');
     std::error_code none;
     if (!only_a_file && !(may_be_a_file && std::filesystem::exists(word, none))) {
       patterns.push_back(word);

@@ -29,7 +29,7 @@ void ChooseLoadOfPromise(bool has_faults, bool running, TestRequest* request) {
 /// The user's choice stands, and a target file of the user's may lack this one.
 bool MayMixUploads(const TestRequest& request) {
   const auto mixes = [](const TargetFlag& flag) {
-    return flag.name == "upload" && std::ranges::count(flag.values, "mixed") > 0;
+    return flag.name == "upload" && std::ranges::contains(flag.values, "mixed");
   };
   return !request.options().target_flags.contains("upload") &&
          std::ranges::any_of(RequireTarget(request.options())->flags, mixes);

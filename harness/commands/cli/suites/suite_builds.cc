@@ -61,7 +61,7 @@ void AddCommitsOf(const Checkout& checkout, const fs::path& project, const Teste
       const bool namesake = name != path.lexically_relative(project) && fs::exists(project / name);
       // Only the earlier night knows whether a deleted file was tested.
       const bool wanted = tested.Has(name) || (field == "D" && commit->files.size() < kMostFiles);
-      if (wanted && !namesake && std::ranges::count(commit->files, name) == 0)
+      if (wanted && !namesake && !std::ranges::contains(commit->files, name))
         commit->files.push_back(name);
     }
   }

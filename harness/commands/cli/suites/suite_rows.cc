@@ -191,7 +191,7 @@ void RequireSuiteConsent(Suite* suite, bool yes) {
       requests += test.explore > 0 ? INFINITY : one * static_cast<double>(runs);
     if (!of_row.empty()) test.request.Set(&TestOptions::yes, true);
     for (const std::string& action : of_row) {
-      if (std::ranges::count(actions, action) == 0) actions.push_back(action);
+      if (!std::ranges::contains(actions, action)) actions.push_back(action);
     }
   }
   if (requests > 0 && std::isfinite(requests))

@@ -246,7 +246,7 @@ Json ResultOfNight(const Suite& suite, const NightDigest& digest, const fs::path
   RunSummary summary;
   for (const SeenAnomaly& seen : end.seen.anomalies) {
     const PublishedBug& bug = seen.bug;
-    if (bug.id.empty() || std::ranges::count(summary.known, bug.id, &KnownCause::id) > 0) continue;
+    if (bug.id.empty() || std::ranges::contains(summary.known, bug.id, &KnownCause::id)) continue;
     summary.known.push_back({0, seen.kind, bug.id, bug.title, bug.link, bug.by_design});
   }
   end.results.summary = summary;

@@ -104,7 +104,7 @@ Completions ArgumentsOfCommand(const CLI::App& command, const std::vector<std::s
 
 int Complete(const CLI::App* command, std::vector<std::string> words) {
   if (!words.empty() && words[0] == "help") words.erase(words.begin());
-  while (!words.empty() && std::ranges::count(SubcommandNames(*command), words[0]) > 0) {
+  while (!words.empty() && std::ranges::contains(SubcommandNames(*command), words[0])) {
     command = command->get_subcommand(words[0]);
     words.erase(words.begin());
   }

@@ -8,7 +8,7 @@ namespace cleave {
 
 std::vector<std::string> ChoicesOfOption(const CLI::Option& option) {
   const std::string type = option.get_type_name();
-  if (type.find('|') != std::string::npos) return CLI::detail::split(type, '|');
+  if (type.contains('|')) return CLI::detail::split(type, '|');
   const size_t at = type.find(":{");
   if (at == std::string::npos) return {};
   return CLI::detail::split(type.substr(at + 2, type.find('}') - at - 2), ',');

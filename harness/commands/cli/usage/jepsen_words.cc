@@ -18,7 +18,7 @@ namespace {
 std::string OwnWorkloadName(const TargetInfo& target, const std::string& word) {
   const CheckerInfo* checker = FindChecker(word);
   if (checker == nullptr || FindWorkload(word) != nullptr) return word;
-  if (std::ranges::count(ListedWorkloads(target), word) > 0) return word;
+  if (std::ranges::contains(ListedWorkloads(target), word)) return word;
   for (const WorkloadInfo& info : Workloads()) {
     if (FindChecker(info.make(WorkloadOptions{}).checkers.front()) == checker) return info.name;
   }
@@ -34,7 +34,7 @@ std::string OwnFaultNames(const TargetInfo& target, const std::string& list) {
   std::vector<std::string> words = CLI::detail::split(list, ',');
   bool changed = false;
   for (std::string& word : words) {
-    if (!own.contains(word) || std::ranges::count(target.actions, word, &StoreAction::name) > 0) {
+    if (!own.contains(word) || std::ranges::contains(target.actions, word, &StoreAction::name)) {
       continue;
     }
     word = own.at(word);
@@ -80,7 +80,7 @@ std::string AdviceForJepsenCommand(const std::string& command) {
 }
 
 void RefuseNamesOfNodes(const std::string& nodes) {
-  if (nodes.find(',') == std::string::npos) return;
+  if (!nodes.contains(',')) return;
   throw UsageError("give the number of nodes, here " +
                    std::to_string(std::ranges::count(nodes, ',') + 1) +
                    "; to use your own machines, name them in a file for --cluster");

@@ -104,7 +104,7 @@ std::set<std::string> IncidentalFields(const SeenResponses& values, const std::s
       const Json& field = seen.Field(path);
       std::string form = field.is_object() && !field.empty() ? "" : seen.Marked(path);
       // A message stays the same one if only a number in it changes.
-      if (field.is_string() && form.find(' ') != form.npos) form = LoosePattern(form);
+      if (field.is_string() && form.contains(' ')) form = LoosePattern(form);
       forms.insert(form);
     }
     return forms.size() == 1;

@@ -118,7 +118,7 @@ SeenResponse SeenIn(const ObservedCall& call, std::string value) {
 bool ShowsNumber(const Response& response, const std::string& number) {
   const std::string text = response.body + "\n" + response.rest + "\n" + response.errors;
   return response.sense <= Response::kUntold &&
-         (FindWhole(text, number) != text.npos || text.find(Base64Encode(number)) != text.npos);
+         (FindWhole(text, number) != text.npos || text.contains(Base64Encode(number)));
 }
 
 const Json& SeenResponse::Field(const std::string& path) const {

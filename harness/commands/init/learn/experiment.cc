@@ -63,14 +63,14 @@ class ClientExperiment {
       if (!reads || write.key != key || !ShowsNumber(answer.response, std::to_string(write.value)))
         continue;
       if (!shown_.insert(write.value).second) continue;
-      if (std::ranges::count(writers_, write.node) == 0) writers_.push_back(write.node);
+      if (!std::ranges::contains(writers_, write.node)) writers_.push_back(write.node);
       if (known_key_.empty()) known_key_ = key;
     }
   }
 
   /// A null value makes a read.
   asio::awaitable<void> Call(Node& node, std::string key, Json value) {
-    if (silent_.contains(&node) || std::ranges::count(stage_.serving, &node) == 0) co_return;
+    if (silent_.contains(&node) || !std::ranges::contains(stage_.serving, &node)) co_return;
     const char* const function = value.is_null() ? "read" : "write";
     const Clock::time_point began = Clock::now();
     const Completion done = co_await CallOnStage(stage_, node, function, key, value);
@@ -131,7 +131,7 @@ class ClientExperiment {
     const NodeWork write = [&](Node& node) { return WriteKey(node, keys.at(&node)); };
     co_await ForEachNode(stage_.cluster, write);
     const auto lags = [this](const Write& one) {
-      return IsAwaited(one) && std::ranges::count(writers_, one.node) > 0;
+      return IsAwaited(one) && std::ranges::contains(writers_, one.node);
     };
     const auto end = Clock::now() + kPatience;
     for (auto pause = kBetweenTries;; pause *= 2) {
@@ -171,7 +171,7 @@ class ClientExperiment {
     stage_.NoteService();
     calm_ = true;
     const auto end = Clock::now() + kPatience;
-    const auto has_written = [this](Node* node) { return std::ranges::count(writers_, node) > 0; };
+    const auto has_written = [this](Node* node) { return std::ranges::contains(writers_, node); };
     size_t whole = 0;
     for (size_t round = 0; round < kMostRounds && (whole < kFewestRounds || Clock::now() < end);
          ++round) {

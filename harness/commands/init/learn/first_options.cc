@@ -11,8 +11,8 @@ namespace {
 constexpr size_t kMostTrialsOfOptions = 12;
 
 bool HasOption(const NodeLayout& node, const std::string& name) {
-  return std::ranges::count(node.words, name, NameOfOption) > 0 ||
-         std::ranges::count(node.variables, name, NameOfOption) > 0;
+  return std::ranges::contains(node.words, name, NameOfOption) ||
+         std::ranges::contains(node.variables, name, NameOfOption);
 }
 
 /// A list of peers has other ports too.
@@ -38,7 +38,7 @@ OptionsOfStore OptionsOfNodes(const std::vector<NodeLayout>& nodes) {
         return !AreOtherPrograms(node.kind, other.kind) && !HasOption(other, option.name);
       });
       FirstOptions& list = own ? options.own : is_flag ? options.flags : options.settings;
-      if (std::ranges::count(list, option) == 0) list.push_back(option);
+      if (!std::ranges::contains(list, option)) list.push_back(option);
     };
     const std::vector<std::string>& words = node.words;
     for (size_t i = 1; i < words.size(); ++i) {

@@ -200,7 +200,7 @@ void NoteIfWritesOnlyCreate(const std::vector<ObservedCall>& calls,
       return first.call->key == call.key && first.call < &call;
     };
     if (call.written.empty() || std::ranges::none_of(evidence.stored, precedes)) continue;
-    const bool shown = std::ranges::count(evidence.values, call.written, &SeenResponse::value) > 0;
+    const bool shown = std::ranges::contains(evidence.values, call.written, &SeenResponse::value);
     const bool succeeded = call.answer.response.sense == Response::kSuccess;
     if (shown || succeeded || write.Meaning(SeenIn(call, call.written)).ok()) return;
     refused.push_back(&call);
@@ -244,7 +244,7 @@ std::string FillInObserved(std::vector<ObservedCall> calls, Draft* draft) {
            (evidence.values.empty() ? WhatAWriteSent(calls, RequestOfDraft(draft, "write")) : "");
   }
   read["value"] = place->InFile();
-  if (DumpJson(read).find("{key") == std::string::npos) {
+  if (!DumpJson(read).contains("{key")) {
     return "--read has no {key}, and no field of its response is named after the key. Put {key} "
            "into the command";
   }

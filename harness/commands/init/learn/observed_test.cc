@@ -227,7 +227,7 @@ TEST(LearnedRules, AnOnlyFormOfAbsenceThatAPartitionCausesIsLeftToTheUser) {
     Json calls = CallsWithFollowers({status, "no"}, {status, "no"});
     calls.push_back({"n2", "k1", "", false, status, "no", "", side});
     const std::string doubt = SpokenDialect("http").Learn(calls);
-    EXPECT_EQ(doubt.find("during a partition") != doubt.npos, asks) << status << doubt;
+    EXPECT_EQ(doubt.contains("during a partition"), asks) << status << doubt;
     EXPECT_EQ(doubt.empty(), !asks) << status << doubt;
   }
 }

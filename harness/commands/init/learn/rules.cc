@@ -112,7 +112,7 @@ SeenConditions ConditionsOfAbsence(const SeenResponses& absences, const Response
       return one.kind == SeenCondition::kWords && !one.HoldsFor(evidence.values.front());
     });
     for (const SeenCondition& one : AgainstRefusals(misses, candidates)) {
-      const bool has_words = std::ranges::count(chosen, one.path, &SeenCondition::path) > 0;
+      const bool has_words = std::ranges::contains(chosen, one.path, &SeenCondition::path);
       if (!has_words || one.kind != SeenCondition::kPresent) chosen.push_back(one);
     }
   }

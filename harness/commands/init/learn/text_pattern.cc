@@ -27,8 +27,8 @@ PatternPiece PieceOfToken(const std::string& token, NumbersAs numbers) {
   static const RE2 kDigits(R"(\d+)"), kLetter(R"(\pL)"), kBlanks(R"(\s+)");
   // Any colour fits, and the file gets no control character.
   if (token.size() > 1 && token.front() == '\x1b') return {R"(\W\[[\d;]*m)"};
-  if (token.find(kEncodedDataMark) != token.npos) return {R"(\S+)"};
-  if (token.find(kDataMark) != token.npos) return {kAnythingWithADigit};
+  if (token.contains(kEncodedDataMark)) return {R"(\S+)"};
+  if (token.contains(kDataMark)) return {kAnythingWithADigit};
   if (RE2::FullMatch(token, kBlanks)) return {R"(\s+)"};
   std::string pattern = PatternOfLiteral(token);
   if (!RE2::PartialMatch(token, kDigits)) return {pattern, RE2::PartialMatch(token, kLetter)};

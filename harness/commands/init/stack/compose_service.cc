@@ -64,8 +64,7 @@ ImageOfDockerfile ReadDockerfile(const std::filesystem::path& file) {
     for (std::string name, quoted, bare;
          RE2::Consume(&pairs, R"re(\s*(\w+)[= ](?:"([^"]*)"|(\S*)))re", &name, &quoted, &bare);) {
       // The image's folders of programs do not exist here.
-      if (name != "PATH" && (quoted + bare).find('$') == std::string::npos)
-        image.environment[name] = quoted + bare;
+      if (name != "PATH" && !(quoted + bare).contains('$')) image.environment[name] = quoted + bare;
     }
   }
   return image;
@@ -100,7 +99,7 @@ void ReadServiceMounts(const JsonReader& in, const std::filesystem::path& folder
       RE2::PartialMatch(volume.get<std::string>(), "^([^:]*):([^:]*)", &source, &target);
     if (source.starts_with('.') || source.starts_with('/')) {
       service->mounts[target] = (folder / source).lexically_normal();
-    } else if (std::ranges::count(service->unused, "named volumes") == 0) {
+    } else if (!std::ranges::contains(service->unused, "named volumes")) {
       service->unused.emplace_back("named volumes");
     }
   }
@@ -138,8 +137,7 @@ ComposeService ReadComposeService(const JsonReader& in, const std::string& name,
         in.Fail("Cleave cannot run a service with \"" + key +
                 "\". Take that key out of a copy of the file");
     }
-    if (std::ranges::count(kUsed, key) == 0 && !key.starts_with("x-"))
-      service.unused.push_back(key);
+    if (!std::ranges::contains(kUsed, key) && !key.starts_with("x-")) service.unused.push_back(key);
   }
 
   const Json& build = At(json, "build");

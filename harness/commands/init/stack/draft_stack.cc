@@ -72,7 +72,7 @@ class ComposeDraft {
 
   /// `path` has the services that wait for this one.
   void AddCommand(const ComposeService& service, std::vector<std::string> path) {
-    if (std::ranges::count(path, service.name) > 0) in_.Fail(Join(path) + " depend on each other");
+    if (std::ranges::contains(path, service.name)) in_.Fail(Join(path) + " depend on each other");
     if (added_.contains(service.name)) return;
     path.push_back(service.name);
     for (const std::string& name : service.needs) {
@@ -95,7 +95,7 @@ class ComposeDraft {
     if (!service.unused.empty())
       draft_.Note(service.name + ": not used: " + Join(service.unused) + ".");
     const auto completes = [&service](const ComposeService& other) {
-      return std::ranges::count(other.needs_completed, service.name) > 0;
+      return std::ranges::contains(other.needs_completed, service.name);
     };
     if (std::ranges::none_of(services_, completes)) return AddRole(service);
     draft_.Note(service.name + R"( ends by itself, so it is part of a "setup".)");

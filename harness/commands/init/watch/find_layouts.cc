@@ -73,7 +73,7 @@ bool NamesPort(const std::string& text, int port) {
 std::vector<int> NamedPorts(const SeenServer& server, const ReadmeCommands& commands) {
   std::vector<int> named;
   for (const int port : server.ports) {
-    const bool given = std::ranges::count(commands.ports, port) > 0;
+    const bool given = std::ranges::contains(commands.ports, port);
     const std::string clients = Join({commands.write, commands.read, commands.client});
     if (commands.ports.empty() ? NamesPort(clients, port) : given) named.push_back(port);
   }
@@ -266,7 +266,7 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
   FoldShims(&seen);
   const auto of_lines = ProgramsOfLines(seen, commands.ports, watched.lines.size());
   const auto is_of_line = [&](int program) {
-    return std::ranges::count(of_lines, program, &ChosenProgram::program) > 0;
+    return std::ranges::contains(of_lines, program, &ChosenProgram::program);
   };
   if (seen.servers.empty()) {
     std::string named = seen.output;

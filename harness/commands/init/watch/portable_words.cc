@@ -90,7 +90,7 @@ std::string PortableWords::Path(const fs::path& path) const {
 std::vector<std::string> PortableWords::CommandOf(const SeenProgram& program) const {
   std::vector<std::string> words = program.words;
   std::string& name = words.front();
-  if (name.find('/') == std::string::npos && !IsFoundByNodes(name, program.file))
+  if (!name.contains('/') && !IsFoundByNodes(name, program.file))
     name = program.file;
   return words;
 }

@@ -56,7 +56,7 @@ bool HasUnknownToken(const SeenProgram& program, const std::string& known) {
   const std::string text = Join({program.words.begin() + 1, program.words.end()}) + program.input;
   re2::StringPiece rest(text);
   for (std::string token; RE2::FindAndConsume(&rest, kToken, &token);) {
-    if (RE2::PartialMatch(token, R"(\d.*\D|\d{8})") && known.find(token) == known.npos) return true;
+    if (RE2::PartialMatch(token, R"(\d.*\D|\d{8})") && !known.contains(token)) return true;
   }
   return false;
 }

@@ -29,7 +29,7 @@ bool IsShimOf(const SeenStart& seen, int shim, int real) {
   if (path == outer.variables.end() || outer.file.filename() != inner.file.filename()) return false;
   if (outer.folder != inner.folder || CallOf(outer) != CallOf(inner)) return false;
   const auto places = PlacesOfProgram(outer.file.filename(), {}, path->second);
-  if (std::ranges::count(places, outer.file) == 0) return false;
+  if (!std::ranges::contains(places, outer.file)) return false;
   for (int i = shim; i < std::ssize(seen.programs); ++i) {
     if (!seen.Descends(i, shim) || seen.Descends(i, real)) continue;
     if (seen.programs[i].removes || seen.InServer(i)) return false;

@@ -86,13 +86,13 @@ class StartTranscript {
     std::set<fs::path> used;
     for (int i = server + 1; i < std::ssize(seen_.programs); ++i) {
       const SeenProgram& part = seen_.programs[i];
-      if (seen_.Descends(i, server) && part.words.front().find('/') == std::string::npos)
+      if (seen_.Descends(i, server) && !part.words.front().contains('/'))
         used.insert(part.file.parent_path());
     }
     std::string path;
     std::istringstream folders(EnvironmentVariable("PATH"));
     for (std::string folder; std::getline(folders, folder, ':');) {
-      const bool is_usual = (":" + usual + ":").find(":" + folder + ":") != std::string::npos;
+      const bool is_usual = (":" + usual + ":").contains(":" + folder + ":");
       if (used.erase(folder) > 0 && !is_usual) path += folder + ":";
     }
     return path.empty() ? "" : path + usual;
@@ -108,7 +108,7 @@ class StartTranscript {
     if (program.folder != fs::current_path()) node.folder = Word(words_.Path(program.folder));
     node.detaches = program.status == 0 && seen_.InServer(chosen.program);
     // The watch may have seen no server. A program that has run no other one is still no wrapper.
-    if (std::ranges::count(seen_.programs, chosen.program, &SeenProgram::parent) == 0)
+    if (!std::ranges::contains(seen_.programs, chosen.program, &SeenProgram::parent))
       node.kind = KindOfServer(program, {chosen.port});
     for (const SeenServer& server : seen_.servers) {
       if (!seen_.Descends(server.program, chosen.program)) continue;
@@ -166,7 +166,7 @@ class StartTranscript {
     static const std::string kCurlThatMindsLogin =
         R"(curl() { h=$(mktemp); command curl -D "$h" "$@" || return; )"
         R"(! grep ^HTTP/ "$h" | tail -1 | grep -E '^\S+ 40[13]' >&2 || exit 1; })";
-    if (line.starts_with("curl ") && std::ranges::count(layout_.setup, kCurlThatMindsLogin) == 0)
+    if (line.starts_with("curl ") && !std::ranges::contains(layout_.setup, kCurlThatMindsLogin))
       layout_.setup.push_back(kCurlThatMindsLogin);
     line = words_.Word(line);
     layout_.setup.insert(layout_.setup.end(), {"until " + line, "do sleep 1; done"});

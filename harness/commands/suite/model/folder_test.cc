@@ -55,7 +55,7 @@ struct ModelFolder {
   void Check() const {
     const std::string junit = ReadFileEnd(history / "latest/junit.xml");
     EXPECT_THAT(junit, testing::HasSubstr("<testsuites")) << history;
-    EXPECT_EQ(junit.find(R"(failures="0" errors="0")") != junit.npos, green) << history;
+    EXPECT_EQ(junit.contains(R"(failures="0" errors="0")"), green) << history;
     std::vector<TrendNight> trend;
     for (const std::string& night : NightsIn(history))
       trend.insert(trend.begin(), TrendOf(ReadNight(night), ""));

@@ -132,7 +132,7 @@ class ModelNights {
   void Compare(const FindingNews& news) {
     ASSERT_TRUE(open.contains({news.test, news.stem})) << played;
     const BuildRange& range = past_.at(news.test).findings.at(news.stem).began;
-    if (range.of_commits && news.history.find("may be older") == std::string::npos) {
+    if (range.of_commits && !news.history.contains("may be older")) {
       const std::string guilty = ModelProject::HashOf(open.at({news.test, news.stem}));
       named_range = true;
       wrong_range |= guilty <= range.from || guilty > range.to;
@@ -190,7 +190,7 @@ TEST(ProjectModel, AfterAnyEventsASoundProjectIsGreenAndItsBugsAreFixed) {
     for (ModelRow& row : project.rows) row.weak = row.gentle = false;
     nights.through_files = false;
     const auto has_its_row = [&](const auto& one) {
-      return std::ranges::count(project.rows, one.first.first, &ModelRow::name) > 0;
+      return std::ranges::contains(project.rows, one.first.first, &ModelRow::name);
     };
     for (int i = 0; i < 20 && std::ranges::any_of(nights.open, has_its_row); ++i) nights.Play("c");
     EXPECT_TRUE(std::ranges::none_of(nights.open, has_its_row)) << nights.played;

@@ -33,7 +33,7 @@ TEST(Night, TheWorstRunDecidesTheExitCodeAndJUnitAgrees) {
     const Night night = SampleNight({runs});
     EXPECT_EQ(DigestNight(night).exit_code, code) << runs;
     EXPECT_EQ(
-        NightJUnit(DigestNight(night)).find(R"(failures="0" errors="0")") != std::string::npos,
+        NightJUnit(DigestNight(night)).contains(R"(failures="0" errors="0")"),
         code == 0)
         << runs;
   }

@@ -39,7 +39,7 @@ std::string OneLine(const std::string& text) {
 std::string Markdown(const std::string& text) {
   std::string out;
   for (const char c : OneLine(text)) {
-    if (std::string_view("\\`*_[]<>|&~$").find(c) != std::string_view::npos) out += '\\';
+    if (std::string_view("\\`*_[]<>|&~$").contains(c)) out += '\\';
     out += c;
   }
   return out;

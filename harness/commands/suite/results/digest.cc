@@ -329,7 +329,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
   digest.headline = NightHeadline(digest);
   digest.promises = PromisesOfNight(night);
   const auto tries_promise = [&night](const NightTest& test) {
-    return std::ranges::count(night.promises, test.name, &TestedPromise::test) > 0;
+    return std::ranges::contains(night.promises, test.name, &TestedPromise::test);
   };
   if (!night.promises.empty() && std::ranges::all_of(night.tests, tries_promise)) {
     digest.title = "Promises of " + night.suite;

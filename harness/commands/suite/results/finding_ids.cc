@@ -51,7 +51,7 @@ IdWords ShrunkRequests(const NightRun& run, const SeenAnomaly& speaker) {
   const IdWords names = TextsAt(shrunk, "to-skip");
   const IdWords got = NamesOrNone(ContextOf(speaker.needs).requests);
   const auto was_sent = [&got](const std::string& name) {
-    return std::ranges::count(got, name) > 0;
+    return std::ranges::contains(got, name);
   };
   const bool fits =
       TextAt(shrunk, "anomaly") == speaker.kind && std::ranges::all_of(names, was_sent);

@@ -30,7 +30,7 @@ bool HasMessageOfCrash(const SeenAnomaly& seen) {
 bool IsBlamed(const NightRun& run, const SeenAnomaly& seen, bool accepted) {
   if (accepted) return run.status >= RunStatus::kKnown && !seen.ticket.empty();
   return run.status == RunStatus::kFailed && seen.ticket.empty() &&
-         std::ranges::count(run.causes, seen.name) > 0;
+         std::ranges::contains(run.causes, seen.name);
 }
 
 /// What the runs are blamed for. In each run, an anomaly comes before those that follow from it.

@@ -177,7 +177,7 @@ RunAttempt AttemptFromJson(const Json& json) {
   }
   // Nights are downloaded, and a merge writes to this path.
   const std::filesystem::path path = attempt.directory;
-  if (path.empty() || path.is_absolute() || attempt.directory.find(':') != std::string::npos ||
+  if (path.empty() || path.is_absolute() || attempt.directory.contains(':') ||
       std::find(path.begin(), path.end(), "..") != path.end()) {
     throw std::runtime_error("'" + attempt.directory + "' is not inside the suite run's directory");
   }

@@ -21,7 +21,7 @@ using GapNames = std::set<std::string>;
 template <class List>
 void KeepCommon(const List& own, std::optional<List>* common) {
   if (!*common) *common = own;
-  std::erase_if(**common, [&own](const auto& one) { return std::ranges::count(own, one) == 0; });
+  std::erase_if(**common, [&own](const auto& one) { return !std::ranges::contains(own, one); });
 }
 
 /// The runs on which a green verdict rests. One that shows an expected anomaly may stop there.

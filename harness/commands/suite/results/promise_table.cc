@@ -66,7 +66,7 @@ std::optional<PromiseResult> BreachOfPromise(const Night& night, const TestedPro
   for (const NightRun& run : night.runs) {
     const NameOfPromise name(run.test);
     if (name.row != wanted.row ||
-        std::ranges::count(night.promises, run.test, &TestedPromise::test) == 0) {
+        !std::ranges::contains(night.promises, run.test, &TestedPromise::test)) {
       continue;
     }
     for (const SeenAnomaly& seen : run.first.anomalies) {

@@ -13,7 +13,7 @@ std::string RefusedWorkloadOf(const NightRun& run) {
   for (const Json& gap : run.first.unchecked) {
     if (TextAt(gap, "check") != "functions") continue;
     std::string subject = TextAt(gap, "subject");
-    if (std::ranges::count(run.explored.chosen, "workload=" + subject) > 0) return subject;
+    if (std::ranges::contains(run.explored.chosen, "workload=" + subject)) return subject;
   }
   return "";
 }

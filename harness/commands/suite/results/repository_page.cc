@@ -9,7 +9,7 @@ namespace {
 
 bool IsAlphanumericOr(std::string_view signs, std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [signs](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || signs.find(c) != signs.npos;
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || signs.contains(c);
   });
 }
 
@@ -27,10 +27,10 @@ std::string PageOfCommits(std::string_view remote) {
   if (end == remote.npos || remote[end] != (like_scp ? ':' : '/')) return "";
   std::string_view host = remote.substr(0, end), path = remote.substr(end + 1);
   // A password with a slash in it looks like the beginning of the path.
-  if (path.find('@') != path.npos) return "";
+  if (path.contains('@')) return "";
   host.remove_prefix(host.rfind('@') + 1);
   if (!web) host = host.substr(0, host.find(':'));  // The pages are not at the port of ssh.
-  if (!IsAlphanumericOr(".-:", host) || (!web && host.find('.') == host.npos)) return "";
+  if (!IsAlphanumericOr(".-:", host) || (!web && !host.contains('.'))) return "";
 
   path = path.substr(0, path.find_first_of("?#"));
   while (path.ends_with('/')) path.remove_suffix(1);

@@ -36,11 +36,11 @@ void AddFilesOfBuild(const Json& build, const std::string& target, TestedBuild* 
     if (own && IsFileOfSystem(path)) continue;
     std::string name = NameOfPart(path, std::filesystem::path(target).parent_path());
     // Each line of runs.jsonl has these names, so a large project has only its top folders there.
-    if (by_path.size() > kMostParts && name.find('/') != std::string::npos) {
+    if (by_path.size() > kMostParts && name.contains('/')) {
       name.resize(name.find('/') + 1);
     }
     by_name[name] = by_name.contains(name) ? SumOfHashes(by_name.at(name), hash) : hash;
-    if (std::ranges::count(ListAt(build, "unserved"), Json(path)) == 0) served.insert(name);
+    if (!std::ranges::contains(ListAt(build, "unserved"), Json(path))) served.insert(name);
   }
   for (const auto& [name, hash] : by_name) {
     tested->parts[name] = {hash};

@@ -172,7 +172,7 @@ class TourOfLeaders {
   }
   std::vector<Node*> Present() const {
     std::vector<Node*> nodes = nodes_;
-    std::erase_if(nodes, [this](Node* node) { return std::ranges::count(away_, node) > 0; });
+    std::erase_if(nodes, [this](Node* node) { return std::ranges::contains(away_, node); });
     return nodes;
   }
   bool Waits(int64_t since) const {
@@ -337,7 +337,7 @@ class TourOfLeaders {
       for (size_t i = 0; i < probes && serving != nullptr; ++i) serving = co_await AwaitService(i);
       (serving != nullptr ? served : stalled) = true;
       std::erase_if(suspects, [&](Node* node) {
-        return (std::ranges::count(away_, node) > 0) != (serving != nullptr);
+        return (std::ranges::contains(away_, node)) != (serving != nullptr);
       });
       while (!away_.empty()) co_await BringBack();
       co_await AwaitService();

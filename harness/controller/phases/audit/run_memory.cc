@@ -19,10 +19,6 @@ std::string NameOfRead(const std::string& f, const Json& key, const Json& value)
          (value.is_null() ? "" : " " + DumpJson(value));
 }
 
-bool HasPart(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 bool IsSomething(const Json& value) {
   return !value.empty() && value != 0 && value != false && value != Json("");
 }
@@ -63,7 +59,7 @@ void RunMemory::TakeCall(const Event& event) {
   if (event.value.is_null() && !IsRead(event.f, event.value)) may_have_removed_ = true;
   // See workloads/own/api/README.md.
   const std::string scope = TextAt(event.value, "scope");
-  if (!scope.empty() && HasPart(TextAt(event.value, "text"), scope)) scopes_.insert(scope);
+  if (!scope.empty() && TextAt(event.value, "text").contains(scope)) scopes_.insert(scope);
 }
 
 void RunMemory::TakeFault(const Event& event) {
@@ -136,7 +132,7 @@ bool RunMemory::ShowsRequests(const DumpedObjects& objects) const {
   if (scopes_.empty()) return !objects.empty();
   for (const auto& [name, object] : objects) {
     for (const std::string& scope : scopes_) {
-      if (HasPart(name, scope) || HasPart(object.value, scope)) return true;
+      if (name.contains(scope) || object.value.contains(scope)) return true;
     }
   }
   return false;

@@ -92,7 +92,7 @@ asio::awaitable<void> KeyProbes::Run(std::vector<KeyProbe> probes, Recovery* rec
   for (size_t next = 0; next < probes.size();) {
     std::vector<KeyProbe> part;
     for (; next < probes.size(); ++next) {
-      if (alone && std::ranges::count(part, probes[next].node, &KeyProbe::node) > 0) break;
+      if (alone && std::ranges::contains(part, probes[next].node, &KeyProbe::node)) break;
       part.push_back(probes[next]);
     }
     const bool all_kept = co_await SendTogether(std::move(part), recovery);

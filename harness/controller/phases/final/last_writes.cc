@@ -159,7 +159,7 @@ asio::awaitable<void> WriteAfterRestart(const LastPhase& phase, const TestOption
   co_await JudgeLastWrites(phase, options, writes, &again);
   if (*phase.recovery.give_up) co_return;
   for (const Unchecked& gap : again.left_out) {
-    if (std::ranges::count(recovery->left_out, gap) == 0) recovery->LeaveOut(gap);
+    if (!std::ranges::contains(recovery->left_out, gap)) recovery->LeaveOut(gap);
   }
   if (IsWell(again)) co_return;
   for (std::string* what : {&again.unreadable, &again.unwritable}) {

@@ -22,7 +22,7 @@ GeneratorPtr OnThread(int32_t thread, GeneratorPtr g) {
 }  // namespace
 
 UsedLocks::UsedLocks(const Workload& workload) {
-  const bool acquires = std::ranges::count(workload.functions, "acquire") > 0;
+  const bool acquires = std::ranges::contains(workload.functions, "acquire");
   if (acquires && workload.write_again) end_ = workload.write_again(0).back().f;
 }
 

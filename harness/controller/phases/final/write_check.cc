@@ -39,7 +39,7 @@ WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
     : workload_(workload), survey_(survey), left_out_(workload.optional_reads) {
   if (!workload.write_again) return;
   // Only the final reads call `drain`, on any one node, because it may wait for seconds.
-  if (std::ranges::count(workload.functions, "drain") > 0) left_out_.insert("drain");
+  if (std::ranges::contains(workload.functions, "drain")) left_out_.insert("drain");
   for (const Op& op : workload.write_again(0)) calls_.push_back({KindOfCall(op.f, op.value), op.f});
 }
 

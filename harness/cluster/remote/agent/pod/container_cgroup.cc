@@ -22,7 +22,7 @@ ContainerCgroup ContainerCgroup::Find(const std::filesystem::path& root, const s
        id.size() >= kShortestId && !gone && each != end; each.increment(gone)) {
     if (each->is_symlink(ignored) || !each->is_directory(ignored)) continue;
     const std::string name = each->path().filename();
-    if (name.find(id) != std::string::npos && name.find("conmon") == std::string::npos &&
+    if (name.contains(id) && !name.contains("conmon") &&
         access((each->path() / "cgroup.kill").c_str(), W_OK) == 0) {
       return ContainerCgroup(each->path());
     }

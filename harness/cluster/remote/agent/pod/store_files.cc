@@ -20,7 +20,7 @@ namespace {
 /// A write-ahead log may look like this too, so such a file is only weak evidence.
 bool LooksLikeLog(const std::string& path) {
   for (const char* part : {".log", "/LOG", "/log/", "/logs/"}) {
-    if (path.find(part) != std::string::npos) return true;
+    if (path.contains(part)) return true;
   }
   return path.ends_with(".err") || path.ends_with(".out");
 }
@@ -125,7 +125,7 @@ Json FilesOfStore(const std::vector<pid_t>& pids, const std::vector<std::string>
 
 int ReportFilesOfStore(const std::string& id, const std::vector<std::string>& places) {
   std::vector<pid_t> pids = AllProcesses();
-  std::erase_if(pids, [&](pid_t pid) { return ProcessFile(pid, "cgroup").find(id) == id.npos; });
+  std::erase_if(pids, [&](pid_t pid) { return !ProcessFile(pid, "cgroup").contains(id); });
   std::ranges::sort(pids);
   Json report;
   try {
