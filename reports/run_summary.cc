@@ -71,9 +71,10 @@ std::string LoadOfRun(const ReportInput& input) {
           ? "About " + CountOf(CountAt(judge->data, "exchanges"), "exchange") + " with the store"
           : CountOf(input.history.operations().size(), "operation");
   const std::string load = work + " met " + (parts.empty() ? "no fault" : JoinWithAnd(parts)) + ".";
-  const uint64_t changes = input.results.effort.value_or(RunEffort()).leader_changes;
-  if (changes == 0) return load;
-  return load + " Cleave saw " + CountOf(changes, "leader change") + ".";
+  const RunEffort effort = input.results.effort.value_or(RunEffort());
+  if (effort.leader_changes == 0) return load;
+  const char* const verb = effort.guessed_changes > 0 ? " Cleave counted " : " Cleave saw ";
+  return load + verb + effort.WordsOfLeaderChanges() + ".";
 }
 
 /// "linearizable", "eventually consistent"; "" for a level whose name is a noun.

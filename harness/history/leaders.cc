@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace cleave {
 
@@ -38,14 +39,15 @@ std::string Leaders::LastNamedOrGuessed() const {
   return last == reports_.rend() ? "" : last->node;
 }
 
-size_t Leaders::ChangesWithGuesses() const {
-  size_t count = 0;
-  std::map<std::string, std::string> leaders;  // by group
+Leaders::ChangeCount Leaders::ChangesWithGuesses() const {
+  ChangeCount count;
+  std::map<std::string, const Report*> leaders;  // by group
   for (const Report& report : reports_) {
-    std::string& leader = leaders[report.group];
-    if (report.node.empty() || report.node == leader) continue;
-    count += !leader.empty();
-    leader = report.node;
+    if (report.node.empty()) continue;
+    const Report* const before = std::exchange(leaders[report.group], &report);
+    if (before == nullptr || before->node == report.node) continue;
+    ++count.all;
+    count.guessed += before->guessed || report.guessed;
   }
   return count;
 }

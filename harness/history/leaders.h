@@ -40,7 +40,11 @@ class Leaders {
   bool MayHaveLed(const std::string& node, int64_t until) const;
   /// "" if none was ever known.
   std::string LastNamedOrGuessed() const;
-  size_t ChangesWithGuesses() const;
+  struct ChangeCount {
+    size_t all = 0;
+    size_t guessed = 0;  // those in which the old leader or the new one was only a guess
+  };
+  ChangeCount ChangesWithGuesses() const;
 
   // These know only what the store has said.
 

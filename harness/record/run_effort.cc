@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::pair<const char*, uint64_t RunEffort::*> kFiguresOfEffort[] = {
     {"leader-changes", &RunEffort::leader_changes},
+    {"guessed-leader-changes", &RunEffort::guessed_changes},
     {"leaders", &RunEffort::leaders},
     {"restarts", &RunEffort::restarts},
     {"writes", &RunEffort::writes},
@@ -87,10 +88,16 @@ void RunEffort::Add(const RunEffort& other) {
   nodes_read = least.nodes_read;
 }
 
+std::string RunEffort::WordsOfLeaderChanges() const {
+  if (guessed_changes == 0) return CountOf(leader_changes, "leader change");
+  if (guessed_changes == leader_changes) return CountOf(leader_changes, "guessed leader change");
+  return CountOf(leader_changes, "leader change") + " (" + Grouped(guessed_changes) + " guessed)";
+}
+
 std::string RunEffort::Words() const {
   std::string text = CountOf(restarts, "restart");
   // A store may have no leader.
-  if (leader_changes > 0) text = CountOf(leader_changes, "leader change") + ", " + text;
+  if (leader_changes > 0) text = WordsOfLeaderChanges() + ", " + text;
   if (read_back > 0) text += ", " + CountOf(read_back, "write") + " read back";
   if (nodes_read == 0) return text;
   // The final reads of a counter or a bank show no single write.
@@ -102,7 +109,9 @@ std::string RunEffort::Words() const {
 std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {
   const RunCourse& course = history.course();
   if (!course.phases.restarts) return std::nullopt;
-  RunEffort effort = {.leader_changes = course.leaders.ChangesWithGuesses(),
+  const Leaders::ChangeCount changes = course.leaders.ChangesWithGuesses();
+  RunEffort effort = {.leader_changes = changes.all,
+                      .guessed_changes = changes.guessed,
                       .restarts = *course.phases.restarts,
                       .nodes = static_cast<uint64_t>(nodes)};
   std::set<std::string> leaders = {""};

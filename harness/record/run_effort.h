@@ -19,6 +19,7 @@ inline constexpr char kAnsweredByMark[] = "answered-by";
 
 struct RunEffort {
   uint64_t leader_changes = 0;  // that were seen in the main phase
+  uint64_t guessed_changes = 0;  // those of them that rest on a guess from the traffic
   uint64_t restarts = 0;        // of servers, before the final reads
   uint64_t writes = 0;          // that were acknowledged
   uint64_t read_back = 0;       // those of them that a final read has returned
@@ -29,6 +30,8 @@ struct RunEffort {
 
   /// Adds the figures of another run.
   void Add(const RunEffort& other);
+  /// "4 leader changes", "4 guessed leader changes" or "4 leader changes (1 guessed)"
+  std::string WordsOfLeaderChanges() const;
   /// "4 leader changes, 6 restarts, 120 writes read back on 3 of 3 nodes"
   std::string Words() const;
 };

@@ -42,6 +42,26 @@ TEST(RunEffort, AWriteIsReadBackOnlyOnTheReplicasThatHaveReturnedIt) {
             "1 leader change, 4 restarts, 2 writes read back on 1 of 3 nodes");
 }
 
+TEST(RunEffort, AChangeThatRestsOnAGuessIsCalledThat) {
+  const auto words = [](const std::vector<std::pair<const char*, const char*>>& leaders) {
+    std::string text;
+    const auto mark = [&text](const char* f, const Json& value) {
+      text += DumpJson({{"process", "nemesis"}, {"type", "info"}, {"f", f}, {"value", value}});
+      text += "\n";
+    };
+    for (const auto& [f, node] : leaders) mark(f, {{"node", node}});
+    mark("phase", {{"phase", "done"}, {"restarts", 0}});
+    const RunEffort effort = EffortOfRun(ReadHistoryText(text, "history.jsonl"), 3).value();
+    return EffortFromJson(ToJson(effort)).value().Words();
+  };
+  const char *const named = "leader", *const guessed = kGuessedLeaderMark;
+  EXPECT_EQ(words({{guessed, "n1"}, {guessed, "n2"}, {guessed, "n1"}}),
+            "2 guessed leader changes, 0 restarts");
+  EXPECT_EQ(words({{guessed, "n1"}, {named, "n2"}, {named, "n3"}}),
+            "2 leader changes (1 guessed), 0 restarts");
+  EXPECT_EQ(words({{guessed, "n1"}, {named, "n1"}, {named, "n2"}}), "1 leader change, 0 restarts");
+}
+
 TEST(EffortOfRuns, DoesNotAddUpTheNodesOfOneStore) {
   RunEffort all;
   for (const uint64_t read : {3, 2, 0, 3})
