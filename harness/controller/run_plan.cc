@@ -195,14 +195,6 @@ void RecordLastPhases(const std::filesystem::path& directory, std::chrono::nanos
   }
 }
 
-/// What the anomaly of the headline looks like; nullptr if it is not known.
-const KnownCause* CauseOfHeadline(const Judgement& judgement) {
-  const std::optional<RunSummary>& summary = judgement.summary;
-  if (!summary || summary->known.empty() || summary->known[0].anomaly != summary->anomaly)
-    return nullptr;
-  return summary->known.data();
-}
-
 void PrintKnownCauses(const Judgement& judgement) {
   if (!judgement.summary) return;
   for (const KnownCause& one : judgement.summary->known) {
@@ -215,8 +207,7 @@ void PrintKnownCauses(const Judgement& judgement) {
 /// The one command that a terminal suggests; "" if there is none.
 std::string NextCommand(const Plan& plan, const Judgement& judgement,
                         const std::filesystem::path& directory) {
-  const KnownCause* const cause = CauseOfHeadline(judgement);
-  if (cause != nullptr && !cause->by_design.empty()) return "";  // It has its own advice.
+  if (judgement.summary && judgement.summary->IsByDesign()) return "";  // It has its own advice.
   if (TestsDirectory(plan.options)) return "";
   if (judgement.verdict == Verdict::kInvalid)
     return CommandLine({CleaveAsCalled(), "shrink", ShortPath(directory)});
@@ -259,7 +250,8 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
         if (of_states) break;  // A state can only be replayed.
       }
     }
-    const KnownCause* const cause = PrintsToScreen() ? CauseOfHeadline(judgement) : nullptr;
+    const KnownCause* const cause =
+        PrintsToScreen() && judgement.summary ? judgement.summary->CauseOfHeadline() : nullptr;
     if (cause != nullptr) PrintWrapped("  " + cause->Words() + " " + cause->link);
     const std::string next = PrintsToScreen() ? NextCommand(plan, judgement, directory) : "";
     if (!next.empty()) std::cout << "  Next: " << next << std::endl;

@@ -33,6 +33,14 @@ std::string KnownCause::Words() const {
   return "By design (" + kind + "): " + title + ". " + by_design;
 }
 
+const KnownCause* RunSummary::CauseOfHeadline() const {
+  return !known.empty() && known[0].anomaly == anomaly ? known.data() : nullptr;
+}
+
+bool RunSummary::IsByDesign() const {
+  return CauseOfHeadline() != nullptr && !known[0].by_design.empty();
+}
+
 Json ToJson(const RunSummary& summary) {
   Json json;
   for (const auto& [key, text] : kTextsOfSummary) json[key] = summary.*text;

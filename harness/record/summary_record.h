@@ -33,6 +33,11 @@ struct RunSummary {
   std::string consequence;        // the weakest level that is broken, or what else follows
   std::string example;            // what the anomaly says of itself, if the headline only counts
   std::vector<KnownCause> known;  // each once, and that of `anomaly` first
+
+  /// What the anomaly of the headline looks like; nullptr if it is not known.
+  const KnownCause* CauseOfHeadline() const;
+  /// Whether the store's makers document that anomaly, and so have promised less than was tested.
+  bool IsByDesign() const;
 };
 
 Json ToJson(const RunSummary& summary);

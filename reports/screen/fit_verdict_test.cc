@@ -116,6 +116,21 @@ TEST(LinesForScreen, AFailureKeepsTheWarningOfInseparableServers) {
             "  warning: one node has two ports\n");
 }
 
+TEST(Summary, DoesNotCallAModelPromisedThatTheStoreBreaksByDesign) {
+  Judgement judgement{Verdict::kInvalid, {}, "linearizable"};
+  judgement.summary.emplace().anomaly = 1;
+  KnownCause& cause = judgement.summary->known.emplace_back(KnownCause{.anomaly = 1});
+  const auto first_line = [&] {
+    const std::string text = Summary(judgement, History());
+    return text.substr(0, text.find('\n'));
+  };
+  EXPECT_EQ(first_line(), "INVALID (promised: linearizable)");
+  cause.by_design = "Accept a bounded loss.";
+  EXPECT_EQ(first_line(), "INVALID (tested for: linearizable)");
+  cause.anomaly = 2;
+  EXPECT_EQ(first_line(), "INVALID (promised: linearizable)");
+}
+
 TEST(FitVerdict, LaterAnomaliesLoseTheirEvidenceFirst) {
   const std::string first = "INVALID\n    lost: A.\n" + EvidenceLines("a", 8) + "    stale: B.\n";
   EXPECT_EQ(Fitted(first + EvidenceLines("b", 12) + "  stats: valid\n", "X", 80, 24),

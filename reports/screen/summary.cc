@@ -151,7 +151,9 @@ std::string FirstLineOfSummary(const Judgement& judgement) {
   if (failed != nullptr && !HeadlineOf(*failed).empty()) {
     return text + ": " + HeadlineOf(*failed);
   }
-  if (!judgement.promise.empty()) text += " (promised: " + judgement.promise + ")";
+  const bool by_design = judgement.summary && judgement.summary->IsByDesign();
+  if (!judgement.promise.empty())
+    text += (by_design ? " (tested for: " : " (promised: ") + judgement.promise + ")";
   if (judgement.verdict != Verdict::kValid) return text;
   if (!judgement.promise.empty() && !judgement.proven.empty()) {
     text += ", checked only that " + judgement.proven;
