@@ -119,14 +119,16 @@ class StepsOnStore : public AuditSteps {
 
   /// Repeats the command while the node is not ready, and a few times if it fails. With `dump`, its
   /// output must be one.
-  asio::awaitable<AuditAnswer> Ask(const AuditCommand& command, Node& node, Dump* dump) {
+  asio::awaitable<AuditAnswer> Ask(const AuditCommand& command, Node& node, Dump* dump,
+                                   KnownDumpLines* known = nullptr) {
     AuditPace pace;
     for (int failures = 0;;) {
       asked_.insert(node.name());
       AuditAnswer answer = co_await command(node, stop_);
       asked_.erase(node.name());
       try {
-        if (answer.kind == AuditAnswer::kDone && dump != nullptr) *dump = ParseDump(answer.output);
+        if (answer.kind == AuditAnswer::kDone && dump != nullptr)
+          *dump = ParseDump(answer.output, known);
       } catch (const std::runtime_error& error) {
         answer = {AuditAnswer::kFailed, "", error.what()};
       }
@@ -159,11 +161,13 @@ class StepsOnStore : public AuditSteps {
   asio::awaitable<Dumps> DumpNodes(bool restarted) {
     Dumps dumps;
     std::map<std::string, AuditAnswer> failures;
+    KnownDumpLines lines;
+    KnownDumpLines* const known = setup_.cluster.nodes().size() > 1 ? &lines : nullptr;
     const std::function<asio::awaitable<void>(Node&)> ask =
         [&](Node& node) -> asio::awaitable<void> {
       if (without_dump_.contains(node.name())) co_return;
       Dump dump;
-      AuditAnswer answer = co_await Ask(plan_.dump, node, &dump);
+      AuditAnswer answer = co_await Ask(plan_.dump, node, &dump, known);
       if (answer.kind == AuditAnswer::kDone) {
         dumps[node.name()] = std::move(dump);
         co_return;

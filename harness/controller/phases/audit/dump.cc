@@ -19,12 +19,20 @@ void RequireOfLine(bool right, const std::string& what) {
   if (!right) throw std::runtime_error(what);
 }
 
-void TakeObjectLine(Json line, Dump* dump, Dump::Shard* shard) {
+using NamedObject = DumpedObjects::value_type;
+
+const NamedObject* AddToShard(NamedObject object, Dump::Shard* shard) {
+  const auto [place, is_new] = shard->objects.insert(std::move(object));
+  RequireOfLine(is_new, "an earlier line has this name");
+  return &*place;
+}
+
+const NamedObject* TakeObjectLine(Json line, Dump* dump, Dump::Shard* shard) {
   RequireOfLine(line["name"].is_string(), "\"name\" is no string");
   const std::string name = line["name"];
   if (At(line, "transient") == true) {
     dump->transient.insert(name);
-    return;
+    return nullptr;
   }
   RequireOfLine(line.contains("value"), "\"value\" is missing");
   const Json key = line.value("key", Json(name.substr(name.rfind('/') + 1)));
@@ -37,26 +45,24 @@ void TakeObjectLine(Json line, Dump* dump, Dump::Shard* shard) {
     if (!known) beside.emplace_back(field, value);
   }
   if (!beside.empty()) object.beside = DumpJson(beside);
-  RequireOfLine(shard->objects.emplace(name, std::move(object)).second,
-                "an earlier line has this name");
+  return AddToShard({name, std::move(object)}, shard);
 }
 
-void TakeDumpLine(Json line, Dump* dump, Dump::Shard** shard) {
+/// Returns the object that the line has added to the shard, if any.
+const NamedObject* TakeDumpLine(Json line, Dump* dump, Dump::Shard** shard) {
   RequireOfLine(line.is_object(), "it is no JSON object");
-  if (line.contains("name")) {
-    TakeObjectLine(std::move(line), dump, *shard);
-    return;
-  }
+  if (line.contains("name")) return TakeObjectLine(std::move(line), dump, *shard);
   RequireOfLine(line.contains("shard") || line.contains("position"), "\"name\" is missing");
   if (line.contains("shard")) {
     RequireOfLine(line["shard"].is_string(), "\"shard\" is no string");
     *shard = &dump->shards[line["shard"].get<std::string>()];
   }
-  if (!line.contains("position")) return;
+  if (!line.contains("position")) return nullptr;
   // Many stores write long numbers in quotes.
   const std::string digits = TextAt(line, "position", DumpJson(line["position"]));
   RequireOfLine(ParseDecimal(digits).has_value(), "\"position\" is no number");
   (*shard)->position = std::strtod(digits.c_str(), nullptr);
+  return nullptr;
 }
 
 std::optional<Json> CopyOfValue(const Json* value) {
@@ -136,7 +142,7 @@ DumpedObjects Dump::AllObjects() const {
   return all;
 }
 
-Dump ParseDump(std::string text) {
+Dump ParseDump(std::string text, KnownDumpLines* known) {
   Dump dump;
   Dump::Shard* shard = &dump.shards[""];
   std::istringstream in(text);
@@ -144,7 +150,12 @@ Dump ParseDump(std::string text) {
   for (std::string line; std::getline(in, line); ++number) {
     if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
     try {
-      TakeDumpLine(ParseExactJson(line), &dump, &shard);
+      if (known != nullptr && known->contains(line)) {
+        AddToShard(known->at(line), shard);
+        continue;
+      }
+      const NamedObject* const object = TakeDumpLine(ParseExactJson(line), &dump, &shard);
+      if (known != nullptr && object != nullptr) known->emplace(line, *object);
     } catch (const std::runtime_error& error) {
       // Writing it as JSON replaces the bytes that are no UTF-8.
       const std::string shown = ParseJson(DumpJson(BeginningOfValue(line)));

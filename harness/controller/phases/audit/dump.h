@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "harness/base/json.h"
@@ -31,8 +32,13 @@ struct Dump {
   DumpedObjects AllObjects() const;
 };
 
-/// Reads the format of README.md. Throws std::runtime_error with the number of a wrong line.
-Dump ParseDump(std::string text);
+/// The objects of earlier dumps, by their lines. Replicas print mostly the same lines, and parsing
+/// is most of the time that a comparison takes.
+using KnownDumpLines = std::unordered_map<std::string, DumpedObjects::value_type>;
+
+/// Reads the format of README.md, and adds to `known`. Throws std::runtime_error with the number of
+/// a wrong line.
+Dump ParseDump(std::string text, KnownDumpLines* known = nullptr);
 
 /// What no comparison looks at: objects, or paths `object.field.field` inside their values.
 struct Ignored {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/base/random.h"
 #include "harness/controller/phases/audit/replicas.h"
 
 namespace cleave {
@@ -106,6 +107,38 @@ TEST(AuditDump, AWrongLineIsRefused) {
         "{\"name\": \"a\", \"value\": 1}\n{\"name\": \"a\", \"value\": 2}"}) {
     EXPECT_THROW(ParseDump(text), std::runtime_error) << text;
   }
+}
+
+std::string DumpInWords(const std::string& text, KnownDumpLines* known) try {
+  const Dump dump = ParseDump(text, known);
+  Json all = {dump.transient, dump.text};
+  for (const auto& [shard, content] : dump.shards) {
+    all.push_back({shard, content.position.value_or(-1)});
+    for (const auto& [name, one] : content.objects)
+      all.push_back({name, one.value, one.key, one.beside});
+  }
+  return DumpJson(all);
+} catch (const std::runtime_error& error) {
+  return error.what();
+}
+
+TEST(AuditDump, TheDumpsOfOtherNodesDoNotChangeWhatIsRead) {
+  const std::vector<std::string> lines = {R"({"name": "a", "value": 1})",
+                                          R"({"name": "a", "value": 2})",
+                                          R"({"name": "b/c", "value": [1], "key": 7, "ttl": 1})",
+                                          R"({"name": "d", "value": 1, "transient": true})",
+                                          R"({"shard": "A"})",
+                                          R"({"shard": "B", "position": 3})",
+                                          R"({"position": 5})",
+                                          R"({"name": "e"})"};
+  Random random(1);
+  KnownDumpLines known;
+  for (int node = 0; node < 500; ++node) {
+    std::string text;
+    for (uint64_t n = random.Below(6); n > 0; --n) text += lines[random.Below(lines.size())] + "\n";
+    ASSERT_EQ(DumpInWords(text, &known), DumpInWords(text, nullptr)) << text;
+  }
+  EXPECT_EQ(known.size(), 3u);
 }
 
 TEST(DisagreeingNodes, AreToldInWords) {
