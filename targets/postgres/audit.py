@@ -6,20 +6,23 @@ exactly: the rows of unlogged tables, the values of sequences, temporary objects
 """
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
-import signal
-import subprocess
 import sys
 import time
-from typing import Any, Iterator
 
 from session import Session, SqlError
+
+TYPE_CHECKING = False  # Importing typing would slow each start down.
+if TYPE_CHECKING:
+    from typing import Any, Iterator
 
 DAMAGED, NOT_OFFERED, NOT_READY = 65, 69, 75
 CORRUPTION = ("XX000", "XX001", "XX002", "58P01")  # internal, data, index, a missing file
 FIRST_USER_OID = 16384
+MAIN = "postgres"  # the database through which the others are found
 MOST_ROWS = 300  # A larger table is one object with a digest.
 OWN = "cleave_audit"  # the schema of the extensions, and the name of these sessions
 LEFT_OUT = re.compile(rf"pg_(toast_)?temp|{OWN}|^amcheck$|^pg_visibility$")
@@ -45,17 +48,23 @@ def leave(code: int, why: object) -> None:
     sys.exit(code)
 
 
-def connect(host: str, database: str = "postgres") -> Session:
-    return Session(host, int(sys.argv[3]), user=(sys.argv[4:] or ["postgres"])[0],
-                   database=database, application_name=OWN, search_path="pg_catalog",
-                   default_transaction_isolation="read committed", lock_timeout="5s", jit="off")
+@functools.cache
+def session(host: str, database: str) -> Session:
+    """Each database has one, because a new backend must first fill its caches of the catalogs."""
+    sql = Session(host, int(sys.argv[3]), user=(sys.argv[4:] or ["postgres"])[0],
+                  database=database, application_name=OWN, search_path="pg_catalog",
+                  default_transaction_isolation="read committed", lock_timeout="5s")
+    if sql.connection.server_version < 120000:
+        leave(NOT_OFFERED, "the audit needs PostgreSQL 12 or later")
+    sql.run("SET jit = off")
+    return sql
 
 
 def databases(host: str) -> Iterator[tuple[str, Session]]:
     # An interrupted DROP DATABASE leaves the limit -2.
-    for name, in connect(host).run("""SELECT datname FROM pg_database WHERE datallowconn
-                                      AND datconnlimit <> -2 AND datname <> 'template1'"""):
-        yield name, connect(host, name)
+    for name, in session(host, MAIN).run("""SELECT datname FROM pg_database WHERE datallowconn
+                                            AND datconnlimit <> -2 AND datname <> 'template1'"""):
+        yield name, session(host, name)
 
 
 def entry(name: str, value: Any, key: str = "") -> dict[str, Any]:
@@ -101,7 +110,7 @@ def rows(sql: Session, database: str, table: str) -> Iterator[dict[str, Any]]:
 
 
 def objects(host: str) -> Iterator[dict[str, Any]]:
-    sql = connect(host)
+    sql = session(host, MAIN)
     (position,), = sql.run("""SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
                                      ELSE pg_current_wal_flush_lsn() END - '0/0'""")
     yield {"position": int(position)}
@@ -114,7 +123,7 @@ def objects(host: str) -> Iterator[dict[str, Any]]:
         yield {"shard": "primary"}
         yield entry("prepared", sql.run(PREPARED))
         # A base backup omits slots by design, so they are always read from the original.
-        yield entry("slots", connect(sys.argv[2]).run(SLOTS))
+        yield entry("slots", session(sys.argv[2], MAIN).run(SLOTS))
         yield {"shard": ""}
     for name, value in catalogs(sql, shared=True):
         yield entry(name, value)
@@ -236,6 +245,8 @@ def integrity(host: str) -> None:
 
 
 def restore(host: str) -> None:
+    import signal
+    import subprocess
     programs, scratch = os.environ.get("STORE_BIN", ""), os.environ["CLEAVE_SCRATCH"]
     if not os.path.exists(f"{programs}/pg_basebackup"):
         leave(NOT_OFFERED, "pg_basebackup is not on this machine")
@@ -250,7 +261,7 @@ def restore(host: str) -> None:
         rules.write("local all all trust\n")
     with open(f"{scratch}/log", "w+") as log:
         # Recovery needs these limits to be at least those of the original.
-        limits = connect(host).run("""SELECT '--' || name || '=' || setting FROM pg_settings
+        limits = session(host, MAIN).run("""SELECT '--' || name || '=' || setting FROM pg_settings
             WHERE name ~ '^max_(connections|prepared_tr|locks_per_tr|wal_senders)|^wal_level'""")
         copy = subprocess.Popen(
             [*not_root, f"{programs}/postgres", "-D", "data", "-k", scratch, "-p", sys.argv[3],
@@ -259,7 +270,7 @@ def restore(host: str) -> None:
         try:
             while copy.poll() is None:
                 try:
-                    connect(scratch).close()
+                    session(scratch, MAIN)
                 except ConnectionError:  # It is still starting.
                     time.sleep(0.05)
                 else:
@@ -273,9 +284,7 @@ def restore(host: str) -> None:
 
 if __name__ == "__main__":
     try:
-        first = Session(sys.argv[2], int(sys.argv[3]), user=(sys.argv[4:] or ["postgres"])[0])
-        if int(first.run("SHOW server_version_num")[0][0]) < 120000:
-            leave(NOT_OFFERED, "the audit needs PostgreSQL 12 or later")
+        session(sys.argv[2], MAIN)  # A backup also needs a server that is ready.
         {"dump": dump, "integrity": integrity, "restore": restore}[sys.argv[1]](sys.argv[2])
     except (OSError, SqlError) as problem:
         leave(NOT_READY, problem)
