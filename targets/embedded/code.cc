@@ -1,42 +1,38 @@
 // See code.h.
 #include "targets/embedded/code.h"
 
+#include <algorithm>
+#include <bit>
+#include <cstring>
+
 namespace cleave::embedded {
 
-void Encoder::U32(uint32_t v) {
-  for (int i = 0; i < 4; ++i) out_.push_back(static_cast<char>(v >> (8 * i)));
-}
+static_assert(std::endian::native == std::endian::little);
 
-void Encoder::U64(uint64_t v) {
-  for (int i = 0; i < 8; ++i) out_.push_back(static_cast<char>(v >> (8 * i)));
-}
+void Encoder::U32(uint32_t v) { out_.append(reinterpret_cast<const char*>(&v), sizeof(v)); }
+
+void Encoder::U64(uint64_t v) { out_.append(reinterpret_cast<const char*>(&v), sizeof(v)); }
 
 void Encoder::Text(std::string_view text) {
   U32(static_cast<uint32_t>(text.size()));
   out_.append(text);
 }
 
-uint8_t Decoder::U8() {
-  if (bytes_.empty()) {
-    ok_ = false;
-    return 0;
-  }
-  const auto v = static_cast<uint8_t>(bytes_[0]);
-  bytes_.remove_prefix(1);
+template <class Number>
+Number Decoder::Next() {
+  Number v = 0;
+  const size_t size = std::min(sizeof(v), bytes_.size());
+  if (size == sizeof(v)) std::memcpy(&v, bytes_.data(), size);
+  ok_ = ok_ && size == sizeof(v);
+  bytes_.remove_prefix(size);
   return v;
 }
 
-uint32_t Decoder::U32() {
-  uint32_t v = 0;
-  for (int i = 0; i < 4; ++i) v |= static_cast<uint32_t>(U8()) << (8 * i);
-  return v;
-}
+uint8_t Decoder::U8() { return Next<uint8_t>(); }
 
-uint64_t Decoder::U64() {
-  uint64_t v = 0;
-  for (int i = 0; i < 8; ++i) v |= static_cast<uint64_t>(U8()) << (8 * i);
-  return v;
-}
+uint32_t Decoder::U32() { return Next<uint32_t>(); }
+
+uint64_t Decoder::U64() { return Next<uint64_t>(); }
 
 std::string Decoder::Text() {
   const uint32_t size = U32();

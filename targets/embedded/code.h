@@ -35,6 +35,9 @@ class Decoder {
   std::string_view Rest() const { return bytes_; }
 
  private:
+  template <class Number>
+  Number Next();
+
   std::string_view bytes_;
   bool ok_ = true;
 };

@@ -20,16 +20,13 @@ using namespace std::chrono_literals;
 constexpr size_t kMaxDiscardedBytes = 8 << 20;
 constexpr auto kDiscardTime = 1s;
 
-http::response<http::string_body> MakeResponse(Answer answer, bool keep_alive) {
-  http::response<http::string_body> response;
-  response.version(11);
-  response.result(static_cast<unsigned>(answer.status));
-  response.set(http::field::content_type, "application/json");
-  response.keep_alive(keep_alive);
-  response.body() = std::move(answer.body);
-  response.body() += '\n';
-  response.prepare_payload();
-  return response;
+/// Beast's serializer would take a tenth of a node's time in the unoptimised build.
+std::string MakeResponse(const Answer& answer, bool keep_alive) {
+  const std::string reason(http::obsolete_reason(http::int_to_status(answer.status)));
+  return "HTTP/1.1 " + std::to_string(answer.status) + " " + reason +
+         (keep_alive ? "" : "\r\nConnection: close") +
+         "\r\nContent-Type: application/json\r\nContent-Length: " +
+         std::to_string(answer.body.size() + 1) + "\r\n\r\n" + answer.body + "\n";
 }
 
 /// The answer to bytes that are not an HTTP request, or nullopt when the peer only closed the
@@ -58,8 +55,8 @@ asio::awaitable<void> Discard(tcp::socket& socket) {
 /// reset, and the client would lose the answer. So the rest of the input is read first.
 asio::awaitable<void> Refuse(tcp::socket& socket, Answer answer) {
   using namespace asio::experimental::awaitable_operators;
-  const auto response = MakeResponse(std::move(answer), false);
-  co_await http::async_write(socket, response, kAwaitTuple);
+  const auto response = MakeResponse(answer, false);
+  co_await asio::async_write(socket, asio::buffer(response), kAwaitTuple);
   beast::error_code ignored;
   socket.shutdown(tcp::socket::shutdown_send, ignored);
   asio::steady_timer patience(socket.get_executor(), kDiscardTime);
@@ -95,9 +92,10 @@ asio::awaitable<void> HttpServer::Serve(tcp::socket socket) {
     const bool keep_alive = request.keep_alive();
     std::string method(request.method_string());
     std::string target(request.target());
-    Answer answer = co_await Ask(std::move(method), std::move(target), request.body());
-    const auto response = MakeResponse(std::move(answer), keep_alive);
-    const auto [failed, written] = co_await http::async_write(socket, response, kAwaitTuple);
+    const Answer answer = co_await Ask(std::move(method), std::move(target), request.body());
+    const auto response = MakeResponse(answer, keep_alive);
+    const auto [failed, written] =
+        co_await asio::async_write(socket, asio::buffer(response), kAwaitTuple);
     if (failed || !keep_alive) co_return;
   }
 }
