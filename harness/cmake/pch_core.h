@@ -1,6 +1,11 @@
 // Precompiled for files without Asio: the standard library's usual parts and JSON.
 #pragma once
 
+#include <string>
+
+// This must precede the first use. See string_code.cc.
+extern template class std::basic_string<char>;
+
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -14,7 +19,6 @@
 #include <set>
 #include <span>
 #include <sstream>
-#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
