@@ -200,6 +200,17 @@ document.documentElement.dataset.whole =
     boxes.length > 1 && boxes.every(box => box.scrollWidth <= box.clientWidth + 1);
 </script>)";
 
+constexpr char kNoteProbe[] = R"(<script>
+document.documentElement.dataset.note = document.querySelector('.next + .quiet')?.textContent;
+</script>)";
+
+/// Serves the working directory on loopback, while its arguments run with the report's URL.
+constexpr char kWhileServed[] = R"(python3 -c 'import http.server, subprocess, sys, threading
+server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), http.server.SimpleHTTPRequestHandler)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+url = f"http://127.0.0.1:{server.server_port}/report.html"
+sys.exit(subprocess.call([*sys.argv[1:], url]))' )";
+
 class Browser : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -223,13 +234,14 @@ class Browser : public ::testing::Test {
     const std::filesystem::path file = directory_ / opened_in_ / "report.html";
     std::filesystem::create_directories(file.parent_path());
     std::ofstream(file, std::ios::binary) << page;
+    const std::string server = "cd \"" + file.parent_path().string() + "\" && " + kWhileServed;
     const std::string command =
-        "timeout -k 5 120 " + Chromium() +
+        (served_ ? server : "") + "timeout -k 5 120 " + Chromium() +
         " --headless --no-sandbox --disable-gpu --disable-quic --no-first-run"
         " --disable-background-networking --disable-component-update --disable-sync"
         " --virtual-time-budget=30000 --window-size=" +
         std::to_string(width) + ",900 --user-data-dir=" + (directory_ / "profile").string() +
-        " --dump-dom \"file://" + file.string() + "\" 2>/dev/null";
+        " --dump-dom" + (served_ ? "" : " \"file://" + file.string() + "\"") + " 2>/dev/null";
     std::string dom;
     FILE* pipe = popen(command.c_str(), "r");
     char buffer[1 << 16];
@@ -242,6 +254,7 @@ class Browser : public ::testing::Test {
   TemporaryDirectory directory_;
   ReportLimits limits_;
   std::string written_in_, opened_in_ = "it's-moved";
+  bool served_ = false;  // over HTTP
 };
 
 TEST_F(Browser, DrawsUnderItsOwnPolicy) {
@@ -263,6 +276,13 @@ TEST_F(Browser, EveryControlWorks) {
   EXPECT_THAT(root, HasSubstr("/it'\\''s-moved' --on-failure hold\""));
   EXPECT_THAT(root, HasSubstr("data-themed=\"true\""));
   EXPECT_THAT(root, HasSubstr("data-requests=\"0\""));
+}
+
+TEST_F(Browser, OnlyAPageThatIsServedSaysThatItsRunMayHaveMoved) {
+  const SampleOptions options = {.operations = 100, .verdict = "invalid"};
+  EXPECT_THAT(Load(options, kNoteProbe), HasSubstr("data-note=\"undefined\""));
+  served_ = true;
+  EXPECT_THAT(Load(options, kNoteProbe), HasSubstr("data-note=\"These commands name the folder"));
 }
 
 TEST_F(Browser, CommandsNeverNameTheLinkToTheLatestRun) {
