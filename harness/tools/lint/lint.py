@@ -69,11 +69,17 @@ def precompiled_headers(units: dict[str, list[Path]], build: Path) -> dict[str, 
     folder.mkdir(exist_ok=True)
     command = f"{shlex.join(compiler)} -xc++-header {shlex.quote(str(HERE.parents[1]))}/cmake/"
     (folder / "build.ninja").write_text(
-        f"rule pch\n  command = {command.replace('$', '$$')}$out.h -o $out -MD -MF $out.d\n"
-        "  depfile = $out.d\n" + "".join(f"build {name}: pch\n" for name in set(names.values())))
+        f"rule pch\n  command = {command.replace('$', '$$')}$name.h -o $out -MD -MF $out.d\n"
+        "  depfile = $out.d\n"
+        + "".join(f"build {name}.pch: pch\n  name = {name}\n" for name in set(names.values())))
+    headers = {unit: folder / f"{name}.pch" for unit, name in names.items()}
+    # A package's new headers can be older than the precompiled ones, so only clang notices them.
+    for header in set(headers.values()):
+        if subprocess.run([*compiler, "-verify-pch", header], capture_output=True).returncode != 0:
+            header.unlink(missing_ok=True)
     if not passes(["ninja", "-C", str(folder)]):
         sys.exit("cleave: clang cannot compile the precompiled headers")
-    return {unit: folder / name for unit, name in names.items()}
+    return headers
 
 
 def clang_tidy(files: list[Path], build: Path) -> list[Command]:
