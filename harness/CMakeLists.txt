@@ -14,5 +14,5 @@ if(CLEAVE_TESTS)
   cleave_test(cleave_tidy_test cleave_pch_core tools/tidy_test.cc tools/tidy_anomalies_test.cc
     tools/tidy_layout_test.cc)
   target_compile_definitions(cleave_tidy_test PRIVATE CLEAVE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-  target_link_libraries(cleave_tidy_test PRIVATE GTest::gtest_main)
+  target_link_libraries(cleave_tidy_test PRIVATE cleave_base GTest::gtest_main)
 endif()

@@ -55,13 +55,6 @@ if(CLEAVE_TESTS)
   cleave_pch(pch_asio_test ${in_tests} LINK GTest::gmock)
 endif()
 
-# Every operation passes through strings and JSON, so even the first build optimises their code.
-if(NOT (CLEAVE_SANITIZE OR CLEAVE_FUZZ OR CMAKE_BUILD_TYPE STREQUAL Debug))
-  set(CLEAVE_ALWAYS_FAST -O2)
-endif()
-add_library(cleave_string_code STATIC harness/cmake/string_code.cc)
-target_compile_options(cleave_string_code PRIVATE ${CLEAVE_ALWAYS_FAST})
-
 function(cleave_use_pch target pch)
   string(REGEX REPLACE "^cleave_|_(testing|bench)$" "" library ${target})
   string(REPLACE cleave-node embedded library ${library})  # its main file comes first in the link
@@ -69,7 +62,6 @@ function(cleave_use_pch target pch)
     set(pch cleave_pch_cold)
     target_link_libraries(${target} PRIVATE cleave_pch_code)
   endif()
-  target_link_libraries(${target} PRIVATE cleave_string_code)
   target_precompile_headers(${target} REUSE_FROM ${pch})
   target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:${pch},INTERFACE_COMPILE_OPTIONS>)
 endfunction()

@@ -3,7 +3,7 @@
 
 #include <string>
 
-// This must precede the first use. See string_code.cc.
+// This must precede the first use. See harness/base/string_code.cc.
 extern template class std::basic_string<char>;
 
 #include <algorithm>

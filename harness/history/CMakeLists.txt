@@ -7,7 +7,8 @@ cleave_library(cleave_history cleave_pch_core
 # It flattens a function, which in a batch would inline half of the library, for minutes.
 set_source_files_properties(edn/edn_fast_path.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Programs that embed Cleave link this one archive, so it holds the helpers too.
-target_sources(cleave_history PRIVATE $<TARGET_OBJECTS:cleave_base>)
+target_sources(cleave_history PRIVATE
+  $<TARGET_OBJECTS:cleave_base> $<TARGET_OBJECTS:cleave_always_fast>)
 
 if(CLEAVE_TESTS)
   # The example of README.md, compiled and run so that it stays true.

@@ -19,7 +19,6 @@ function(cleave_uploaded_program target)
   endif()
   set_property(GLOBAL APPEND PROPERTY CLEAVE_ARCHIVES ${archives})  # for their licences
   list(REMOVE_AT archives -1 -2)  # the compiler adds these
-  list(APPEND ARG_OWN cleave_string_code)  # It must follow the libraries that need it.
   add_dependencies(${target} ${ARG_OWN})
   # As files, because a target would bring the shared libraries of its unused parts.
   list(TRANSFORM ARG_OWN REPLACE ".+" "$<TARGET_FILE:\\0>")
