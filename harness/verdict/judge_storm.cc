@@ -112,7 +112,9 @@ std::optional<CheckResult> JudgeMajorities(const RunFacts& facts) {
   const bool broke_off = facts.test.interrupted || !facts.test.error.empty();
   if (served == 0 && !broke_off && facts.test.violation.empty()) {
     result.verdict = Verdict::kVacuous;
-    result.reason += ", so the storm has tested no election; a slow store needs a longer run";
+    result.reason +=
+        ", so the storm has tested no election; a slow store needs a longer run, and a store with "
+        "a fixed primary needs other faults";
   }
   for (const auto& [group, cause] : open) {
     result.unchecked.push_back(
