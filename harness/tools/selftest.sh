@@ -285,7 +285,8 @@ selftest() {
     [ -z "$slow" ] || tiers=(ci slow)
     [ -z "$ci" ] || tiers=(ci)
     # The slow tests wait more, so more of them run at once.
-    [ -z "$all" ] || resumable=1 jobs=6
+    [ -z "$all$slow$ci" ] || jobs=6
+    [ -z "$all" ] || resumable=1
     run_tests "$build" error --any "${tiers[@]}"
   else
     if [ -n "$core" ]; then
