@@ -1,7 +1,7 @@
 # What only shortens the build: precompiled headers, levels of optimisation and unity batches.
 
 # cleave_pch(NAME OPTIMISATION …): NAME.h of this folder, precompiled once. Targets that use it are compiled
-# with the same optimisation; g++ 12 crashes now and then if these differ.
+# with the same optimisation, because clang refuses the header otherwise.
 function(cleave_pch name optimisation)
   cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
   if(CLEAVE_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
