@@ -2,6 +2,7 @@
 #include "nemesis/leaders/leader_storm.h"
 
 #include "harness/base/json_at.h"
+#include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/run/live/store_view.h"
 #include "nemesis/choice.h"
