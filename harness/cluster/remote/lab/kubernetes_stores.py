@@ -31,7 +31,8 @@ def pods() -> Any:
 
 def copy_libraries(program: str, root: Path) -> None:
     listed = subprocess.run(["ldd", program], capture_output=True, text=True).stdout
-    for library in re.findall(r"(/\S+) \(", listed):
+    # A newer GCC's libraries lie outside the loader's own folders, so it needs its cache.
+    for library in [*re.findall(r"(/\S+) \(", listed), "/etc/ld.so.cache"]:
         if not Path(library).is_relative_to(root):
             (root / library[1:]).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(library, root / library[1:])

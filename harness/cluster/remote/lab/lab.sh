@@ -121,6 +121,7 @@ make_image() {
   local program
   mkdir -p "$1"/{bin,etc}
   echo 'hosts: files dns' >"$1/etc/nsswitch.conf"
+  cp /etc/ld.so.cache "$1/etc"  # A newer GCC's libraries lie outside the loader's own folders.
   install -d -o 1001 "$1/data"
   for program in "${@:2}"; do
     cp "$(command -v "$program")" "$1/bin"
