@@ -48,9 +48,7 @@ def leave(code: int, why: object) -> None:
     sys.exit(code)
 
 
-@functools.cache
-def session(host: str, database: str) -> Session:
-    """Each database has one, because a new backend must first fill its caches of the catalogs."""
+def connect(host: str, database: str) -> Session:
     sql = Session(host, int(sys.argv[3]), user=(sys.argv[4:] or ["postgres"])[0],
                   database=database, application_name=OWN, search_path="pg_catalog",
                   default_transaction_isolation="read committed", lock_timeout="5s")
@@ -60,11 +58,18 @@ def session(host: str, database: str) -> Session:
     return sql
 
 
+@functools.cache
+def main_session(host: str) -> Session:
+    """It is reused, because a new backend must first fill its caches of the catalogs. Other
+    sessions are not kept, because a server may have more databases than it allows connections."""
+    return connect(host, MAIN)
+
+
 def databases(host: str) -> Iterator[tuple[str, Session]]:
     # An interrupted DROP DATABASE leaves the limit -2.
-    for name, in session(host, MAIN).run("""SELECT datname FROM pg_database WHERE datallowconn
-                                            AND datconnlimit <> -2 AND datname <> 'template1'"""):
-        yield name, session(host, name)
+    for name, in main_session(host).run("""SELECT datname FROM pg_database WHERE datallowconn
+                                           AND datconnlimit <> -2 AND datname <> 'template1'"""):
+        yield name, main_session(host) if name == MAIN else connect(host, name)
 
 
 def entry(name: str, value: Any, key: str = "") -> dict[str, Any]:
@@ -110,7 +115,7 @@ def rows(sql: Session, database: str, table: str) -> Iterator[dict[str, Any]]:
 
 
 def objects(host: str) -> Iterator[dict[str, Any]]:
-    sql = session(host, MAIN)
+    sql = main_session(host)
     (position,), = sql.run("""SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
                                      ELSE pg_current_wal_flush_lsn() END - '0/0'""")
     yield {"position": int(position)}
@@ -123,7 +128,7 @@ def objects(host: str) -> Iterator[dict[str, Any]]:
         yield {"shard": "primary"}
         yield entry("prepared", sql.run(PREPARED))
         # A base backup omits slots by design, so they are always read from the original.
-        yield entry("slots", session(sys.argv[2], MAIN).run(SLOTS))
+        yield entry("slots", main_session(sys.argv[2]).run(SLOTS))
         yield {"shard": ""}
     for name, value in catalogs(sql, shared=True):
         yield entry(name, value)
@@ -261,7 +266,7 @@ def restore(host: str) -> None:
         rules.write("local all all trust\n")
     with open(f"{scratch}/log", "w+") as log:
         # Recovery needs these limits to be at least those of the original.
-        limits = session(host, MAIN).run("""SELECT '--' || name || '=' || setting FROM pg_settings
+        limits = main_session(host).run("""SELECT '--' || name || '=' || setting FROM pg_settings
             WHERE name ~ '^max_(connections|prepared_tr|locks_per_tr|wal_senders)|^wal_level'""")
         copy = subprocess.Popen(
             [*not_root, f"{programs}/postgres", "-D", "data", "-k", scratch, "-p", sys.argv[3],
@@ -270,7 +275,7 @@ def restore(host: str) -> None:
         try:
             while copy.poll() is None:
                 try:
-                    session(scratch, MAIN)
+                    main_session(scratch)
                 except ConnectionError:  # It is still starting.
                     time.sleep(0.05)
                 else:
@@ -284,7 +289,7 @@ def restore(host: str) -> None:
 
 if __name__ == "__main__":
     try:
-        session(sys.argv[2], MAIN)  # A backup also needs a server that is ready.
+        main_session(sys.argv[2])  # A backup also needs a server that is ready.
         {"dump": dump, "integrity": integrity, "restore": restore}[sys.argv[1]](sys.argv[2])
     except (OSError, SqlError) as problem:
         leave(NOT_READY, problem)

@@ -198,6 +198,21 @@ class Postgres(Servers):
             done = run(*audit, env={"PGCHANNELBINDING": "require"})
             self.assertEqual(done.returncode, code, done.stderr)
 
+    def test_the_audit_holds_no_connection_to_a_database_that_it_has_left(self) -> None:
+        for number in range(6):
+            self.shell(f"pg $PRIMARY 'CREATE DATABASE many{number}'")
+        script = """import audit, time
+for name, sql in audit.databases("127.0.0.1"):
+    pass
+query = "SELECT FROM pg_stat_activity WHERE datname LIKE 'many%' AND application_name <> ''"
+end = time.monotonic() + 30
+while len(sql.run(query)) > 1 and time.monotonic() < end:
+    time.sleep(0.05)
+print(len(sql.run(query)) <= 1)"""
+        done = run("/usr/bin/python3", "-Bc", script, "dump", "127.0.0.1", 7001, "admin",
+                   env={"PYTHONPATH": str(ROOT / "targets/postgres")})
+        self.assertEqual(done.stdout, "True\n", done.stderr)
+
     def test_an_audit_without_its_driver_fails_and_names_the_package(self) -> None:
         for store, package in ("postgres", "psycopg2"), ("mariadb", "pymysql"):
             done = run(sys.executable, "-BS", ROOT / "targets" / store / "audit.py", "dump",
