@@ -108,6 +108,17 @@ TEST(Tidy, ChanceComesFromTheRunsSeed) {
   }
 }
 
+/// The launch of a node stops the thread of Asio's resolver, and a lookup that waits for that
+/// thread never ends. LookUpHost has no such thread.
+TEST(Tidy, NoLookupWaitsForAsiosResolver) {
+  for (const Source& source : Sources()) {
+    if (source.path == "harness/tools/tidy_test.cc") continue;
+    for (const std::string& line : source.lines) {
+      EXPECT_FALSE(line.contains("async_resolve")) << source.path << ": " << line;
+    }
+  }
+}
+
 /// A handler that is empty may name the one error that it expects, but not every error. A coroutine
 /// that nobody waits for is started with Spawn.
 TEST(Tidy, NoExceptionIsDiscarded) {

@@ -10,6 +10,7 @@
 #include "harness/run/live/store_view.h"
 #include "harness/run/nodes/assertion_file.h"
 #include "harness/run/sleep.h"
+#include "targets/common/store_socket.h"
 
 namespace cleave {
 namespace {
@@ -49,15 +50,16 @@ asio::awaitable<const Node*> CommandStarter::ChooseNode() {
 
 /// A name may lead elsewhere after a failover, and a container may have a new address.
 asio::awaitable<void> CommandStarter::FindPlaces(const Node& chosen) {
-  asio::ip::tcp::resolver resolver(co_await asio::this_coro::executor);
   std::vector<StoreTraffic::Place> places;
   std::optional<StoreTraffic::Place> on_loopback;
   for (const Node* node : NodesWithClients(setup_)) {
     const std::map<std::string, std::string> access = setup_.target.Access(*node);
-    const auto [error, found] = co_await resolver.async_resolve(
-        access.at("HOST"), "0", asio::ip::resolver_base::numeric_service, kAwaitTuple);
-    for (const auto& entry : found) {
-      const asio::ip::address address = entry.endpoint().address();
+    std::vector<asio::ip::address> found;
+    try {
+      found = co_await LookUpHost(access.at("HOST"));
+    } catch (const StoreError&) {  // The command meets this error too, and shows it.
+    }
+    for (const asio::ip::address& address : found) {
       // A local node has its address to itself. Elsewhere, other services may share it.
       const bool local = IsLocal(setup_.options);
       places.push_back({node->name(), address, local ? uint16_t{0} : PortAmong(access)});
