@@ -137,7 +137,8 @@ RunNotes RunningTest::Notes() {
 }
 
 void RunningTest::StopClients() {
-  if (Phase() == kMain || AtEnd()) runner_.Stop();
+  // Parts of the run may use the clients during the recovery.
+  if (Phase() == kMain || AtEnd() || (Phase() == kRecovery && hurry_)) runner_.Stop();
   if (hurry_) setup_.clients->End();
 }
 

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/controller/phases/final/last_phase.h"
 #include "harness/controller/phases/whole_run_test.h"
 #include "harness/history/reader.h"
 #include "harness/history/run_course.h"
@@ -355,6 +356,20 @@ TEST_F(TestTest, ASecondSignalEndsTheFinalReads) {
   target_.on_read = [] { kill(getpid(), SIGINT); };
   EXPECT_TRUE(Run().interrupted);
   EXPECT_THAT(Phases(), ElementsAre("setup", "main", "heal", "recovery", "final", "done"));
+}
+
+TEST_F(TestTest, ASecondSignalEndsWhatAPartRunsDuringTheRecovery) {
+  struct EndlessPart : RunPart {
+    asio::awaitable<void> BeforeFinalReads(const LastPhase& last) override {
+      const GeneratorPtr reads = gen::Clients(gen::Repeat(MakeOp("read")));
+      co_await last.runner.Run(reads);
+    }
+  };
+  setup_.parts.push_back(std::make_shared<EndlessPart>());
+  target_.on_read = [] { kill(getpid(), SIGINT); };
+  EXPECT_TRUE(Run().interrupted);
+  EXPECT_GT(Count("read", "ok"), 0);
+  ExpectAllStopped();
 }
 
 TEST_F(TestTest, AClosedTerminalEndsTheMainPhaseAndStillHealsAndReads) {
