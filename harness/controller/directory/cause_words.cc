@@ -215,38 +215,41 @@ class CrashDescriber {
 };
 
 /// Returns the words for the sync in the picture.
-std::string TellMissingSync(const Cause& cause, const CrashDescriber& teller,
+std::string TellMissingSync(const Cause& cause, const CrashDescriber& describer,
                             CrashFinding* finding) {
   const Recording& recording = *cause.crash.recording;
   const bool msync = cause.kind == Cause::kMissingMsync;
   const std::string mapped = msync ? recording.files()[cause.mapped].last_path : "";
-  const std::vector<std::string> files = msync ? std::vector{AsCode(mapped)} : teller.ToSync(false);
-  const std::string what = SomeInWords(files), before = teller.CallInWords(teller.last());
-  std::vector<std::string> masked = msync ? std::vector{MaskedPath(mapped)} : teller.ToSync(true);
+  const std::vector<std::string> files =
+      msync ? std::vector{AsCode(mapped)} : describer.ToSync(false);
+  const std::string what = SomeInWords(files), before = describer.CallInWords(describer.last());
+  std::vector<std::string> masked =
+      msync ? std::vector{MaskedPath(mapped)} : describer.ToSync(true);
   std::ranges::sort(masked);
-  const bool line = teller.last().kind == LoggedCall::kLine;
+  const bool line = describer.last().kind == LoggedCall::kLine;
   finding->name = "missing-sync";
   finding->cause = "sync " + Join(masked) + " before " +
                    (line ? "a line" : KindOfCall(recording, cause.crash.point - 1));
   // A directory may need several syncs, so the headline names the call that this one must follow.
-  const bool names = !msync && teller.LastToSync().ChangesNames();
-  const std::string since = names ? "after " + teller.CallInWords(teller.LastToSync()) + ", " : "";
+  const bool names = !msync && describer.LastToSync().ChangesNames();
+  const std::string since =
+      names ? "after " + describer.CallInWords(describer.LastToSync()) + ", " : "";
   finding->headline = what + (files.size() > 1 ? " were" : " was") + " not synced " + since +
-                      "before " + teller.LastInWords() + ".";
+                      "before " + describer.LastInWords() + ".";
   if (msync) {
     finding->crash += " The pages that were changed through a mapping were still only in memory.";
     finding->advice = "Sync " + what + ", as with msync, before " + before + ".";
   } else {
-    finding->advice = "Sync " + what + " after " + teller.CallInWords(teller.LastToSync()) +
+    finding->advice = "Sync " + what + " after " + describer.CallInWords(describer.LastToSync()) +
                       ", and before " + before + ".";
   }
   return "sync " + what + " here";
 }
 
-void TellIgnoredError(const Crash& crash, const CrashDescriber& teller, CrashFinding* finding) {
+void TellIgnoredError(const Crash& crash, const CrashDescriber& describer, CrashFinding* finding) {
   const std::vector<LoggedCall>& calls = crash.recording->calls();
   const size_t failed = *crash.recording->failed_sync();
-  const std::string file = teller.FileInWords(calls[failed]);
+  const std::string file = describer.FileInWords(calls[failed]);
   bool repeated = false;
   for (size_t i = failed + 1; i < crash.point && !repeated; ++i) {
     if (calls[i].file == calls[failed].file && calls[i].kind == LoggedCall::kWrite) break;
@@ -264,9 +267,9 @@ void TellIgnoredError(const Crash& crash, const CrashDescriber& teller, CrashFin
   }
   finding->name = "ignored-sync-error";
   finding->cause = "go on after a failed " + KindOfCall(*crash.recording, failed);
-  const std::string then = teller.last().kind == LoggedCall::kLine
-                               ? teller.LastInWords()
-                               : "the program went on to " + teller.LastInWords();
+  const std::string then = describer.last().kind == LoggedCall::kLine
+                               ? describer.LastInWords()
+                               : "the program went on to " + describer.LastInWords();
   finding->headline =
       repeated ? "A second sync of " + file + " saved nothing of the failed one, but " + then + "."
                : "A sync of " + file + " failed, but " + then + ".";
@@ -275,9 +278,9 @@ void TellIgnoredError(const Crash& crash, const CrashDescriber& teller, CrashFin
       "sync saves them.";
 }
 
-void TellUnsafeUpdate(const Cause& cause, const CrashDescriber& teller, CrashFinding* finding) {
-  const LoggedCall& last = teller.last();
-  const std::string call = teller.CallInWords(last);
+void TellUnsafeUpdate(const Cause& cause, const CrashDescriber& describer, CrashFinding* finding) {
+  const LoggedCall& last = describer.last();
+  const std::string call = describer.CallInWords(last);
   const bool line = last.kind == LoggedCall::kLine, torn = cause.kind == Cause::kTornWrite;
   finding->name = torn ? "torn-write" : "not-atomic";
   finding->cause = (torn ? "tear " : "crash after ") +
@@ -289,7 +292,7 @@ void TellUnsafeUpdate(const Cause& cause, const CrashDescriber& teller, CrashFin
         "detect a torn write, as with a checksum, and cut it off before the next write. Or write a "
         "new file and rename it.";
   } else if (line) {
-    finding->headline = "The data was not even written when " + teller.LastInWords() + ".";
+    finding->headline = "The data was not even written when " + describer.LastInWords() + ".";
     finding->advice = "No sync would help. Write the data and sync it before you print that line.";
   } else {
     finding->headline = "An update is not atomic: the check fails if a crash follows " + call + ".";
@@ -311,19 +314,19 @@ std::string KindOfCall(const Recording& recording, size_t place) {
 }
 
 CrashFinding DescribeCrash(const Crash& crash) {
-  const CrashDescriber teller(crash);
-  return {.crash = teller.Story(), .on_ext4 = crash.OnExt4(), .steps = teller.Steps("")};
+  const CrashDescriber describer(crash);
+  return {.crash = describer.Story(), .on_ext4 = crash.OnExt4(), .steps = describer.Steps("")};
 }
 
 CrashFinding DescribeCause(const Cause& cause) {
-  const CrashDescriber teller(cause.crash);
+  const CrashDescriber describer(cause.crash);
   CrashFinding finding = DescribeCrash(cause.crash);
   if (cause.kind == Cause::kMissingSync || cause.kind == Cause::kMissingMsync) {
-    finding.steps = teller.Steps(TellMissingSync(cause, teller, &finding));
+    finding.steps = describer.Steps(TellMissingSync(cause, describer, &finding));
   } else if (cause.kind == Cause::kIgnoredError) {
-    TellIgnoredError(cause.crash, teller, &finding);
+    TellIgnoredError(cause.crash, describer, &finding);
   } else {
-    TellUnsafeUpdate(cause, teller, &finding);
+    TellUnsafeUpdate(cause, describer, &finding);
   }
   const Crash* const earlier = cause.crash.earlier.get();
   if (earlier != nullptr) {
