@@ -16,6 +16,10 @@ enum class Service : uint8_t {
   kAnswered,       // it is ok, or its failure tells what the state was
 };
 
+/// The error of a write whose response may be an acknowledgement. Only a guess of `cleave init`
+/// says that it is none.
+inline constexpr char kGuessedError[] = "guessed-error";
+
 /// The first part of an operation's error, such as "timeout". The rest is the store's own text.
 ValueId ErrorSymbol(const History& history, size_t operation);
 const Json& ErrorSymbol(const Event& completion);

@@ -219,7 +219,8 @@ class Writes(WebCase):
 
     def test_no_pass_rests_on_a_guess_about_acknowledgements(self):
         self.serve('if not r.body: return usual(r.path)',
-                   'odd = os.path.exists("odd") and int(r.body) % 5 == 3',
+                   'data["writes"] = data.get("writes", 0) + 1',
+                   'odd = os.path.exists("odd") and data["writes"] % 5 == 3',
                    'if not odd or not os.path.exists("loses"): usual(r.path, r.body)',
                    'return 200, "later" if odd else "OK"')
         self.init(0, START, WRITE, READ)
@@ -234,6 +235,26 @@ class Writes(WebCase):
         for code, line in (0, '"guessed": false'), (1, re.search(r'"answers": \[.*?\]', said)[0]):
             self.write("kv.json", drafted.replace('"guessed": true', line))
             self.cleave(code, *test)
+
+    def test_no_accusation_rests_on_a_guess_about_acknowledgements(self):
+        self.serve('if not r.body: return usual(r.path)', 'usual(r.path, r.body)',
+                   'data["writes"] = data.get("writes", 0) + 1',
+                   'late = os.path.exists("all") and data["writes"] > 20',
+                   'large = os.path.exists("some") and int(r.body) > 1_000_000',
+                   'return 200, "later" if late or large else "OK"')
+        self.init(0, START, WRITE, READ)
+        drafted = (self.folder / "kv.json").read_text()
+        test = ["test", "kv.json", *CALM, "--ops", 100, "--recovery-time", "2s"]
+        # Only the last writes to the keys that were in use have such large values.
+        for writes, finding in ("some", "no node took the write"), ("all", "n1 did not serve"):
+            self.write(writes, "")
+            for code, guessed in (2, "true"), (1, "false"):
+                with self.subTest(writes=writes, guessed=guessed):
+                    self.write("kv.json",
+                               drafted.replace('"guessed": true', f'"guessed": {guessed}'))
+                    said = " ".join(self.cleave(code, *test).split())
+                    self.assertIn(finding, said)
+                    self.assertEqual("has only guessed" in said, code == 2, said)
 
 
 class RealStores(InitCase):

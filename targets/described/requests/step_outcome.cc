@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/text.h"
+#include "harness/history/service.h"
 #include "targets/described/errors.h"
 #include "targets/described/requests/response_account.h"
 #include "targets/described/requests/stray_values.h"
@@ -50,7 +51,10 @@ class StepJudge {
       return judged;
     }
     StepOutcome outcome = OfError(answer_.means);
-    if (answer_.by_guess && !Reads() && IsLast()) outcome.understood = OfGuess();
+    if (answer_.by_guess && !Reads() && IsLast()) {
+      outcome.understood = OfGuess();
+      if (outcome.completion->outcome == Outcome::kInfo) outcome.completion->error = kGuessedError;
+    }
     if (MayBeDamagedValue()) {
       outcome.understood = {Understanding::kMisfit, "is neither a value nor an error in words",
                             AdviceOnAbsence(form_, call_, answer_)};

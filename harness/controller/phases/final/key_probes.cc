@@ -146,6 +146,7 @@ void KeyProbes::Blame(const KeyProbe& probe, bool others_take_it, Recovery* reco
     recovery->unwritable = "no node took " + what;
   }
   phase_.ExcuseFailure(recovery);
+  if (const auto excuse = ExcuseOfError(error)) recovery->excuses.push_back(*excuse);
   if (running_ && probe.waited_in_vain.contains(error))
     recovery->excuses.emplace_back("a session that was cut off may still hold a lock");
 }

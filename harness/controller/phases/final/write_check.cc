@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "harness/history/service.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
 #include "workloads/types/data_types.h"
@@ -33,6 +34,11 @@ std::string CommonestOf(const std::vector<std::string>& errors) {
     return counts[a] < counts[b];
   };
   return *std::max_element(errors.rbegin(), errors.rend(), rarer);
+}
+
+std::optional<std::string> ExcuseOfError(const std::string& error) {
+  if (!error.starts_with(kGuessedError)) return std::nullopt;
+  return "`init` has only guessed that this response is no acknowledgement";
 }
 
 WriteCheck::WriteCheck(const Workload& workload, const ServiceSurvey& survey)
@@ -311,6 +317,7 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
           " attempts (" + CommonestOf(errors) + "). " +
           (node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
       if (!target.MustRecover(*node)) excuses.insert("it may need an operator");
+      if (const auto excuse = ExcuseOfError(CommonestOf(errors))) excuses.insert(*excuse);
       const bool any_would_do = survey_.WritesSideBySide(call.f) || target.ClientsFollowLeader();
       if (workload_.go_on && call.errors.size() < phase.nodes.size() && !any_would_do) {
         excuses.insert("not every node was asked");

@@ -18,6 +18,9 @@ namespace cleave {
 inline constexpr int64_t kPatienceWithWrites = 10 * kSecond;
 
 std::string CommonestOf(const std::vector<std::string>& errors);
+/// Why the store may not be to blame for writes that have ended with this error, which is in the
+/// form of ErrorInOneLine.
+std::optional<std::string> ExcuseOfError(const std::string& error);
 /// The function, or "create". A create-if-absent is usually another request than a cas, so neither
 /// speaks for the other.
 std::string KindOfCall(const std::string& f, const Json& value);
