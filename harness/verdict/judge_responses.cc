@@ -254,7 +254,10 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
           doubtful.insert(operation);
         if (kind >= kinds.size() || (events.size() == kMostQuotedKinds && !events.contains(kind)))
           continue;
-        events[kind].push_back(std::to_string(history.operations()[operation].call));
+        // Other sentences cite either the call or the answer, so this one names both.
+        const Operation& op = history.operations()[operation];
+        events[kind].push_back(std::to_string(op.call) +
+                               (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)));
       }
     }
     // A sum or a set may be wrong because of any write, and the anomaly cites none of them.

@@ -4,6 +4,7 @@ import copy
 import json
 import os
 import random
+import re
 import socketserver
 import threading
 import time
@@ -196,6 +197,8 @@ class Responses(ConnectedCase):
         said = self.connect(1, server)
         self.assertIn(quote, said)
         self.assertRegex(said, r'`status 200: {"v": (#|\d+)}`, understood as: the value at \$.v')
+        cited = re.findall(r"event (\d+–\d+): process", said)
+        self.assertIn(re.search(r"events? (\d+–\d+)[^`]* got a response", said)[1], cited)
         self.assertIn("ask another node", self.stored("report.html"))
 
     def test_a_rare_error_is_quoted_if_nothing_succeeds(self):
