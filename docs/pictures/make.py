@@ -77,7 +77,7 @@ def application(program: Path) -> None:
     cleave(program, page.split("$ cleave install mail.json\n$ cleave ")[1].split("#")[0])
     report = Path("store/latest/report.html")
     report.write_text(report.read_text().replace(f"{Path.cwd()}/", ""))
-    photograph(str(report), "application.png", 1100, "first|timeline")
+    photograph(str(report), "application.png", 1400, "first|timeline")
 
 
 def own_test(program: Path) -> None:
