@@ -23,7 +23,8 @@ STORES = [
     ("mariadb-replicas --nodes 2", [AGREE, SOUND, RESTARTED]),
     ("zookeeper", [AGREE, SOUND, RESTARTED]),
     ("mongodb", [AGREE, SOUND, RESTARTED]),
-    ("rabbitmq --nodes 3", [AGREE, RESTARTED]),
+    # A queue that is deleted and declared again at once can lack a replica: see its README.
+    ("rabbitmq --nodes 3 --skip-requests queue-delete", [AGREE, RESTARTED]),
 ]
 
 
@@ -44,15 +45,6 @@ def past_known_bugs(options: str) -> list[str]:
     return ["--skip-requests", ",".join(sorted(kinds))] if kinds else []
 
 
-def lacks_a_replica(folder: str, said: str) -> bool:
-    """A queue that is deleted and declared again at once can lack a replica on some node."""
-    found = re.search(r"(n\d+) \(its replica of the queue (\S+) does not answer", said)
-    if not found:
-        return False
-    log = Path(folder, "latest/nodes", found[1], "server.log").read_text(errors="replace")
-    return "already_started" in log
-
-
 class Case(unittest.TestCase):
     def run_api(self, folder, code, store, *options):
         installed = subprocess.run([CLEAVE, "install", store], capture_output=True,
@@ -69,8 +61,6 @@ class Case(unittest.TestCase):
         except subprocess.TimeoutExpired:
             self.fail("The run did not end:\n" + Path(folder, "latest/harness.log").read_text())
         said = done.stdout + done.stderr
-        if code == 0 and done.returncode == 2 and lacks_a_replica(folder, said):
-            self.skipTest("RabbitMQ left a queue without a replica: see targets/rabbitmq/README.md")
         self.assertEqual(done.returncode, code, said)
         return said
 
