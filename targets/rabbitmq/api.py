@@ -16,6 +16,10 @@ from erlang import evaluate
 Table = dict[str, Any]
 
 DAY = 86_400_000  # milliseconds
+# A stream begins each segment with a list of its last 255 writers, which takes up to 14 kB. If that
+# list fills the segment, the stream makes new segments until the disk is full:
+# https://github.com/rabbitmq/osiris/issues/170
+SEGMENT_BYTES = 16_000
 ACTOR = "api"  # the user who gets the blame in the log
 
 
@@ -89,7 +93,8 @@ def type_of(r: Scope, name: str) -> str:
 def limits(r: Scope, type_: str) -> Table:
     """The keys of a policy. With `x-`, they are the arguments of a queue."""
     if type_ == "stream":
-        return options(r, {"max-length-bytes": 2000, "stream-max-segment-size-bytes": 500})
+        return options(r, {"max-length-bytes": 2000,
+                           "stream-max-segment-size-bytes": SEGMENT_BYTES})
     choices = options(r, {
         "max-length": r.small(), "max-length-bytes": r.one(10, 5000), "expires": DAY,
         "message-ttl": r.one(0, 50, DAY), "overflow": r.one("drop-head", "reject-publish"),

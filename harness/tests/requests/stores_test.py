@@ -94,16 +94,33 @@ class AllStores(Case):
         for options, words in STORES:
             self.expect_full_audit(options, words, 2000)
 
+    def run_on_rabbitmq(self, code, requests):
+        with tempfile.TemporaryDirectory() as folder:
+            given = Path(folder, "given.json")
+            given.write_text(json.dumps({"version": 1, "requests": requests}))
+            return self.run_api(folder, code, "rabbitmq", "--nodes", "3", "--requests", given)
+
+    def test_the_list_of_many_writers_does_not_fill_the_segments_of_a_stream(self):
+        size = re.search(r"^SEGMENT_BYTES = (.*)", (TARGETS / "rabbitmq/api.py").read_text(), re.M)
+        stream = {"queue": "api000-a", "durable": True, "arguments": {
+            "x-queue-type": "stream", "x-stream-max-segment-size-bytes": int(size[1]),
+            "x-max-length-bytes": 10_000_000}}
+        message = {"exchange": "", "routing_key": "api000-a", "body": "x" * 100}
+        publish = {"text": f"confirm_delivery {{}}\nbasic_publish {json.dumps(message)}"}
+        few = {"call": "begin {ok, Dir} = application:get_env(osiris, data_dir), "
+                       'Count = length(filelib:wildcard("*/*.segment", Dir)), '
+                       "true = Count > 1 andalso Count < 100, ok end"}
+        said = self.run_on_rabbitmq(0, [{"text": f"queue_declare {json.dumps(stream)}"},
+                                        *[publish] * 400, {"text": f"eval {json.dumps(few)}"}])
+        self.assertIn(" ok, 0 failed, 0 unknown", said)
+
     def test_a_queue_whose_replica_does_not_answer_is_named(self):
         queue = {"queue": "api000-a", "durable": True, "arguments": {"x-queue-type": "quorum"}}
         stop = {"call": "ra:stop_server(quorum_queues, {'%2F_api000-a', node()})"}
         requests = [{"text": f"queue_declare {json.dumps(queue)}"},
                     {"text": f"eval {json.dumps(stop)}"}]
-        with tempfile.TemporaryDirectory() as folder:
-            given = Path(folder, "given.json")
-            given.write_text(json.dumps({"version": 1, "requests": requests}))
-            self.assertIn("n1 (its replica of the queue api000-a does not answer",
-                          self.run_api(folder, 2, "rabbitmq", "--nodes", "3", "--requests", given))
+        self.assertIn("n1 (its replica of the queue api000-a does not answer",
+                      self.run_on_rabbitmq(2, requests))
 
 
 run_and_report()
