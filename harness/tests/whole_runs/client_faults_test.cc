@@ -26,8 +26,13 @@ socketserver.ThreadingTCPServer(("", 7000), Handler).serve_forever()
 )";
 
 constexpr const char* kRepeatingClientScript = R"(
-import json, socket, sys
-for line in sys.stdin:
+import json, pathlib, socket, sys, time
+history = pathlib.Path("store/latest/history.jsonl")
+for number, line in enumerate(sys.stdin):
+    # The fault begins after the first answer. The start of client-reset also resets a connection
+    # whose request has arrived already, so the second request waits for it.
+    while number == 1 and b'"type":"info","f":"start-' not in history.read_bytes():
+        time.sleep(0.01)
     answer = {"type": "info", "error": "connection-closed"}
     for _ in range(int(sys.argv[2])):
         try:
