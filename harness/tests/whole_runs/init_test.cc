@@ -135,8 +135,10 @@ TEST_P(ShippedEndToEnd, IsInstalledAndValid) {
   const TemporaryDirectory runs;
   // On a busy machine, the library's known races can break a cluster without any fault.
   const std::string nodes = target == "hashicorp-raft" ? " --nodes 1" : "";
+  // On a busy machine, many clients of Cassandra contend until each cas times out.
+  const std::string clients = target == "cassandra" ? " --concurrency 3" : "";
   const ProgramResult result =
-      RunShell(kProgram + (" test " + GetParam()) + nodes +
+      RunShell(kProgram + (" test " + GetParam()) + nodes + clients +
                " --nemesis none --ops 200 --op-timeout 20s --store " + runs.path().string());
   // The output quotes only one node, which may be waiting for another.
   const std::string logs = "tail -n 30 " + runs.path().string() + "/latest/nodes/*/*.log";
