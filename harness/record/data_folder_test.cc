@@ -23,7 +23,8 @@ TEST(DataFolder, OnlyItsOwnerCanEnterItAndItLiesOutsideTheResults) {
   const TemporaryDirectory results;
   const fs::path data = RunWithData(results / "run");
   EXPECT_EQ(DataOfRun(results / "run"), data);
-  EXPECT_EQ(fs::status(data).permissions(), fs::perms::owner_all);
+  // A folder inherits the setgid bit of its parent, which lets nobody in.
+  EXPECT_EQ(fs::status(data).permissions() & fs::perms::all, fs::perms::owner_all);
   EXPECT_EQ(*data.lexically_relative(results.path()).begin(), "..");
   RemoveServerData(results / "run");
   EXPECT_FALSE(fs::exists(data));
