@@ -140,7 +140,9 @@ class Compose(lab_test.Lab):
         self.assertLessEqual({"crash", "isolation", "switchover", "freeze"},
                              {row["cause"].split()[0] for row in rows if row["to"]})
         self.assertRegex(json.dumps(fault_events()), '"n[123]>n4"')
-        self.cleave("test etcd --nemesis kill:coordinator --time-limit 8s --rate 30", 0)
+        # A running store gets no overtime, and on a busy machine a kill takes many seconds.
+        self.cleave("test etcd --nemesis kill:coordinator --nemesis-interval 3s --time-limit 40s "
+                    "--rate 30", 0)
         self.assertIn('"nodes": ["n4"]', json.dumps(fault_events()))
 
     def test_paths(self) -> None:
