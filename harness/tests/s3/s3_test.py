@@ -46,7 +46,10 @@ class Case(unittest.TestCase):
 
 class Table(Case):
     def test_a_bucket_that_throttles_keeps_its_promises_and_is_left_as_it_was(self):
-        self.assertEqual(self.table(0, "throttles", "versions"), {"durability": "not tried"})
+        # Few writes are uploads, and many of those are throttled, so a race takes a long run.
+        long = [*RACING[:3], 1200, *RACING[4:]]
+        self.assertEqual(self.table(0, "throttles", "versions", words=long),
+                         {"durability": "not tried"})
         self.assertRegex(self.rows["if-match"]["evidence"],
                          r"on 1 gateway .* accepted \d+ and refused \d+ .* uploads in parts with")
         foreseen = re.search(r"about ([\d,]+) requests in all", self.said)[1]
