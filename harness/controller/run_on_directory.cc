@@ -9,6 +9,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/project/recorded_variables.h"
 #include "harness/record/data_folder.h"
+#include "harness/record/hidden_parts.h"
 #include "harness/record/logins/secrets.h"
 #include "workloads/own/workload_file.h"
 
@@ -62,7 +63,7 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
     record.started = UtcText(directory.started());
     record.warnings = outcome.warnings;
     NoteOutcome(outcome, &record);
-    RedactRecord(&record);
+    HideSecretsOfRun(directory.path(), &record);
     directory.WriteFile("test.json", DumpJson(ToJson(record), 2) + "\n");
   };
   outcome.interrupted = true;  // until the end says otherwise: this process may be killed
@@ -85,7 +86,7 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
     outcome.error_cause = search.record.states == 0 ? kSetupFailed : kEnvironmentFailed;
   }
   Json states = ToJson(search.record);
-  RedactStrings(&states);
+  RedactStrings(&states, {"name", "kind", "selector", "option", "moment"});
   directory.WriteFile(kStatesFile, DumpJson(states, 1) + "\n");
   write_test();
   return outcome;

@@ -287,7 +287,7 @@ int RunInside(Plan* fitted, const CallerSide& caller, SharedText* path) {
   std::unique_ptr<RemoteCluster> remote = ConnectCluster(*io, fitted);
   RunDirectory directory(plan.options.store, plan.target->name, plan.options.workload);
   path->Set(directory.path());
-  PublishedLogs logs(directory.path(), IsLocal(plan.options));
+  PublishedLogs logs(directory.path(), IsLocal(plan.options), ProjectOf(plan));
   if (remote) {
     remote->MakeNodes(logs.home());
     KeepDataOfStore(*io, *remote, fitted);

@@ -9,4 +9,7 @@ namespace cleave {
 /// Nothing unless the target's file has "private_files".
 std::optional<PrivateFiles> PrivateFilesOf(const Plan& plan);
 
+/// The folder of the user's target file; empty if the target is shipped.
+std::filesystem::path ProjectOf(const Plan& plan);
+
 }  // namespace cleave

@@ -6,7 +6,7 @@
 #include "harness/base/write_file.h"
 #include "harness/project/build/code_files.h"
 #include "harness/record/data_folder.h"
-#include "harness/record/logins/shell_secrets.h"
+#include "harness/record/logins/secrets.h"
 #include "harness/record/run_directory.h"
 #include "workloads/own/workload_file.h"
 
@@ -36,13 +36,8 @@ void RecordVariables(const TestOptions& options, const std::filesystem::path& ru
   Json published = Json::object(), kept = Json::object();
   for (const auto& [name, value] : CallersVariables()) {
     if (name.starts_with("CLEAVE_")) continue;
-    const bool secret = IsSecretName(name) || Redact(value) != value;
-    if (!secret) kept[name] = value;
-    if (!secret && value.size() < kShortestSecretVariable) {
-      published[name] = value;
-    } else if (HasWholeWord(text, name)) {
-      published[name] = nullptr;
-    }
+    if (!IsSecretName(name) && Redact(value) == value) kept[name] = value;
+    if (HasWholeWord(text, name)) published[name] = nullptr;
   }
   WriteFile(run / kVariablesFile, DumpJson(published, 1) + "\n");
   if (DataOfRun(run) != run) WriteFile(DataOfRun(run) / kVariablesFile, DumpJson(kept) + "\n");

@@ -1,9 +1,8 @@
 // The variables of a user's commands, so that a replay can give them the same ones.
 //
-// Nobody can tell which variables a program reads, and any long value may be a secret. So the run's
-// variables.json has the short values, such as switches, and null for each other variable that the
-// commands or their files name. The private data folder has the long values. Neither has a value
-// that is known to be secret.
+// Nobody can tell which variables a program reads, and any value may be a secret. So the run's
+// variables.json has only null for each variable that the commands or their files name. The private
+// data folder has the values, apart from those that are known to be secret.
 #pragma once
 
 #include <filesystem>

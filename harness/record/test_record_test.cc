@@ -43,6 +43,7 @@ TestRecord Unusual() {
   o.packages = {"disk"};
   o.capture = true;
   o.save_data = 7;
+  o.share = {"db.sock"};
   o.backtraces = false;
   o.core_files = o.audit = o.no_audit = o.facts = o.no_facts = true;
   o.beside = "api";

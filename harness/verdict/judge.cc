@@ -18,6 +18,7 @@
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/data_folder.h"
+#include "harness/record/hidden_parts.h"
 #include "harness/record/history_file.h"
 #include "harness/record/results.h"
 #include "harness/record/run_directory.h"
@@ -283,6 +284,7 @@ RecordedRun ReadRun(const std::filesystem::path& directory) {
     throw UsageError(directory.string() + " is not a run directory: it has no history.jsonl");
   }
   KeepDataOfRun(directory);
+  RecallHiddenParts(directory);
   std::optional<TestRecord> test = TestRecordFromJson(ReadJson(directory / "test.json"));
   const WorkloadInfo* workload = test ? FindWorkload(test->options.workload) : nullptr;
   std::optional<SpillScope> spill;

@@ -316,12 +316,8 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   require("connect.data", out.connect.data, all);
   require("check", out.check, all);
   std::vector<std::string> of_start = all;
-  for (const auto& [name, text] : out.environment) {
-    if (out.private_files) of_start.push_back(name);
-  }
-  std::vector<std::string> of_url = all;
-  for (const auto& [name, text] : out.environment) of_url.push_back(name);
-  require("url", {out.url}, of_url);
+  for (const auto& [name, text] : out.environment) of_start.push_back(name);
+  require("url", {out.url}, of_start);
   require("start", out.start, of_start);
   require("replace", out.replace, of_start);
   require("client", out.client, all);

@@ -4,14 +4,18 @@
 #include <re2/re2.h>
 
 #include <cstdlib>
+#include <format>
 #include <map>
 
+#include "harness/base/json_at.h"
 #include "harness/base/piped.h"
 #include "harness/base/user_json.h"
+#include "harness/base/user_text.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/described/description.h"
 #include "targets/described/description_secrets.h"
+#include "targets/described/dot_env.h"
 
 namespace cleave {
 
@@ -19,6 +23,17 @@ namespace cleave {
 static std::map<std::string, Json>& DescriptionsInMemory() {
   static std::map<std::string, Json> all;
   return all;
+}
+
+/// Fills in only these placeholders. Capitals tell them from those of the nodes.
+static std::string WithTakenVariables(const std::string& text,
+                                      const std::map<std::string, std::string>& taken) {
+  static const RE2 kPart(R"((?s)(\{\{\w+\}\}|\{([A-Z]\w*)\}|.))", RE2::Latin1);
+  std::string filled;
+  re2::StringPiece rest = text;
+  for (std::string part, name; RE2::Consume(&rest, kPart, &part, &name);)
+    filled += taken.contains(name) ? taken.at(name) : part;
+  return filled;
 }
 
 void AssumeDescriptionFile(const std::filesystem::path& file, Json json) {
@@ -99,27 +114,40 @@ std::vector<TargetFlag> DescriptionReader::Settings() const {
   return settings;
 }
 
-std::string DescriptionReader::FromCaller(const std::string& variable) const {
-  const char* value = std::getenv(variable.c_str());
-  if (value == nullptr)
-    Fail("\"environment\" needs the variable " + variable + ", which is not set: export it");
+bool DescriptionReader::IsReference(const Json& value) {
+  const size_t members = At(value, "file").is_string() ? 2 : 1;
+  return At(value, "from").is_string() && value.size() == members;
+}
+
+std::string DescriptionReader::FromCaller(const std::string& field, const Json& reference) const {
+  const std::string name = TextAt(reference, "from"), file = TextAt(reference, "file");
+  const std::filesystem::path path = DescriptionPath(file_).parent_path() / file;
+  std::map<std::string, std::string> variables;
+  if (std::error_code none; is_regular_file(path, none)) variables = ParseDotEnv(ReadUserText(path));
+  if (const char* exported = std::getenv(name.c_str())) variables[name] = exported;
+  if (!variables.contains(name)) {
+    Fail(std::format("\"{}\" needs the variable {}, which is not set: export it{}", field, name,
+                     file.empty() ? "" : ", or put it into " + file));
+  }
+  const std::string& value = variables.at(name);
   AddSecret(value);
   for (const std::string& part : SecretsIn(value)) AddSecret(part);
-  return WithoutPlaceholders(value);
+  return value;
 }
 
 std::map<std::string, std::string> DescriptionReader::Environment() const {
   const std::string what = R"(texts by the variable's name, e.g. {"LOG_LEVEL": "debug", )"
                            R"("TOKEN": {"from": "MY_TOKEN"}})";
   const Json& json = Object("environment", what);
-  std::map<std::string, std::string> environment;
+  std::map<std::string, std::string> taken, environment;
   for (const auto& [name, value] : json.items()) {
-    const bool taken = value.size() == 1 && value.contains("from") && value["from"].is_string();
-    if (!(value.is_string() || taken) || name.empty() || name.find('=') != std::string::npos) {
+    if (!(value.is_string() || IsReference(value)) || name.empty() || name.contains('=')) {
       Expect("environment", what, Json{{name, value}});
     }
-    const auto text = (taken ? value["from"] : value).get<std::string>();
-    environment[name] = taken ? FromCaller(text) : text;
+    if (!value.is_string()) taken[name] = WithoutPlaceholders(FromCaller("environment", value));
+  }
+  for (const auto& [name, value] : json.items()) {
+    environment[name] = value.is_string() ? WithTakenVariables(value, taken) : taken.at(name);
   }
   return environment;
 }
@@ -134,6 +162,10 @@ std::map<std::string, int> DescriptionReader::Ports(
     if (port.is_array() && !port.empty() && lists != nullptr) {
       for (const Json& each : port) (*lists)[name].push_back(Number("ports", each, 65535));
       ports[name] = lists->at(name).front();
+      continue;
+    }
+    if (IsReference(port)) {
+      ports[name] = Number("ports", TryParseJson(FromCaller("ports", port)), 65535);
       continue;
     }
     const bool differs = port.is_object() && steps != nullptr;

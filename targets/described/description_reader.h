@@ -45,7 +45,9 @@ class DescriptionReader : public JsonReader {
                                    std::map<std::string, std::vector<int>>* lists = nullptr) const;
 
  private:
-  std::string FromCaller(const std::string& variable) const;
+  /// {"from": NAME}, with or without "file".
+  static bool IsReference(const Json& value);
+  std::string FromCaller(const std::string& field, const Json& reference) const;
 
   const std::filesystem::path& file_;
 };

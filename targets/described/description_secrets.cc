@@ -1,6 +1,9 @@
 // See description_secrets.h.
 #include "targets/described/description_secrets.h"
 
+#include <algorithm>
+
+#include "harness/record/logins/client_passwords.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/described/placeholders.h"
 
@@ -32,6 +35,10 @@ void AddSecretsBelow(const Json& json, bool secret, const Json& settings) {
     for (const auto& [name, value] : json.items())
       AddSecretsBelow(value, IsSecretName(name), settings);
   } else if (json.is_array()) {
+    if (std::all_of(json.begin(), json.end(), std::mem_fn(&Json::is_string))) {
+      for (const std::string& password : PasswordsOfClients(json.get<std::vector<std::string>>()))
+        AddSecretWithSettings(password, settings);
+    }
     bool announced = false;  // by the word before: "--password"
     for (const Json& value : json) {
       const std::string word = value.is_string() ? value.get<std::string>() : "";

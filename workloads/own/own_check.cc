@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/logins/secrets.h"
 #include "workloads/own/api/requests.h"
 #include "workloads/own/commands/command_record.h"
 #include "workloads/own/program.h"
@@ -22,8 +23,9 @@ class OwnFunctionJudge {
   void Judge(KeyId key, std::span<const uint32_t> operations) {
     std::string list;
     for (const uint32_t i : operations) list += (list.empty() ? "" : ",") + TextOf(i);
-    Json answer = program_.Ask("check", ",\"key\":" + KeyText(key) + ",\"ops\":[" + list + "]",
-                               options_.timeout);
+    // The check may know the names of keys that the history hides.
+    const std::string fields = ",\"key\":" + KeyText(key) + ",\"ops\":[" + list + "]";
+    Json answer = program_.Ask("check", JsonWithoutAliases(fields), options_.timeout);
     if (!answer["anomalies"].is_array()) program_.Reject("one with a list \"anomalies\"");
     for (Json& found : answer["anomalies"]) Add(key, operations, found);
     for (const Json& f : answer["functions"]) {
@@ -90,7 +92,7 @@ class OwnFunctionJudge {
     ++result_.anomaly_count;
     // Each name is explained once, because a suite decides by the names.
     if (counts_[name]++ > 0 && result_.anomalies.size() >= options_.max_anomalies) return;
-    std::string text = found["text"].is_string() ? found["text"].get<std::string>() : "";
+    std::string text = found["text"].is_string() ? WithAliases(found["text"]) : "";
     if (text.empty()) {
       text = "The workload's check forbids these operations" + OfKey(history_, key) + ".";
     }

@@ -12,6 +12,7 @@
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
+#include "harness/record/data_folder.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/run_directory.h"
 #include "targets/common/cache.h"
@@ -226,7 +227,13 @@ std::shared_ptr<const WorkloadFile> LoadWorkloadFile(
   return other = std::make_shared<const WorkloadFile>(std::move(chosen));
 }
 
-void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
+/// Returns whether the copy has secrets, or lacks them because of `hide`.
+static bool CopyWorkloadFile(const WorkloadFile& file, const fs::path& run, bool hide) {
+  bool has_secrets = false;
+  const auto stored = [&](const std::string& whole, const std::string& clean) {
+    has_secrets = has_secrets || whole != clean;
+    return hide ? clean : whole;
+  };
   std::vector<fs::path> files = file.modules;
   if (!file.HasCommands()) files.push_back(file.path);
   for (const fs::path& source : files) {
@@ -236,19 +243,27 @@ void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
     if (name.empty() || *name.begin() == ".." || large) continue;
     const fs::path copy = run / "workload" / name;
     create_directories(copy.parent_path());
-    WriteFile(copy, Redact(ContentOfFile(source)));
+    const std::string text = ContentOfFile(source);
+    WriteFile(copy, stored(text, WithAliases(text)));
     permissions(copy, (status(source).permissions() & fs::perms::all) | fs::perms::owner_write);
   }
   Json json = {{"version", 1}, {"file", file.name()}, {"check", file.check}};
   if (!file.initial.empty()) json["initial"] = ParseJson(file.initial);
   if (file.permits > 0) json["permits"] = file.permits;
   for (const auto& [name, value] : file.values) {
-    json["settings"][name] = IsSecretName(name) ? kRedacted : Redact(value);
+    json["settings"][name] = stored(value, IsSecretName(name) ? kRedacted : Redact(value));
   }
   ReplaceFile(run / "workload.json", DumpJson(json, 2) + "\n");
+  return has_secrets;
 }
 
-std::shared_ptr<const WorkloadFile> StoredWorkloadFile(const fs::path& run) {
+void StoreWorkloadFile(const WorkloadFile& file, const fs::path& run) {
+  if (CopyWorkloadFile(file, run, /*hide=*/true) && DataOfRun(run) != run)
+    CopyWorkloadFile(file, DataOfRun(run), /*hide=*/false);
+}
+
+std::shared_ptr<const WorkloadFile> StoredWorkloadFile(const fs::path& results) {
+  const fs::path data = DataOfRun(results), run = exists(data / "workload.json") ? data : results;
   const Json json = ReadJson(run / "workload.json");
   if (json.is_null()) return nullptr;
   const JsonReader in(json, run / "workload.json");

@@ -61,6 +61,7 @@ std::shared_ptr<const WorkloadFile> LoadWorkloadFile(
     const std::map<std::string, std::string>& given = {});
 
 /// Copies the file and its modules into the folder `workload` of a run, and writes workload.json.
+/// If that hides a secret, the run's data folder gets the whole files.
 void StoreWorkloadFile(const WorkloadFile& file, const std::filesystem::path& run);
 /// What a run has stored, without a command; nullptr if its workload is built in. Executes nothing.
 std::shared_ptr<const WorkloadFile> StoredWorkloadFile(const std::filesystem::path& run);

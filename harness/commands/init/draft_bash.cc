@@ -44,7 +44,7 @@ std::string AssignmentsForLine(const std::string& line, Draft* draft) {
   for (const std::string& name : MatchesInLine(line, R"(\$\{?([A-Za-z]\w*))")) {
     const char* const value = std::getenv(name.c_str());
     if (value == nullptr || name == "HOME" || name == "PWD" || name == "PATH") continue;
-    if (IsSecretName(name) || MayBeSecret(value) || RE2::PartialMatch(value, "'")) {
+    if (MayBeSecret(value, {std::from_range, draft->ports}) || RE2::PartialMatch(value, "'")) {
       draft->json["environment"][name]["from"] = name;
     } else {
       assignments.insert(name + "='" + value + "'; ");

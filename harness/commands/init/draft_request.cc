@@ -154,7 +154,7 @@ void DraftClient(const std::string& url_or_command, Draft* draft) {
   std::set<std::string> secrets;
   const bool is_url = RE2::PartialMatch(url_or_command, R"(^\w+://)");
   const std::vector<ShellCommand> commands =
-      SplitShellLine(is_url ? '"' + url_or_command + '"' : url_or_command, &secrets);
+      SplitShellLine(is_url ? '"' + url_or_command + '"' : url_or_command, &secrets, draft->ports);
   if (is_url && commands.empty())
     throw UsageError("the URL of --client cannot have a command in it");
   for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
@@ -184,7 +184,7 @@ Json DraftRequest(const std::string& line, Draft* draft) {
   if (RE2::PartialMatch(line, R"((?s)\bcurl\b.*\s['"]?--retry)"))
     throw UsageError("with curl's --retry, a write may take effect twice: leave it out");
   std::set<std::string> secrets;
-  const std::vector<ShellCommand> commands = SplitShellLine(line, &secrets);
+  const std::vector<ShellCommand> commands = SplitShellLine(line, &secrets, draft->ports);
   for (const std::string& name : secrets) draft->json["environment"][name]["from"] = name;
   if (Json request = TranslatedRequest(commands, draft); !request.is_null()) return request;
   draft->Note("Cleave cannot translate a command exactly, so bash runs it for each request.");

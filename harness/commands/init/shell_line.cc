@@ -30,8 +30,8 @@ bool ExpandsInShell(std::string word) {
 
 class ShellSplitter {
  public:
-  ShellSplitter(const std::string& line, std::set<std::string>* secrets)
-      : line_(line), rest_(line), secrets_(secrets) {}
+  ShellSplitter(const std::string& line, std::set<std::string>* secrets, std::set<int> ports)
+      : line_(line), rest_(line), secrets_(secrets), ports_(std::move(ports)) {}
 
   std::vector<ShellCommand> Split() {
     static const RE2 kPrompt(R"(\s*\$\s)"), kBlanks(R"((?:[ \t]|\\\r?\n)*)"),
@@ -122,7 +122,7 @@ class ShellSplitter {
     if (RE2::FullMatch(name, kOfBash)) throw NeedsShell();
     if (value == nullptr) Refuse("the variable " + name + " is not set: export it");
     if (!quoted && RE2::PartialMatch(value, R"(^$|\s)")) throw NeedsShell();
-    if (secrets_ == nullptr || (!IsSecretName(name) && !MayBeSecret(value))) return value;
+    if (secrets_ == nullptr || !MayBeSecret(value, ports_)) return value;
     secrets_->insert(name);
     return "{" + name + "}";
   }
@@ -130,13 +130,15 @@ class ShellSplitter {
   const std::string& line_;
   re2::StringPiece rest_;
   std::set<std::string>* const secrets_;
+  const std::set<int> ports_;
 };
 
 }  // namespace
 
-std::vector<ShellCommand> SplitShellLine(const std::string& line, std::set<std::string>* secrets) {
+std::vector<ShellCommand> SplitShellLine(const std::string& line, std::set<std::string>* secrets,
+                                         const std::vector<int>& ports) {
   try {
-    return ShellSplitter(line, secrets).Split();
+    return ShellSplitter(line, secrets, {std::from_range, ports}).Split();
   } catch (const NeedsShell&) {
     return {};
   }

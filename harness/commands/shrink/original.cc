@@ -12,6 +12,7 @@
 #include "harness/commands/suite/run_files.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/run_course.h"
+#include "harness/record/hidden_parts.h"
 #include "harness/record/request/run_place.h"
 #include "harness/record/run_directory.h"
 #include "harness/record/severity.h"
@@ -308,7 +309,9 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   const std::string name = anomalies.empty() ? "" : anomalies[0].name;
   original.seed = options.seed;
   original.as_run = AsRun(run, options, phase);
-  original.words.assign(options.command.begin() + 2, options.command.end());
+  const std::vector<std::string> whole = RecallHiddenParts(run);
+  const std::vector<std::string>& command = whole.empty() ? options.command : whole;
+  original.words.assign(command.begin() + 2, command.end());
   original.accused = AccusedTimes(stored, anomalies.empty() ? 0 : anomalies[0].number, phase);
   const auto is_transaction = [](const Operation& op) { return op.function == kTxn; };
   original.has_keys = stored.history.keys().size() > 1 ||

@@ -144,7 +144,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
         Event event;
         event.f = one.function;
         event.node = watched.node->name();
-        if (one.key > 0) event.key = Redact(std::string(groups[one.key]));
+        if (one.key > 0) event.key = WithAliases(std::string(groups[one.key]));
         if (one.value > 0) event.value = NumberOrText(std::string(groups[one.value]));
         batch_.push_back({&watched, std::move(event)});
       }
@@ -153,7 +153,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
 
   static Json NumberOrText(const std::string& text) {
     const Json number = TryParseJson(text);
-    return number.is_number_integer() ? number : Json(Redact(text));
+    return number.is_number_integer() ? number : Json(WithAliases(text));
   }
 
   /// Records three groups in this order: the releases of locks from earlier batches, the holdings

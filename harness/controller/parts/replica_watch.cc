@@ -242,7 +242,7 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
       PositionFact fact = {position, told.stream, watched.life};
       fact.committed = fact.committed && !may_be_late && !may_restart_ && !told.delayed;
       if (!file_.is_open() || (fact.values.empty() && !fact.committed)) continue;
-      RedactStrings(&fact.values);
+      AliasStrings(&fact.values);
       Json& last = watched.positions[{fact.stream, fact.position.begin().key()}];
       if (const Json timeless = ToJson(fact); std::exchange(last, timeless) == timeless) continue;
       fact.time = std::chrono::nanoseconds(WatchClock::now() - epoch_).count();

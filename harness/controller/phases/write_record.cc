@@ -2,7 +2,7 @@
 #include "harness/controller/phases/write_record.h"
 
 #include "harness/controller/parts/record_part.h"
-#include "harness/record/logins/secrets.h"
+#include "harness/record/hidden_parts.h"
 
 namespace cleave {
 
@@ -36,7 +36,7 @@ void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
   if (!done) record.interrupted = true;
   record.warnings = setup.options.warnings;
   record.warnings.insert(record.warnings.end(), outcome.warnings.begin(), outcome.warnings.end());
-  RedactRecord(&record);
+  HideSecretsOfRun(setup.directory.path(), &record);
   Json json = ToJson(record);
   for (const auto& part : setup.parts) {
     if (auto* const recorded = dynamic_cast<RecordPart*>(part.get())) recorded->AddTo(&json);

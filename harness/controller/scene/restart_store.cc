@@ -15,6 +15,7 @@
 #include "harness/controller/run_plan.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/controller/scene/saved_data.h"
+#include "harness/plan/plan_files.h"
 #include "harness/project/build/build_layers.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/logins/secrets.h"
@@ -94,7 +95,7 @@ int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
     int code = 0;
     std::optional<PublishedLogs> logs;
     try {
-      logs.emplace(output, true);
+      logs.emplace(output, true, ProjectOf(plan));
       asio::io_context io(1);
       std::optional<PrivateFiles> files = build->private_files;
       if (files) files->earlier_run = run;

@@ -4,10 +4,12 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <format>
 
 #include "harness/base/folders.h"
 #include "harness/base/read_file.h"
 #include "harness/record/logins/secrets.h"
+#include "targets/described/dot_env.h"
 
 namespace cleave {
 
@@ -28,12 +30,20 @@ bool NamesFile(const SeenStart& seen, const std::string& value) {
 
 }  // namespace
 
-bool MayBeSecret(const std::string& value) {
-  static const RE2 kPlain(
-      R"(.{0,5}|\.{0,2}/[\w./-]*|(?:\d{1,5},)+\d{1,5}|)"
-      R"((?:(?:\w+=)?(?:\w+://)?(?:localhost|127\.[\d.]+|0\.0\.0\.0)(?::\d+)?[\w/.-]*,?)+)");
+bool MayBeSecret(const std::string& value, const std::set<int>& ports) {
+  static const RE2 kAddresses(
+      R"((?:(?:\w+=)?(?:\w+://)?(?:localhost|127\.[\d.]+|0\.0\.0\.0)(?::\d+[\w/.-]*)?,?)+)");
+  std::string rest = value + ",";
+  for (const int port : ports) RE2::Replace(&rest, std::format(R"(\b{},)", port), "");
   std::error_code none;
-  return !RE2::FullMatch(value, kPlain) && !std::filesystem::exists(value, none);
+  return !rest.empty() && !RE2::FullMatch(value, kAddresses) &&
+         !std::filesystem::exists(value, none);
+}
+
+std::set<int> PortsOfStart(const SeenStart& seen) {
+  std::set<int> ports = seen.past_ports;
+  for (const SeenServer& server : seen.servers) ports.insert_range(server.ports);
+  return ports;
 }
 
 std::string SourcesOfProgram(const SeenProgram& program) {
@@ -59,7 +69,12 @@ std::set<std::pair<std::string, std::string>> SecretsOfStart(const SeenStart& se
     if (!seen.InServer(i)) scripts += SourcesOfProgram(seen.programs[i]);
     variables.insert(seen.programs[i].variables.begin(), seen.programs[i].variables.end());
   }
-  const VariableValues& of_user = seen.programs.front().variables;
+  VariableValues of_user = seen.programs.front().variables;
+  for (const auto& [name, value] : DotEnvOfProject()) {
+    if (!RE2::PartialMatch(scripts, R"(\$[{(]?)" + name + R"(\b)")) continue;
+    variables.emplace(name, value);
+    of_user.emplace(name, value);
+  }
   static const RE2 kName(R"([A-Za-z]\w*)");
   for (const auto& [name, value] : variables) {
     if (value.empty() || !RE2::FullMatch(name, kName) || name.ends_with("PWD")) continue;
@@ -68,7 +83,9 @@ std::set<std::pair<std::string, std::string>> SecretsOfStart(const SeenStart& se
                           RE2::PartialMatch(scripts, R"(\$[{(]?)" + name + R"(\b)");
     const bool marked = (IsSecretName(name) && value.size() >= 4) || !SecretsIn(value).empty();
     if (typed.contains(value)) continue;
-    if (!marked && !(expanded && MayBeSecret(value))) continue;
+    // A shorter value is part of many words by chance.
+    const bool stands_out = value.size() >= 4 && MayBeSecret(value, PortsOfStart(seen));
+    if (!marked && !(expanded && stands_out)) continue;
     if (!marked && NamesFile(seen, value)) continue;
     if (expanded || (value != "true" && value != "false")) secrets.emplace(name, value);
   }

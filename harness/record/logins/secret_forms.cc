@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/record/logins/client_passwords.h"
 #include "harness/record/logins/pasted_forms.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/logins/store_url.h"
@@ -54,7 +55,8 @@ bool IsSecretName(std::string name) {
 }
 
 std::vector<std::string> SecretsIn(const std::string& text) {
-  std::vector<std::string> found = {PasswordOfGoDsn(text)};
+  std::vector<std::string> found = PasswordsOfClients(text);
+  found.push_back(PasswordOfGoDsn(text));
   for (size_t begin = 0, end = 0; begin < text.size(); begin = ++end) {
     while (end < text.size() && InSecretName(text[end])) ++end;
     if (end == text.size()) break;

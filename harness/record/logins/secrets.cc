@@ -2,6 +2,8 @@
 #include "harness/record/logins/secrets.h"
 
 #include <algorithm>
+#include <atomic>
+#include <format>
 #include <memory>
 #include <mutex>
 #include <sstream>
@@ -17,6 +19,8 @@ constexpr size_t kShortestSecret = 4;
 
 struct SecretList {
   std::vector<std::string> secrets;  // The longest comes first, because it may contain another.
+  std::vector<std::string> in_order;  // in which they became known
+  std::vector<std::string> recalled;  // see RecallAliases
   std::string private_folder, published_folder;
 };
 
@@ -40,6 +44,15 @@ class SharedSecrets {
   static inline std::mutex mutex_;
   static inline std::shared_ptr<const SecretList> list_ = std::make_shared<SecretList>();
 };
+
+std::atomic<bool> has_used_aliases = false;
+
+std::string AliasOfSecret(size_t index) { return std::format("{0}{1}{0}", kRedacted, index + 1); }
+
+std::string InJsonString(const std::string& text) {
+  const std::string quoted = DumpJson(text);
+  return quoted.substr(1, quoted.size() - 2);
+}
 
 bool IsKnownSecret(const std::string& text) {
   const auto known = SharedSecrets::Get();
@@ -65,10 +78,37 @@ std::string RedactWord(std::string word) {
   return word;
 }
 
-void ChangeStrings(std::string (*change)(std::string), Json* json) {
+void ChangeStrings(std::string (*change)(std::string), Json* json,
+                   const std::vector<std::string>& symbols = {}) {
   if (json->is_string()) *json = change(json->get<std::string>());
   if (!json->is_structured()) return;
-  for (Json& part : *json) ChangeStrings(change, &part);
+  for (const auto& [name, part] : json->items()) {
+    if (!std::ranges::contains(symbols, name)) ChangeStrings(change, &part, symbols);
+  }
+}
+
+/// A variable may have any value, such as "postgres" or "30s". The keys that say what was tested
+/// must stay all the same, because the judge reads them.
+void RedactDescription(Json* description) {
+  static const std::vector<std::string> kOfTest = {
+      "name",  "serves",   "speaks", "offers",         "promises",         "lease",
+      "avoid", "survives", "max_lag", "test_double_of", "refused_by_server"};
+  if (!description->is_object()) return;
+  for (const auto& [key, value] : description->items()) {
+    if (key == "roles" && value.is_object()) {
+      for (Json& role : value) RedactDescription(&role);
+    } else if (key == "environment") {
+      for (Json& one : value) {
+        if (one.is_string()) one = kRedacted;  // Its name may not show that it is a secret.
+      }
+    } else if (key == "target" && value.is_string()) {
+      const std::string words = value;
+      const size_t options = std::min(words.find(' '), words.size());
+      value = words.substr(0, options) + RedactWord(words.substr(options));
+    } else if (!std::ranges::contains(kOfTest, key)) {
+      ChangeStrings(RedactWord, &value);
+    }
+  }
 }
 
 /// A value can begin at three places in a group of three bytes. For each, these are the digits that
@@ -92,9 +132,7 @@ void AddSecret(const std::string& value) {
        {"", "0", "1", "true", "false", "yes", "no", "on", "off", "none", "trust"}) {
     if (value == word) return;
   }
-  const std::string quoted = DumpJson(value);
-  std::vector<std::string> forms = {value, PercentDecoded(value),
-                                    quoted.substr(1, quoted.size() - 2)};
+  std::vector<std::string> forms = {value, PercentDecoded(value), InJsonString(value)};
   if (value.size() >= kShortestSecret) {
     forms.push_back(PercentEncoded(value));
     AddBase64Forms(value, &forms);
@@ -103,8 +141,9 @@ void AddSecret(const std::string& value) {
   if (std::ranges::all_of(forms, IsKnownSecret)) return;
   SharedSecrets::Change([&forms](SecretList& list) {
     for (const std::string& form : forms) {
-      if (!std::ranges::contains(list.secrets, form)) list.secrets.push_back(form);
+      if (!std::ranges::contains(list.in_order, form)) list.in_order.push_back(form);
     }
+    list.secrets = list.in_order;
     std::ranges::sort(list.secrets, std::greater(), &std::string::size);
   });
   // Logs are quoted line by line, and a private key has several.
@@ -131,7 +170,43 @@ std::string Redact(std::string text) {
   return text;
 }
 
-void RedactStrings(Json* json) { ChangeStrings(Redact, json); }
+void RedactStrings(Json* json, const std::vector<std::string>& symbols) {
+  ChangeStrings(Redact, json, symbols);
+}
+
+std::string WithAliases(std::string text) {
+  const auto known = SharedSecrets::Get();
+  for (const std::string& secret : known->secrets) {
+    if (secret.size() < kShortestSecret || !text.contains(secret)) continue;
+    const size_t index = std::ranges::find(known->in_order, secret) - known->in_order.begin();
+    Overwrite(secret, AliasOfSecret(index), &text);
+    has_used_aliases = true;
+  }
+  return text;
+}
+
+void AliasStrings(Json* json) { ChangeStrings(WithAliases, json); }
+
+std::vector<std::string> SecretsOfAliases() {
+  return has_used_aliases ? SharedSecrets::Get()->in_order : std::vector<std::string>();
+}
+
+void RecallAliases(std::vector<std::string> secrets) {
+  SharedSecrets::Change([&secrets](SecretList& list) { list.recalled = std::move(secrets); });
+}
+
+std::string JsonWithoutAliases(std::string text) {
+  const auto known = SharedSecrets::Get();
+  for (size_t i = 0; i < known->recalled.size(); ++i)
+    Overwrite(AliasOfSecret(i), InJsonString(known->recalled[i]), &text);
+  return text;
+}
+
+std::vector<std::string> KnownSecretsIn(const std::string& text) {
+  std::vector<std::string> found = SharedSecrets::Get()->secrets;
+  std::erase_if(found, [&text](const std::string& secret) { return !text.contains(secret); });
+  return found;
+}
 
 void RedactRecord(TestRecord* record) {
   TestOptions& options = record->options;
@@ -150,12 +225,7 @@ void RedactRecord(TestRecord* record) {
     *line = hidden;
   }
   record->target_version = Redact(record->target_version);
-  Json& description = record->target_description;
-  ChangeStrings(RedactWord, &description);
-  if (!description.contains("environment")) return;
-  for (Json& value : description["environment"]) {
-    if (value.is_string()) value = kRedacted;  // its name may not show that it is a secret
-  }
+  RedactDescription(&record->target_description);
 }
 
 std::string WithSecretsMasked(const std::string& text) {

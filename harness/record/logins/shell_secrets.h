@@ -10,9 +10,6 @@
 
 namespace cleave {
 
-/// A shorter value of a variable is a number or a switch.
-inline constexpr size_t kShortestSecretVariable = 6;
-
 inline void AddSecretsOfShellLine(const std::string& line) {
   for (const std::string& secret : SecretsIn(line)) {
     if (!secret.starts_with('$')) AddSecret(secret);
@@ -24,8 +21,9 @@ inline void AddSecretsOfEnvironment() {
     const std::string variable = *entry;
     const size_t equals = variable.find('=');
     const std::string value = variable.substr(equals + 1);
-    const bool harmless = value.size() < kShortestSecretVariable || value.starts_with('/');
-    if (!harmless && IsSecretName(variable.substr(0, equals))) AddSecret(value);
+    // A variable such as SECRETS_DIR names the place of a secret. A key may begin with a slash too.
+    const bool is_place = value.starts_with('/') && access(value.c_str(), F_OK) == 0;
+    if (!is_place && IsSecretName(variable.substr(0, equals))) AddSecret(value);
     AddSecretsOfShellLine(value);
   }
 }

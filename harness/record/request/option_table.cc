@@ -17,6 +17,12 @@ const std::vector<TestOption>& TestOptionTable() {
        "end the main phase after this many operations; 0: no limit"},
       {"Run", "nodes", &O::nodes, "", kEachRun | kAlways, 21,
        "nodes of the cluster (default: 5, or the only number that the target runs on)"},
+      {"Evidence", "keep-data", &O::keep_data, "", kEachRun | kUnstored, 0,
+       "keep the servers' data of a valid run too; `cleave clean` frees it"},
+      {"Run", "share", &O::share, "", 0, 103,
+       "Unix sockets of this machine that a local run may reach, and files or folders that it may "
+       "change despite private files",
+       "PATH,…"},
       {"Run", "seed", &O::seed, "1", kEachRun | kAlways, 19,
        "decides every random choice of the run"},
       {"Run", "store", &O::store, "store", kEachRun, 36, "directory for the runs"},

@@ -70,6 +70,8 @@ struct TestOptions {
   bool quiet = false;
   std::string on_failure = "heal";  // or "hold": faults and servers stay until the user has looked
   int64_t save_data = 256;          // MiB for all copies of data directories; 0: no copies
+  bool keep_data = false;           // also of a valid run
+  std::vector<std::string> share;   // paths of the machine that a local run may use as they are
   bool backtraces = true, core_files = false;  // of servers that crash
   std::string connect;   // URLs of a running store, with commas between its nodes
   bool running = false;  // the store is neither set up nor stopped: --connect, or adopted nodes

@@ -8,9 +8,11 @@
 
 #include <condition_variable>
 
+#include "harness/base/write_file.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/crash_evidence.h"
+#include "harness/run/nodes/old_lines.h"
 #include "harness/run/nodes/server_logs.h"
 
 namespace cleave {
@@ -20,7 +22,7 @@ namespace fs = std::filesystem;
 
 constexpr std::chrono::milliseconds kBetweenLogCopies(100);
 constexpr uint64_t kEndOfDataLog = 256 << 10;
-constexpr int kMostDataLogs = 64;
+constexpr size_t kMostDataLogs = 64;
 /// In a node's folder. The disk faults keep a store's files in the last two.
 constexpr std::string_view kFoldersOfData[] = {"data", kCoresFolder, "removed", "before-damage"};
 
@@ -68,26 +70,34 @@ bool IsPlainFile(const fs::directory_entry& entry) {
 }
 
 /// A store's binary journal may be called *.log too.
-void PublishLogsOfData(const fs::path& data, const fs::path& to) {
+void PublishLogsOfData(const fs::path& data, const fs::path& project, const fs::path& to) {
   std::error_code error;
-  int room = kMostDataLogs;
+  std::vector<EndOfDataLog> logs;
   constexpr auto kOptions = fs::directory_options::skip_permission_denied;
-  for (fs::recursive_directory_iterator at(data, kOptions, error), end; at != end && room > 0;
-       at.increment(error)) {
+  for (fs::recursive_directory_iterator at(data, kOptions, error), end;
+       at != end && logs.size() < kMostDataLogs; at.increment(error)) {
     if (at->path().extension() != ".log" || !IsPlainFile(*at)) continue;
     if (access(at->path().c_str(), R_OK) != 0) continue;
     const FileOfNode log(*at);
     const uint64_t begin = log.size() - std::min(log.size(), kEndOfDataLog);
-    if (log.Bytes(begin, log.size()).contains('\0')) continue;
-    log.CopyClean(begin, log.size(), to / at->path().lexically_relative(data), O_TRUNC);
-    --room;
+    std::string text = log.Bytes(begin, log.size());
+    if (!text.contains('\0')) logs.push_back({*at, begin, std::move(text)});
+  }
+  RemoveOldLines(data, project, &logs);
+  for (const EndOfDataLog& log : logs) {
+    const fs::path copy = to / log.file.lexically_relative(data);
+    fs::create_directories(copy.parent_path());
+    WriteFile(copy, WithSecretsMasked(log.text));
   }
 }
 
 }  // namespace
 
-PublishedLogs::PublishedLogs(const fs::path& run, bool mount)
-    : run_(absolute(run)), data_(MakeDataFolder(run_)), mounted_(mount) {
+PublishedLogs::PublishedLogs(const fs::path& run, bool mount, fs::path project)
+    : run_(absolute(run)),
+      data_(MakeDataFolder(run_)),
+      project_(std::move(project)),
+      mounted_(mount) {
   const fs::path results = run_ / "nodes", nodes = data_ / "nodes";
   fs::create_directories(results);
   fs::create_directory(nodes);
@@ -153,7 +163,7 @@ void PublishedLogs::PublishNode(const fs::path& node, std::vector<std::string>* 
       problems->push_back("cannot copy a log from " + data_.string() + ": " + error.what());
     }
   }
-  PublishLogsOfData(node / "data", to / kLogsOfData);
+  PublishLogsOfData(node / "data", project_, to / kLogsOfData);
 }
 
 std::vector<std::string> PublishedLogs::Publish() {

@@ -19,7 +19,8 @@ class PublishedLogs {
  public:
   /// With `mount`, this process and its children find the nodes' files in `run`/nodes. That needs a
   /// mount namespace. Servers that run as other users could not enter the data folder itself.
-  PublishedLogs(const std::filesystem::path& run, bool mount);
+  /// `project` is the folder of the user's target file: see RemoveOldLines.
+  PublishedLogs(const std::filesystem::path& run, bool mount, std::filesystem::path project = {});
   /// Publishes, unless that has been done.
   ~PublishedLogs();
 
@@ -39,7 +40,7 @@ class PublishedLogs {
   void CopyNewLines(const std::filesystem::path& file);
   void PublishNode(const std::filesystem::path& node, std::vector<std::string>* problems) const;
 
-  const std::filesystem::path run_, data_;
+  const std::filesystem::path run_, data_, project_;
   const bool mounted_;
   ScopedFd results_;  // the real `run`/nodes, also while the mount covers it
   std::map<std::filesystem::path, Progress> progress_;

@@ -20,8 +20,7 @@ constexpr int kMostYamlValues = 100'000, kDeepestYaml = 50;
 class ComposeReader {
  public:
   explicit ComposeReader(const std::filesystem::path& file) : file_(file) {
-    const std::filesystem::path dot_env = file.parent_path() / ".env";
-    if (is_regular_file(dot_env)) dot_env_ = ParseDotEnv(ReadUserText(dot_env));
+    if (is_regular_file(DotEnvFile())) dot_env_ = ParseDotEnv(ReadUserText(DotEnvFile()));
   }
 
   ComposeFile Read() {
@@ -35,6 +34,8 @@ class ComposeReader {
   }
 
  private:
+  std::filesystem::path DotEnvFile() const { return absolute(file_).parent_path() / ".env"; }
+
   [[noreturn]] void Fail(const std::string& words) const {
     throw UsageError(file_.string() + ": " + words);
   }
@@ -91,8 +92,9 @@ class ComposeReader {
     if (!set && sign == "-") return WithVariables(word);
     if (!set && sign == "?")
       Fail("it needs the variable " + name + (word.empty() ? "" : ": " + word));
-    (set ? read_.variables : read_.unset).insert(name);
-    return set ? value : "";
+    if (!set) read_.unset.insert(name);
+    if (!set) return "";
+    return read_.marks.Mark(name, value, dot_env_.contains(name) ? DotEnvFile() : "");
   }
 
   const std::filesystem::path file_;

@@ -6,13 +6,15 @@
 #include <string>
 
 #include "harness/base/json.h"
+#include "harness/commands/init/stack/variable_marks.h"
 
 namespace cleave {
 
 struct ComposeFile {
-  Json json;                        // every scalar but null is a text
-  std::set<std::string> variables;  // whose values came from .env or from the environment
-  std::set<std::string> unset;      // those that had no value, and so became ""
+  /// Every scalar but null is a text. Marks stand for the values of .env and of the environment.
+  Json json;
+  VariableMarks marks;
+  std::set<std::string> unset;  // the variables that had no value, and so became ""
 };
 
 /// Throws UsageError.

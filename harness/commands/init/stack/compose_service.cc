@@ -15,7 +15,8 @@ namespace cleave {
 namespace {
 
 /// Compose splits a text at blanks outside quotes, and runs no shell.
-std::vector<std::string> WordsOfService(const JsonReader& in, const std::string& key) {
+std::vector<std::string> WordsOfService(const JsonReader& in, const std::string& key,
+                                        const VariableMarks& marks) {
   static const RE2 kWord(R"re(\s*((?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+))re");
   static const RE2 kPiece(R"re(\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'|([^"'\\]+))re");
   if (!At(in.json(), key).is_string())
@@ -28,7 +29,7 @@ std::vector<std::string> WordsOfService(const JsonReader& in, const std::string&
     for (std::string escaped, quoted, literal, bare;
          RE2::Consume(&word, kPiece, &escaped, &quoted, &literal, &bare);) {
       RE2::GlobalReplace(&quoted, R"re(\\(["\\]))re", R"(\1)");
-      plain.append(escaped).append(quoted).append(literal).append(bare);
+      plain.append(escaped).append(quoted).append(literal).append(marks.Unquoted(bare));
     }
   }
   if (!RE2::FullMatch(rest, R"(\s*)")) in.Fail('"' + key + "\" has a quote without an end");
@@ -106,29 +107,52 @@ void ReadServiceMounts(const JsonReader& in, const std::filesystem::path& folder
 }
 
 /// The port inside the container: the last number of "8080:80".
-int PortOfService(const JsonReader& in) {
+std::string PortOfService(const JsonReader& in, const VariableMarks& marks) {
   for (const char* key : {"ports", "expose"}) {
     for (const Json& entry : ListAt(in.json(), key)) {
-      int port = 0;
+      std::string port;
       const std::string text =
           entry.is_string() ? entry.get<std::string>() : TextAt(entry, "target");
-      if (RE2::PartialMatch(text, R"((?:^|:)(\d{1,5})(?:-\d+)?(?:/tcp)?$)", &port)) return port;
+      if (!RE2::PartialMatch(marks.WithValues(text), R"((?:^|:)(\d{1,5})(?:-\d+)?(?:/tcp)?$)", &port))
+        continue;
+      const size_t begin = text.rfind(':') + 1;
+      const std::string marked = text.substr(begin, text.find('/', begin) - begin);
+      return marks.WithValues(marked) == port ? marked : port;
     }
   }
-  return 0;
+  return "";
+}
+
+/// Fills in the values that only `init` needs, and notes the paths among them.
+void PutValuesIntoService(const VariableMarks& marks, const std::filesystem::path& folder,
+                          Json* json, ComposeService* service) {
+  if (json->is_structured()) {
+    for (Json& part : *json) PutValuesIntoService(marks, folder, &part, service);
+  }
+  if (!json->is_string()) return;
+  const std::string text = *json, source = text.substr(0, text.find(':'));
+  *json = marks.WithValues(text);
+  if (const std::string path = marks.WithValues(source); path != source)
+    service->marked_paths[(folder / path / "").lexically_normal().parent_path()] = source;
 }
 
 }  // namespace
 
-ComposeService ReadComposeService(const JsonReader& in, const std::string& name,
-                                  const std::filesystem::path& folder) {
+ComposeService ReadComposeService(const JsonReader& file, const std::string& name,
+                                  const std::filesystem::path& folder, const VariableMarks& marks) {
   static const std::vector<std::string> kUsed = {
       "image",      "build",       "command", "entrypoint", "environment",
       "env_file",   "working_dir", "volumes", "ports",      "expose",
       "depends_on", "restart",     "deploy",  "scale",      "profiles"};
-  const Json& json = in.json();
+  Json json = file.json()["services"][name];
+  const JsonReader in = file.Part(name, json);
   if (!json.is_object()) in.Fail("it must be a mapping");
-  ComposeService service = {name, in.Text("image")};
+  ComposeService service = {name, marks.WithValues(in.Text("image"))};
+  for (const auto& [key, value] : json.items()) {
+    const bool keeps_marks = key == "command" || key == "entrypoint" || key == "environment" ||
+                             key == "ports" || key == "expose";
+    if (!keeps_marks) PutValuesIntoService(marks, folder, &value, &service);
+  }
   for (const auto& member : json.items()) {
     const std::string& key = member.key();
     for (const char* needed :
@@ -147,9 +171,9 @@ ComposeService ReadComposeService(const JsonReader& in, const std::string& name,
   const ImageOfDockerfile image =
       service.built ? ReadDockerfile(context / TextAt(build, "dockerfile", "Dockerfile"))
                     : ImageOfDockerfile();
-  service.command = in.Find("entrypoint") ? WordsOfService(in, "entrypoint") : image.entry_point;
+  service.command = in.Find("entrypoint") ? WordsOfService(in, "entrypoint", marks) : image.entry_point;
   const auto arguments =
-      in.Find("command") || in.Find("entrypoint") ? WordsOfService(in, "command") : image.command;
+      in.Find("command") || in.Find("entrypoint") ? WordsOfService(in, "command", marks) : image.command;
   service.command.insert(service.command.end(), arguments.begin(), arguments.end());
   service.environment = image.environment;
   ReadServiceVariables(in, folder, &service);
@@ -164,7 +188,7 @@ ComposeService ReadComposeService(const JsonReader& in, const std::string& name,
       service.folder = (here / below).lexically_normal();
   }
 
-  service.port = PortOfService(in);
+  service.port = PortOfService(in, marks);
   const Json& deploy = At(json, "deploy");
   const std::string replicas = TextAt(deploy, "replicas", in.Text("scale", "1"));
   constexpr int kMostReplicas = 50;

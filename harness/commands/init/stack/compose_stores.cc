@@ -7,18 +7,11 @@
 
 #include "harness/base/user_text.h"
 #include "harness/base/words.h"
-#include "reports/facts.h"
 #include "targets/described/dot_env.h"
 #include "targets/described/placeholders.h"
 
 namespace cleave {
 namespace {
-
-std::string InSqlQuotes(const std::string& text, char quote) {
-  std::string quoted(1, quote);
-  for (const char c : text) quoted.append(c == quote ? 2 : 1, c);
-  return quoted + quote;
-}
 
 /// The variables of a store's service. Those that nobody takes are left over.
 struct ImageVariables {
@@ -33,7 +26,7 @@ struct ImageVariables {
 };
 
 std::string ShellWordsOfSetup(const std::vector<std::string>& words) {
-  return WithoutPlaceholders(CommandLine(words));
+  return WithoutPlaceholders(VariableMarks::ShellWords(words));
 }
 
 /// The image runs the scripts of this folder at its first start, in the order of their names.
@@ -60,19 +53,20 @@ std::vector<std::string> FirstScriptsOf(const ComposeService& service, Draft* dr
 
 /// The shipped server trusts every user, so the password does not matter.
 std::vector<std::string> SetupOfPostgres(const ComposeService& service, ImageVariables* variables,
-                                         Draft* draft) {
+                                         const VariableMarks& marks, Draft* draft) {
   const std::string user = variables->Take({"POSTGRES_USER", "POSTGRESQL_USERNAME"}, "postgres");
   const std::string database = variables->Take({"POSTGRES_DB", "POSTGRESQL_DATABASE"}, user);
   variables->Take(
       {"POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD", "POSTGRES_HOST_AUTH_METHOD", "PGDATA"}, "");
   const std::string psql = "psql -q -v ON_ERROR_STOP=1 -h {" + service.name + ".host} ";
   std::vector<std::string> lines;
+  // psql quotes the names, which may come from variables.
   const auto run = [&](const std::string& sql) {
-    lines.push_back(psql + ShellWordsOfSetup({"-U", "postgres", "-c", sql}));
+    lines.push_back(ShellWordsOfSetup({"echo", sql}) + " | " + psql +
+                    ShellWordsOfSetup({"-U", "postgres", "-v", "u=" + user, "-v", "d=" + database}));
   };
-  if (user != "postgres") run("CREATE ROLE " + InSqlQuotes(user, '"') + " SUPERUSER LOGIN");
-  if (database != "postgres")
-    run("CREATE DATABASE " + InSqlQuotes(database, '"') + " OWNER " + InSqlQuotes(user, '"'));
+  if (marks.WithValues(user) != "postgres") run(R"(CREATE ROLE :"u" SUPERUSER LOGIN)");
+  if (marks.WithValues(database) != "postgres") run(R"(CREATE DATABASE :"d" OWNER :"u")");
   for (const std::string& script : FirstScriptsOf(service, draft)) {
     lines.push_back(psql + ShellWordsOfSetup({"-U", user, "-d", database, "-f"}) + " " + script);
   }
@@ -80,10 +74,11 @@ std::vector<std::string> SetupOfPostgres(const ComposeService& service, ImageVar
 }
 
 /// The shipped server always keeps an append-only file.
-std::string OptionsOfRedis(const ComposeService& service, Draft* draft) {
-  const auto value = [&service](const char* option) {
+std::string OptionsOfRedis(const ComposeService& service, const VariableMarks& marks,
+                           Draft* draft) {
+  const auto value = [&](const char* option) {
     const auto at = std::ranges::find(service.command, option);
-    return service.command.end() - at > 1 ? *(at + 1) : "";
+    return service.command.end() - at > 1 ? marks.WithValues(*(at + 1)) : "";
   };
   if (value("--appendonly") == "yes")
     return " --appendfsync " +
@@ -136,27 +131,29 @@ std::string PathInDraft(const std::filesystem::path& path, const Draft& draft) {
   return below == "." ? "{dir}" : "{dir}/" + WithoutPlaceholders(below);
 }
 
-StoreOfImage StoreOfService(const ComposeService& service, Draft* draft) {
+StoreOfImage StoreOfService(const ComposeService& service, VariableMarks* marks, Draft* draft) {
   const KnownImage image = ImageNamed(service.built ? "" : service.image);
   StoreOfImage store = {image.target, {}};
   if (store.target.empty()) return store;
   draft->Note(service.name + ": Cleave starts its own " + store.target + " in place of the image " +
               service.image + ". Each verdict names the release that ran.");
   ImageVariables variables = {service.environment};
-  for (const std::filesystem::path& file : service.env_files)
-    variables.left.merge(ParseDotEnv(ReadUserText(file)));
+  for (const std::filesystem::path& file : service.env_files) {
+    for (const auto& [name, value] : ParseDotEnv(ReadUserText(file)))
+      variables.left.emplace(name, marks->Mark(name, value, file));
+  }
   std::vector<std::string> unused = service.unused;
   std::vector<std::string> options = service.command;
   if (image.family == KnownImage::kPostgres) {
-    store.setup = SetupOfPostgres(service, &variables, draft);
+    store.setup = SetupOfPostgres(service, &variables, *marks, draft);
     store.keeps_login = true;
   } else if (image.family == KnownImage::kRedis) {
-    store.target += OptionsOfRedis(service, draft);
+    store.target += OptionsOfRedis(service, *marks, draft);
     std::erase_if(options, [](const std::string& word) {
       return !word.starts_with("--") || word.starts_with("--append");
     });
   }
-  if (!options.empty()) unused.push_back("command (" + Join(options, " ") + ")");
+  if (!options.empty()) unused.push_back("command (" + marks->WithNames(Join(options, " ")) + ")");
   for (const auto& [there, here] : service.mounts) {
     if (!store.keeps_login || !there.starts_with("/docker-entrypoint-initdb.d"))
       unused.push_back("the mount " + there);

@@ -13,7 +13,7 @@ struct StoreOfImage {
 };
 
 /// Notes in the draft what differs from the image.
-StoreOfImage StoreOfService(const ComposeService& service, Draft* draft);
+StoreOfImage StoreOfService(const ComposeService& service, VariableMarks* marks, Draft* draft);
 
 /// A path of the user's as a command of the target file names it.
 std::string PathInDraft(const std::filesystem::path& path, const Draft& draft);

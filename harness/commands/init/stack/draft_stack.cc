@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "harness/base/folders.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/commands/init/stack/compose_file.h"
 #include "harness/commands/init/stack/compose_stores.h"
 #include "harness/commands/init/stack/procfile.h"
-#include "reports/facts.h"
 #include "targets/described/placeholders.h"
 
 namespace cleave {
@@ -28,7 +28,10 @@ void AddSetupOfStack(const std::vector<std::string>& lines, Json* role) {
 class ComposeDraft {
  public:
   ComposeDraft(const std::filesystem::path& file, Draft* draft)
-      : read_(ReadComposeFile(file)), in_(read_.json, file.string()), draft_(*draft) {
+      : folder_(absolute(file).parent_path()),
+        read_(ReadComposeFile(file)),
+        in_(read_.json, file.string()),
+        draft_(*draft) {
     if (!At(read_.json, "services").is_object()) in_.Fail("it has no \"services\"");
     if (in_.Find("include"))
       in_.Fail(
@@ -39,8 +42,7 @@ class ComposeDraft {
         draft_.Note(name + " is left out, as Compose does without its profile.");
         continue;
       }
-      services_.push_back(
-          ReadComposeService(in_.Part(name, json), name, absolute(file).parent_path()));
+      services_.push_back(ReadComposeService(in_, name, folder_, read_.marks));
     }
   }
 
@@ -49,11 +51,6 @@ class ComposeDraft {
     for (const ComposeService& service : services_) AddCommand(service, {});
     if (!setup_.empty()) in_.Fail("no service keeps running after those that set the stores up");
     if (!draft_.json.contains("serves")) draft_.json["serves"] = roles().begin().key();
-    if (!read_.variables.empty()) {
-      draft_.Note("the file has the present values of " +
-                  Join({read_.variables.begin(), read_.variables.end()}) +
-                  R"(. Before you commit it, write {"from": "NAME"} in place of a secret.)");
-    }
     if (!read_.unset.empty())
       draft_.Note(Join({read_.unset.begin(), read_.unset.end()}) + ": not set, and so empty.");
   }
@@ -62,7 +59,7 @@ class ComposeDraft {
   Json& roles() { return draft_.json["roles"]; }
 
   void AddStore(const ComposeService& service) {
-    StoreOfImage store = StoreOfService(service, &draft_);
+    StoreOfImage store = StoreOfService(service, &read_.marks, &draft_);
     if (store.target.empty()) return;
     roles()[service.name] = {{"target", store.target}};
     setup_.insert(setup_.end(), store.setup.begin(), store.setup.end());
@@ -111,13 +108,19 @@ class ComposeDraft {
     Json role = {{"nodes", service.replicas}, {"start", Json::array()}};
     for (const std::string& word : service.command)
       role["start"].push_back(OnThisMachine(service, word));
-    if (PathInDraft(service.folder, draft_) != "{dir}")
+    if (PathOf(service, service.folder) != "{dir}" ||
+        std::ranges::any_of(service.command, VariableMarks::HasUnquoted))
       role["start"] = ShellLineOfRole(LineOf(service, service.command));
     AddSetupOfStack(std::exchange(setup_, {}), &role);
-    if (service.port > 0) role["ports"]["port"] = service.port;
-    if (service.port > 0 && !draft_.json.contains("serves")) draft_.json["serves"] = service.name;
-    for (const auto& [name, value] : service.environment)
-      role["environment"][name] = OnThisMachine(service, value);
+    if (!service.port.empty()) {
+      const Json port = read_.marks.ReferenceOrText(service.port, draft_.folder);
+      role["ports"]["port"] = port.is_object() ? port : ParseJson(read_.marks.WithValues(port));
+      if (!draft_.json.contains("serves")) draft_.json["serves"] = service.name;
+    }
+    for (const auto& [name, value] : service.environment) {
+      role["environment"][name] =
+          read_.marks.ReferenceOrText(OnThisMachine(service, value), draft_.folder);
+    }
     for (const std::string& name : service.from_caller) {
       if (std::getenv(name.c_str()) != nullptr) role["environment"][name] = {{"from", name}};
       if (std::getenv(name.c_str()) == nullptr) read_.unset.insert(name);
@@ -131,20 +134,44 @@ class ComposeDraft {
       draft_.Note(service.name +
                   R"( has no "restart", so a run is invalid if it exits. Give the role )"
                   R"("exits": true if that is by design.)");
+    read_.marks.Resolve(&role, draft_.folder);
     roles()[service.name] = role;
   }
 
   std::string LineOf(const ComposeService& service, std::vector<std::string> words) {
     for (std::string& word : words) word = OnThisMachine(service, word);
-    return CommandLine({"cd", PathInDraft(service.folder, draft_)}) + " && exec " +
-           CommandLine(words);
+    return VariableMarks::ShellWords({"cd", PathOf(service, service.folder)}) + " && exec " +
+           VariableMarks::ShellWords(words);
+  }
+
+  std::string PathOf(const ComposeService& service, const std::filesystem::path& path) const {
+    for (const auto& [place, marked] : service.marked_paths) {
+      if (!LiesIn(path, place.native())) continue;
+      const bool whole = read_.marks.WithValues(marked).starts_with('/');
+      return (whole ? "" : PathInDraft(folder_, draft_) + "/") +
+             WithoutPlaceholders(marked + path.native().substr(place.native().size()));
+    }
+    return PathInDraft(path, draft_);
+  }
+
+  /// The draft cannot change the value of a variable, but it can do without one that is a URL.
+  std::string OnThisMachine(const ComposeService& service, const std::string& word) {
+    const std::string text = Translated(service, word);
+    const std::string of_values = Translated(service, read_.marks.WithValues(word));
+    if (RE2::FullMatch(of_values, R"(\{[\w-]+\.url\})")) return of_values;
+    if (WithoutPlaceholders(word) == text &&
+        WithoutPlaceholders(read_.marks.WithValues(word)) != of_values) {
+      draft_.Note(service.name + ": " + read_.marks.WithNames(word) +
+                  " has a path or a login of a container. Give it a value for this machine.");
+    }
+    return text;
   }
 
   /// Replaces the paths of the container, and the logins that the shipped stores lack.
-  std::string OnThisMachine(const ComposeService& service, const std::string& word) {
+  std::string Translated(const ComposeService& service, const std::string& word) {
     std::string text = WithoutPlaceholders(word);
     for (auto mount = service.mounts.rbegin(); mount != service.mounts.rend(); ++mount) {
-      std::string here = PathInDraft(mount->second, draft_);
+      std::string here = PathOf(service, mount->second);
       RE2::GlobalReplace(&here, R"(\\)", R"(\\\\)");
       RE2::GlobalReplace(&text, R"((^|[\s=]))" + RE2::QuoteMeta(mount->first) + R"((/|\s|$))",
                          R"(\1)" + here + R"(\2)");
@@ -158,6 +185,7 @@ class ComposeDraft {
     return text;
   }
 
+  const std::filesystem::path folder_;  // of the Compose file
   ComposeFile read_;
   const JsonReader in_;
   Draft& draft_;

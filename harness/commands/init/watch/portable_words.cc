@@ -30,7 +30,10 @@ bool IsFoundByNodes(const std::string& name, const fs::path& file) {
 }  // namespace
 
 PortableWords::PortableWords(const SeenStart& seen, std::string typed, StoreLayout* layout)
-    : typed_(std::move(typed)), dot_env_(DotEnvOfProject()), layout_(*layout) {
+    : typed_(std::move(typed)),
+      dot_env_(DotEnvOfProject()),
+      ports_(PortsOfStart(seen)),
+      layout_(*layout) {
   if (seen.programs.empty()) return;
   inherited_ = seen.programs.front().variables;
   std::erase_if(inherited_, [](auto& one) { return std::getenv(one.first.c_str()) == nullptr; });
@@ -67,9 +70,17 @@ std::string PortableWords::Word(std::string text) {
   const auto is_typed = [this](const std::string& name) {
     return RE2::PartialMatch(typed_, R"((^|[^$])\{)" + name + R"(\})");
   };
+  if (const auto assigned = assignments_.find(text); assigned != assignments_.end()) {
+    layout_.secrets.insert(assigned->second);
+    return assigned->second + "={" + assigned->second + "}";
+  }
   if (!std::ranges::all_of(PlaceholdersIn(text), is_typed)) text = WithoutPlaceholders(text);
   for (const auto& [value, name] : secrets_) {
     if (RE2::GlobalReplace(&text, RE2::QuoteMeta(value), "{" + name + "}") == 0) continue;
+    if (!inherited_.contains(name) && dot_env_.contains(name) && dot_env_.at(name) == value) {
+      layout_.needs_dot_env = true;
+      continue;
+    }
     if (!layout_.secrets.insert(name).second || inherited_.contains(name)) continue;
     setenv(name.c_str(), value.c_str(), 1);
     layout_.notes.push_back("the file leaves out the secret " + name + ". Export it for each run.");
@@ -119,7 +130,9 @@ std::vector<std::string> PortableWords::VariablesOf(const SeenProgram& program) 
                         RE2::PartialMatch(sources, R"((["']|env\.))" + quoted + "\\b");
       const bool of_paths = inherited && LeadsToFilesOf(program, name, value);
       if (!typed && !read && !of_paths) continue;
-      if (!typed && !of_paths && inherited && MayBeSecret(value)) secrets_.emplace(value, name);
+      const std::string assignment = name + "=" + value;
+      if (inherited && !of_paths && !typed_.contains(assignment) && MayBeSecret(value, ports_))
+        assignments_.emplace(assignment, name);
     }
     variables.push_back(name);
     variables.back() += "=" + value;

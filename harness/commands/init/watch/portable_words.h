@@ -29,7 +29,9 @@ class PortableWords {
   const std::filesystem::path folder_ = std::filesystem::current_path();
   const std::string typed_;
   const VariableValues dot_env_;
+  const std::set<int> ports_;
   VariableValues inherited_;
+  std::map<std::string, std::string> assignments_;  // names, by NAME=VALUE
   std::map<std::string, std::string, std::greater<>> secrets_;  // names; a prefix comes later
   StoreLayout& layout_;
 };

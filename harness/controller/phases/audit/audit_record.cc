@@ -54,7 +54,7 @@ std::string WidestField(const std::map<std::string, std::set<std::string>>& obje
 }  // namespace
 
 void AuditRecord::Add(const char* list, Json item) {
-  RedactStrings(&item);
+  RedactStrings(&item, {"name", "ending"});
   json_["version"] = 1;
   json_[list].push_back(std::move(item));
 }
