@@ -5,6 +5,7 @@
 
 #include "harness/base/version.h"
 #include "harness/controller/directory/crash_search.h"
+#include "harness/controller/directory/outward_links.h"
 #include "harness/controller/phases/write_record.h"
 #include "harness/history/verdict_words.h"
 #include "harness/project/recorded_variables.h"
@@ -20,6 +21,20 @@ WorkspaceOptions WorkspaceOptionsOf(const TestOptions& options,
                                     const std::filesystem::path& mount_point) {
   // The clock of files lags a little, and a file that a command writes must get a later time.
   return {options, CallersVariables(), mount_point, {time(nullptr) - 1, 0}};
+}
+
+/// A command may have failed only because Cleave has refused its write.
+void AccountForOutwardLink(CrashSearch* search) {
+  const std::string link = FirstOutwardLink();
+  if (link.empty()) return;
+  const std::string words = link +
+                            ". Cleave lets no command write there, because it could not crash "
+                            "those files. Put a copy in place of the link, as `cp -aL` does";
+  const DirectoryRecord& record = search->record;
+  if (search->error.empty() && !record.failed_run && record.findings.empty())
+    return search->warnings.push_back(words);
+  search->error = words + (search->error.empty() ? "" : "\n  " + search->error);
+  search->record = {};
 }
 
 /// A terminal gets one line that changes. A log gets a new one every ten seconds.
@@ -76,9 +91,10 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
   RecordVariables(plan.options, directory.path());
 
   StatesProgress progress(plan.options.quiet || plan.brief);
-  const CrashSearch search =
+  CrashSearch search =
       SearchCrashes(WorkspaceOptionsOf(plan.options, mount_point), directory.path(),
                     [&](const DirectoryRecord& so_far) { progress.Show(so_far); });
+  AccountForOutwardLink(&search);
   outcome.interrupted = search.interrupted;
   outcome.warnings = search.warnings;
   outcome.error = Redact(search.error);

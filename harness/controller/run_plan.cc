@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <csignal>
 #include <exception>
+#include <format>
 #include <iostream>
 #include <stdexcept>
 
@@ -26,6 +27,7 @@
 #include "harness/controller/run_on_directory.h"
 #include "harness/controller/scene/hold.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/history/resource_samples.h"
 #include "harness/plan/controller_faults.h"
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan_actions.h"
@@ -218,6 +220,20 @@ std::string NextCommand(const Plan& plan, const Judgement& judgement,
   return Redact(CommandLine(words));
 }
 
+/// A valid run gives its servers' data up. Any other one says where the data is.
+void SettleData(const Plan& plan, Verdict verdict, const std::filesystem::path& run) {
+  if (verdict == Verdict::kValid && !plan.options.keep_data) {
+    RecordEnteredPaths(plan.target->paths, run);
+    return RemoveOnlyServerData(run);
+  }
+  if (verdict == Verdict::kInvalid) KeepDataForGood(run);
+  const uint64_t bytes = plan.brief ? 0 : SizeOfServerData(run);
+  if (bytes == 0) return;
+  std::cout << std::format("  data: {} ({}; `{} clean` frees it)", DataOfRun(run).string(),
+                           ByteSize(bytes), CleaveAsCalled())
+            << std::endl;
+}
+
 /// Judges the recorded run. Prints the verdict before it writes files, so that a full disk does not
 /// lose it. A run that failed or was interrupted before its end is never valid. What the store did
 /// wrong until then is a violation all the same.
@@ -274,6 +290,7 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
     std::cout << "  report: " << (PrintsToScreen() ? ShortPath(report) : report).string()
               << std::endl;
   }
+  SettleData(plan, judgement.verdict, directory);
   if (!brief && !PrintsToScreen()) PrintKnownCauses(judgement);
   const bool judged = outcome.error.empty() || outcome.error_cause == kMachineLost ||
                       judgement.verdict == Verdict::kInvalid;
@@ -379,7 +396,6 @@ PlanOutcome RunPlan(const Plan& planned) {
   std::signal(SIGPIPE, [](int) {});
   const bool local = IsLocal(plan.options);
   RemoveDeadAuditScratch();
-  FreeDataOfDeletedRuns();
   RequireMachine(plan);
   const bool has_nodes = !TestsDirectory(plan.options);
   const std::filesystem::path mount_point = has_nodes ? "" : MakeMountPointOfPlaces();
@@ -406,7 +422,7 @@ PlanOutcome RunPlan(const Plan& planned) {
     }
   };
   // Namespaces would keep ssh and container engines from their work.
-  const int code = local ? EnterPrivateNamespaces(run) : RunInChild(run);
+  const int code = local ? EnterPrivateNamespaces(run, SharedPathsOf(plan)) : RunInChild(run);
   return {code, RelayedInterrupt() != 0, directory.Get(), failure.Get()};
 }
 

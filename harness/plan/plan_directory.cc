@@ -13,8 +13,8 @@ namespace cleave {
 namespace {
 
 const std::vector<std::string> kOptionsOfDirectory = {
-    "setup", "run",         "check",         "folder",     "nemesis",   "time-limit",
-    "seed",  "concurrency", "recovery-time", "keep-going", "save-data", "store"};
+    "setup",       "run",           "check",      "folder",    "nemesis", "time-limit", "seed",
+    "concurrency", "recovery-time", "keep-going", "save-data", "share",   "keep-data",  "store"};
 const std::vector<std::string> kFaultsOfDirectory = {
     "crash-point", "crash-point:kill", "crash-point:power-loss", "crash-point:power-loss-strict",
     "error-point", "error-point:eio"};

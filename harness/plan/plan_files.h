@@ -1,4 +1,4 @@
-// The private files that a plan's target asks of its local cluster.
+// How a local run keeps away from the user's files and sockets.
 #pragma once
 
 #include "harness/plan/plan.h"
@@ -6,8 +6,13 @@
 
 namespace cleave {
 
-/// Nothing unless the target's file has "private_files".
+/// For a view on each node. Nothing unless the target's file has "private_files": true.
 std::optional<PrivateFiles> PrivateFilesOf(const Plan& plan);
+/// For one view of the whole run, if a target file of the user's lacks that key.
+std::optional<PrivateFiles> CommonFilesOf(const Plan& plan);
+
+/// Those of --share, and of the target file's "shared_paths".
+std::vector<std::filesystem::path> SharedPathsOf(const Plan& plan);
 
 /// The folder of the user's target file; empty if the target is shipped.
 std::filesystem::path ProjectOf(const Plan& plan);

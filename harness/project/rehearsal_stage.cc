@@ -12,12 +12,12 @@
 
 namespace cleave {
 
-int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work) {
+int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder)>& work,
+                     const std::vector<std::filesystem::path>& shared) {
   std::string name = std::filesystem::temp_directory_path() / "cleave-doctor-XXXXXX";
   if (mkdtemp(name.data()) == nullptr) Checked(-1, name);
   const std::filesystem::path folder = std::filesystem::canonical(name);
-  const auto enter = InPrivateNamespaces() ? RunInChild : EnterPrivateNamespaces;
-  const int code = enter([&] {
+  const auto inner = [&] {
     try {
       std::signal(SIGPIPE, [](int) {});
       return work(folder);
@@ -25,7 +25,9 @@ int OnRehearsalStage(const std::function<int(const std::filesystem::path& folder
       std::cerr << "cleave: " << Redact(error.what()) << "\n";
       return kEnvironment;
     }
-  });
+  };
+  const int code =
+      InPrivateNamespaces() ? RunInChild(inner) : EnterPrivateNamespaces(inner, shared);
   std::error_code ignored;
   if (code == 0 || RelayedInterrupt() != 0 || is_empty(folder, ignored))
     remove_all(folder, ignored);

@@ -131,6 +131,22 @@ run_chosen() {
     tee -a "$2" | show_progress
 }
 
+# Failed runs keep their data until somebody frees it, and the tests make many. So they get a state
+# folder of their own, and the data of the runs that they have deleted is freed as they go on.
+with_own_state() {
+  local status=0 cleaner
+  local -x XDG_STATE_HOME
+  XDG_STATE_HOME=$(mktemp -d /var/tmp/cleave-selftest-XXXXXX)
+  while sleep 60 && kill -0 $$; do
+    "$build/cleave" clean --yes --older-than 15m || true
+  done &>/dev/null 9>&- &
+  cleaner=$!
+  "$@" || status=$?
+  kill "$cleaner"
+  rm -rf "$XDG_STATE_HOME"
+  return $status
+}
+
 # Reads the lines of results_in.
 count_results() {
   awk '{ ++count[$1] }
@@ -163,7 +179,7 @@ run_tests() {
   fi
   if [ -n "$resumable" ]; then begin_or_resume "$base/all"; else : >"$log"; fi
   if results_in "$log" | grep '^failed' >/dev/null; then status=1; fi
-  run_chosen "$dir" "$log" "$jobs" || status=$?
+  with_own_state run_chosen "$dir" "$log" "$jobs" || status=$?
   # A signal that has ended only ctest leaves tests without a result.
   [ $status -lt 128 ] || fail "ctest was stopped in $dir"
   [ -z "$resumable" ] || rm "$base/all/unfinished"

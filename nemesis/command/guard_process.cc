@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -12,6 +13,7 @@
 
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <thread>
 
 #include "harness/base/scoped_fd.h"
@@ -30,7 +32,7 @@ constexpr int kLastHealAttempts = 3;
 constexpr off_t kGuardOutputBytes = 4000;
 constexpr const char* kOwnNetwork = "/proc/thread-self/ns/net";
 
-/// A text with two descriptors: a user namespace, and a network namespace in it.
+/// A text with three descriptors: a user namespace, and the network and the mounts in it.
 struct GuardMessage {
   explicit GuardMessage(std::string* text) : bytes{text->data(), text->size()} {
     header.msg_iov = &bytes;
@@ -39,7 +41,7 @@ struct GuardMessage {
     header.msg_controllen = sizeof control;
   }
   iovec bytes;
-  alignas(cmsghdr) char control[CMSG_SPACE(2 * sizeof(int))] = {};
+  alignas(cmsghdr) char control[CMSG_SPACE(3 * sizeof(int))] = {};
   msghdr header = {};
 };
 
@@ -109,10 +111,11 @@ class GuardProcess {
     const ssize_t size = recvmsg(socket_, &message.header, MSG_CMSG_CLOEXEC);
     if (size <= 0) return nullptr;
     if (const cmsghdr* rights = CMSG_FIRSTHDR(&message.header)) {
-      int fds[2];
+      int fds[3];
       std::memcpy(fds, CMSG_DATA(rights), sizeof fds);
       users_ = ScopedFd(fds[0]);
       network_ = ScopedFd(fds[1]);
+      mounts_ = ScopedFd(fds[2]);
     }
     return TryParseJson(text.substr(0, size));
   }
@@ -143,7 +146,7 @@ class GuardProcess {
     sigprocmask(SIG_SETMASK, &none, nullptr);
     dup2(output.get(), STDOUT_FILENO);
     dup2(output.get(), STDERR_FILENO);
-    if (JoinNetwork()) {
+    if (JoinLocalRun()) {
       closefrom(STDERR_FILENO + 1);
       execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
     }
@@ -152,11 +155,28 @@ class GuardProcess {
   }
 
   /// The nodes of a local cluster can be reached only from the controller's network.
-  bool JoinNetwork() const {
+  bool JoinLocalRun() const {
     struct stat own = {}, theirs = {};
     if (fstat(network_.get(), &theirs) < 0 || stat(kOwnNetwork, &own) < 0) return true;
-    if (own.st_ino == theirs.st_ino || setns(network_.get(), CLONE_NEWNET) == 0) return true;
-    return setns(users_.get(), CLONE_NEWUSER) == 0 && setns(network_.get(), CLONE_NEWNET) == 0;
+    if (own.st_ino == theirs.st_ino) return true;
+    return (setns(network_.get(), CLONE_NEWNET) == 0 ||
+            (setns(users_.get(), CLONE_NEWUSER) == 0 &&
+             setns(network_.get(), CLONE_NEWNET) == 0)) &&
+           JoinMounts();
+  }
+
+  /// The command must see the files that the run has changed. It takes its own /proc along, because
+  /// that of the run has other numbers for the processes.
+  bool JoinMounts() const {
+    std::error_code gone;
+    const std::filesystem::path here = std::filesystem::current_path(gone);
+    if (unshare(CLONE_NEWNS) != 0) return false;
+    const int proc = open_tree(AT_FDCWD, "/proc", OPEN_TREE_CLONE | AT_RECURSIVE);
+    if (proc < 0 || setns(mounts_.get(), CLONE_NEWNS) != 0 || unshare(CLONE_NEWNS) != 0)
+      return false;
+    std::filesystem::current_path(here, gone);
+    return mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
+           move_mount(proc, "", AT_FDCWD, "/proc", MOVE_MOUNT_F_EMPTY_PATH) == 0;
   }
 
   /// What a command leaves in the background stays, unless the command itself is too late.
@@ -182,7 +202,7 @@ class GuardProcess {
   const int socket_;
   const pid_t owner_;
   const FaultCommands& commands_;
-  ScopedFd users_, network_;  // the controller's namespaces
+  ScopedFd users_, network_, mounts_;  // the controller's namespaces
   bool injected_ = false;
 };
 
@@ -193,7 +213,8 @@ void AskGuard(int socket, const Json& request) {
   GuardMessage message(&text);
   const ScopedFd users(open("/proc/self/ns/user", O_RDONLY | O_CLOEXEC));
   const ScopedFd network(open(kOwnNetwork, O_RDONLY | O_CLOEXEC));
-  const int fds[] = {users.get() >= 0 ? users.get() : network.get(), network.get()};
+  const ScopedFd mounts(open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
+  const int fds[] = {users.get() >= 0 ? users.get() : network.get(), network.get(), mounts.get()};
   cmsghdr* const rights = CMSG_FIRSTHDR(&message.header);
   rights->cmsg_level = SOL_SOCKET;
   rights->cmsg_type = SCM_RIGHTS;

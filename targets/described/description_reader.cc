@@ -123,7 +123,8 @@ std::string DescriptionReader::FromCaller(const std::string& field, const Json& 
   const std::string name = TextAt(reference, "from"), file = TextAt(reference, "file");
   const std::filesystem::path path = DescriptionPath(file_).parent_path() / file;
   std::map<std::string, std::string> variables;
-  if (std::error_code none; is_regular_file(path, none)) variables = ParseDotEnv(ReadUserText(path));
+  if (std::error_code none; is_regular_file(path, none))
+    variables = ParseDotEnv(ReadUserText(path));
   if (const char* exported = std::getenv(name.c_str())) variables[name] = exported;
   if (!variables.contains(name)) {
     Fail(std::format("\"{}\" needs the variable {}, which is not set: export it{}", field, name,

@@ -2,6 +2,7 @@
 #include "targets/described/node_files.h"
 
 #include "harness/base/base64.h"
+#include "harness/base/folders.h"
 #include "harness/run/nodes/file_tasks.h"
 #include "harness/run/nodes/on_node.h"
 
@@ -53,6 +54,11 @@ asio::awaitable<void> CompleteDataOn(Node& node, std::vector<FileTemplate> files
     const std::filesystem::path path = node.data_directory() / file.name;
     const bool exists = co_await ExistsOn(node, path);
     if (exists) continue;
+    if (!node.site().remote &&
+        !LiesIn(weakly_canonical(path), weakly_canonical(node.data_directory()).native())) {
+      throw std::runtime_error("cannot write " + file.name.string() + " on " + node.name() +
+                               ": a link on the way leads out of {data}");
+    }
     const Json folder = TaskThatMakesFolder(path.parent_path());
     if (file.name.has_parent_path()) co_await node.Perform(folder);
     const std::string content = FillTemplate(file, nodes, self);

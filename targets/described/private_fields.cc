@@ -52,14 +52,21 @@ std::filesystem::path HomeOfUser() {
   return account != nullptr ? account->pw_dir : "/nonexistent";
 }
 
+std::vector<std::filesystem::path> SharedPathsOfFile(const std::filesystem::path& file,
+                                                     const Json& json) {
+  const ViewRecord names = {file.parent_path(), HomeOfUser()};
+  return ReadViewPaths(DescriptionReader(file, json), "shared_paths", names);
+}
+
 void ReadPrivateFields(const DescriptionReader& in, UserDescription* out) {
   if (in.Flag("as_user") && !in.Flag("not_root")) out->environment[kAsUserVariable] = "1";
   if (in.Flag("tunes_kernel")) out->environment[kTunesKernelVariable] = "1";
   if (in.Find("env_file") != nullptr) ReadEnvFile(in, out);
   if (!in.Flag("private_files")) {
-    for (const std::string field : {"data_paths", "shared_paths", "clients_see_node_files"}) {
+    for (const std::string field : {"data_paths", "clients_see_node_files"}) {
       if (in.Find(field) != nullptr) in.Fail('"' + field + R"(" needs "private_files": true)");
     }
+    SharedPathsOfFile(out->file, in.json());
     return;
   }
   if (out->start.empty()) in.Fail(R"("private_files" is for a file with "start")");

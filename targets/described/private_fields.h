@@ -12,4 +12,8 @@ void ReadPrivateFields(const DescriptionReader& in, UserDescription* out);
 /// $HOME, or else the home of the user's account.
 std::filesystem::path HomeOfUser();
 
+/// Those of "shared_paths" in the content of a target file of any kind.
+std::vector<std::filesystem::path> SharedPathsOfFile(const std::filesystem::path& file,
+                                                     const Json& json);
+
 }  // namespace cleave

@@ -22,6 +22,7 @@ std::vector<std::string> Fields() {
   std::vector<std::string> fields = kOtherFields;
   fields.insert(fields.end(), kStepNames.begin(), kStepNames.end());
   fields.insert(fields.end(), kOtherCommands.begin(), kOtherCommands.end());
+  fields.insert(fields.end(), {"private_files", "shared_paths"});
   return fields;
 }
 
@@ -111,6 +112,8 @@ MigrationDescription ReadMigration(const std::filesystem::path& file) {
   out.file = DescriptionPath(file);
   const DescriptionReader in(file, out.json);
   in.RequireKeys(Fields());
+  if (in.Flag("private_files"))
+    in.Fail(R"(the nodes of a migration share one overlay, so "private_files" can only be false)");
   out.name = in.Name();
   out.summary = in.Text("summary", "described by " + out.file.string());
   for (const auto& [field, store] :

@@ -20,6 +20,7 @@
 #include <string>
 
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/processes/machine_sockets.h"
 #include "harness/cluster/processes/relay_signals.h"
 
 namespace cleave {
@@ -128,14 +129,29 @@ pid_t CloneIntoPrivateNamespaces() {
 }
 
 /// Returns what failed, or "".
-std::string PrepareMounts() {
+std::string PrepareMounts(const MachineSockets* sockets) try {
   if (mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) < 0) {
     return std::string("making mounts private: ") + strerror(errno);
   }
   if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) < 0) {
     return std::string("mounting /proc: ") + strerror(errno);
   }
+  if (sockets != nullptr) sockets->Cover();
   return "";
+} catch (const std::system_error& error) {
+  return error.what();
+}
+
+/// It ends with the namespaces.
+void ForkSocketGuard(const MachineSockets& sockets) {
+  if (fork() != 0) return;
+  prctl(PR_SET_NAME, "socket-guard");
+  try {
+    sockets.KeepCovered();
+  } catch (const std::system_error& error) {
+    fprintf(stderr, "cleave: %s\n", error.what());
+  }
+  _exit(kKilledExitCode);
 }
 
 /// The exit code of a relayed child.
@@ -155,14 +171,14 @@ int ExitCode(int status, const char* who) {
 
 /// `go` gives a byte once the id maps are written. What fails here is written to `problem`.
 [[noreturn]] void RunFirstProcess(const std::function<int()>& inner, const sigset_t& mask,
-                                  ScopedFd go, ScopedFd problem) {
+                                  const MachineSockets* sockets, ScopedFd go, ScopedFd problem) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   char byte;
   if (read(go.get(), &byte, 1) != 1)
     _exit(kKilledExitCode);  // the caller died before prctl, or gave up
   // Leaves the terminal's foreground group. Ctrl-C then reaches only the caller, which relays it.
   setpgid(0, 0);
-  const std::string failure = PrepareMounts();
+  const std::string failure = PrepareMounts(sockets);
   if (!failure.empty()) {
     (void)!write(problem.get(), failure.data(), failure.size());
     _exit(kKilledExitCode);
@@ -175,6 +191,7 @@ int ExitCode(int status, const char* who) {
     RunController(inner, mask);
   }
   if (controller < 0) _exit(kKilledExitCode);
+  if (sockets != nullptr) ForkSocketGuard(*sockets);
   _exit(ExitCode(RelaySignals(controller), "the controller"));
 }
 
@@ -190,7 +207,8 @@ pid_t CloneOnThisNetwork() {
   return pid >= 0 ? pid : CloneInto(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUSER);
 }
 
-int EnterNamespaces(pid_t (*make)(), const std::function<int()>& inner) {
+int EnterNamespaces(pid_t (*make)(), const std::function<int()>& inner,
+                    const MachineSockets* sockets) {
   int go[2], problem[2];
   Checked(pipe2(go, O_CLOEXEC), "pipe");
   ScopedFd go_read(go[0]), go_write(go[1]);
@@ -205,7 +223,7 @@ int EnterNamespaces(pid_t (*make)(), const std::function<int()>& inner) {
   if (pid == 0) {
     go_write.Close();
     problem_read.Close();
-    RunFirstProcess(inner, blocked.mask(), std::move(go_read), std::move(problem_write));
+    RunFirstProcess(inner, blocked.mask(), sockets, std::move(go_read), std::move(problem_write));
   }
   problem_write.Close();
   go_read.Close();
@@ -229,12 +247,14 @@ void SetExitCodeOfCrash(int code) { exit_code_of_crash = code; }
 
 bool InPrivateNamespaces() { return in_private_namespaces; }
 
-int EnterPrivateNamespaces(const std::function<int()>& inner) {
-  return EnterNamespaces(CloneIntoPrivateNamespaces, inner);
+int EnterPrivateNamespaces(const std::function<int()>& inner,
+                           const std::vector<std::filesystem::path>& shared) {
+  const MachineSockets sockets(shared);
+  return EnterNamespaces(CloneIntoPrivateNamespaces, inner, &sockets);
 }
 
 int EnterNamespacesOnThisNetwork(const std::function<int()>& inner) {
-  return EnterNamespaces(CloneOnThisNetwork, inner);
+  return EnterNamespaces(CloneOnThisNetwork, inner, nullptr);
 }
 
 int RunInChild(const std::function<int()>& inner) {

@@ -6,8 +6,10 @@
 // interface inside.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <stdexcept>
+#include <vector>
 
 namespace cleave {
 
@@ -20,12 +22,14 @@ class NamespaceError : public std::runtime_error {
 /// Runs `inner` in a process of its own inside new namespaces, as their uid 0, and returns its
 /// result. Meanwhile the calling process only waits and relays INT, TERM, HUP and QUIT, so that
 /// Ctrl-C reaches `inner` exactly once. Files written inside belong to the calling user. /proc and
-/// the mounts inside are private.
+/// the mounts inside are private. Of the machine's Unix sockets, only those at or below `shared`
+/// can be reached.
 ///
 /// Returns 255, with a line on stderr, when a signal killed the inner process. Throws
 /// NamespaceError if the namespaces cannot be made; nothing has then changed or started. Call it
 /// before any thread starts.
-int EnterPrivateNamespaces(const std::function<int()>& inner);
+int EnterPrivateNamespaces(const std::function<int()>& inner,
+                           const std::vector<std::filesystem::path>& shared = {});
 
 /// The same without a net namespace. Root also stays in its user namespace if it can, and so keeps
 /// its rights over the network.

@@ -150,10 +150,13 @@ class ViewMounter {
       fs::create_directory(work);
       options += ",upperdir=" + layer(StoredAt(disk_, folder));
       options += ",workdir=" + layer(work);
+      if (plan_.is_volatile) options += ",volatile";
     }
     const int error = mount("view", place.c_str(), "overlay", 0, options.c_str()) == 0 ? 0 : errno;
     // The kernel's mode 000 would keep an ordinary user from removing the run.
-    if (writable) chmod((work / "work").c_str(), S_IRWXU);
+    for (const char* made : {"work", "work/incompat", "work/incompat/volatile"}) {
+      if (writable) chmod((work / made).c_str(), S_IRWXU);
+    }
     if (error != 0) return error;
     if (writable && access(place.c_str(), W_OK) != 0) return errno;
     trees_[folder] = CloneOfTree(place);

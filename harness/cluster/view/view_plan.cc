@@ -8,6 +8,7 @@
 
 #include "harness/base/folders.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/processes/machine_sockets.h"
 #include "harness/cluster/view/replaced_files.h"
 
 namespace cleave {
@@ -20,6 +21,8 @@ using PathSet = std::set<fs::path>;
 constexpr int64_t kRoomForCopies = 64 << 20, kLargestCopy = 4 << 20, kRoomOfEntry = 16 << 10;
 /// A view has its own of these, or the kernel's.
 const PathSet kSystemFolders = {"/dev", "/proc", "/run", "/sys"};
+/// An overlay would only slow the start of programs down.
+const PathSet kInstalledFolders = {"/bin", "/boot", "/etc", "/lib", "/lib64", "/sbin", "/usr"};
 
 bool LiesInAny(const fs::path& path, const PathSet& folders) {
   return std::ranges::any_of(folders, [&](auto& folder) { return LiesIn(path, folder.native()); });
@@ -68,11 +71,15 @@ bool IsPattern(const fs::path& path) {
 class ViewPlanner {
  public:
   ViewPlanner(const PrivateFiles& files, const fs::path& run, bool overlays)
-      : folder_(fs::canonical(files.folder)), overlays_(overlays), survey_(files.survey) {
+      : folder_(fs::canonical(files.folder)),
+        overlays_(overlays),
+        survey_(files.survey),
+        common_(files.common) {
     const std::string unseen = WhyHiddenFromNodes(folder_);
     if (!unseen.empty()) throw std::runtime_error("the target file " + unseen);
     plan_.run = fs::canonical(run);
     plan_.made = files.made;
+    plan_.is_volatile = common_;
     runs_ = {plan_.run};
     if (!files.earlier_run.empty()) runs_.insert(fs::canonical(files.earlier_run));
     plan_.record = {folder_, files.home};
@@ -89,12 +96,13 @@ class ViewPlanner {
     std::erase_if(plan_.needed, [](auto& path) { return LiesInAny(path, kSystemFolders); });
     std::erase_if(mounts_, [&](const fs::path& mount) { return LiesInAny(mount, runs_); });
     for (const fs::path& file : ReplacedFiles()) mounts_.erase(file);
+    std::erase_if(mounts_, IsCoveredSocket);
   }
 
   ViewPlan Plan() && {
     Decide("/", false);
     for (const fs::path& run : runs_) {
-      if (plan_.Overlays(run)) plan_.ways[run] = ViewPlan::kRunLink;
+      if (plan_.Overlays(run) && !common_) plan_.ways[run] = ViewPlan::kRunLink;
       plan_.ways.emplace(run, ViewPlan::kShared);
     }
     for (const fs::path& file : ReplacedFiles()) {
@@ -121,7 +129,7 @@ class ViewPlanner {
  private:
   void Share(const fs::path& path) {
     if (std::error_code none; !exists(path, none)) {
-      throw std::runtime_error("\"shared_paths\": " + path.string() + " does not exist: create it");
+      throw std::runtime_error("the shared path " + path.string() + " does not exist: create it");
     }
     shared_.insert(fs::canonical(path));
   }
@@ -185,13 +193,14 @@ class ViewPlanner {
     return next != mounts_.end() && LiesIn(*next, folder.native());
   }
 
-  /// A survey covers places such as /data and /var/lib/kv. It does not follow the mounts of a
-  /// container engine into their depths.
+  /// A survey and a common view cover places such as /data and /var/lib/kv. They do not follow the
+  /// mounts of a container engine into their depths.
   bool IsSurveyed(const fs::path& folder) const {
     constexpr int kMostParts = 4;
     const auto parts = std::distance(folder.begin(), folder.end());
-    return survey_ && overlays_ && !LiesIn(folder, "/etc") &&
-           (parts < kMostParts || !HasMountBelow(folder));
+    const bool wanted = common_ ? folder != "/" && !LiesInAny(folder, kInstalledFolders)
+                                : survey_ && !LiesIn(folder, "/etc");
+    return wanted && overlays_ && (parts < kMostParts || !HasMountBelow(folder));
   }
 
   void Decide(const fs::path& folder, bool in_rebuilt) {
@@ -210,6 +219,11 @@ class ViewPlanner {
     for (const fs::path& path : plan_.needed) {
       if (path == folder || !LiesIn(path, folder.native())) continue;
       next.insert(folder / *path.lexically_relative(folder).begin());
+    }
+    for (const fs::path& path : common_&& folder == "/" ? EntriesOfFolder(folder) : PathSet()) {
+      std::error_code none;
+      if (is_directory(symlink_status(path, none)) && !kSystemFolders.contains(path))
+        next.insert(path);
     }
     for (const fs::path& path : next) {
       if (!shared_.contains(path)) Decide(path, false);
@@ -262,7 +276,7 @@ class ViewPlanner {
       const fs::file_status status = symlink_status(path, none);
       if (hidden_.contains(path) || shared_.contains(path)) continue;
       if (runs_.contains(path)) {
-        plan_.ways[path] = ViewPlan::kRunLink;
+        plan_.ways[path] = common_ ? ViewPlan::kShared : ViewPlan::kRunLink;
       } else if (kSystemFolders.contains(path)) {
         plan_.ways[path] = ViewPlan::kReadOnly;
       } else if (is_directory(status) && is_needed(path)) {
@@ -304,7 +318,7 @@ class ViewPlanner {
   }
 
   const fs::path folder_;
-  const bool overlays_, survey_;
+  const bool overlays_, survey_, common_;
   PathSet mounts_ = MountPoints();
   PathSet private_, temporary_, runs_, shared_, hidden_, data_parents_;
   int64_t room_ = kRoomForCopies;

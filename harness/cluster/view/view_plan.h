@@ -32,6 +32,7 @@ struct ViewPlan {
   std::set<std::filesystem::path> folders;    // that the node's disk has from the start
   std::set<std::filesystem::path> needed;     // the view is useless unless these are writable
   ViewRecord record;
+  bool is_volatile = false;  // No disk fault hits the view, so it need not sync anything.
 
   /// The entry of `ways` that is nearest above the path, or is the path; or ways.end().
   std::map<std::filesystem::path, Way>::const_iterator Above(std::filesystem::path path) const;

@@ -31,6 +31,7 @@ void AddList(CLI::App& app, Action* action);
 void AddDoctor(CLI::App& app, Action* action);
 void AddInit(CLI::App& app, Action* action);
 void AddHeal(CLI::App& app, Action* action);
+void AddClean(CLI::App& app, Action* action);
 void AddInstall(CLI::App& app, Action* action);
 /// Commands that only the launcher can run, such as "selftest": the program has their help.
 void AddLauncherCommands(CLI::App& app, Action* action);

@@ -16,6 +16,7 @@
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan_files.h"
 #include "harness/project/rehearsal_stage.h"
+#include "targets/described/own_workloads.h"
 
 namespace cleave {
 namespace {
@@ -24,14 +25,17 @@ int RehearseFile(const std::string& file, const TestRequest& options) {
   if (RequireTarget(file)->connect.only) {
     throw UsageError(file + R"( has no "start", and a dry run starts its own servers)");
   }
-  const Plan plan =
-      MakePlan(ToTestOptions(ParseTestWords({file, "--nemesis", "none"}).With(options)));
+  std::vector<std::string> words = {file, "--nemesis", "none"};
+  // A file without a client is for the commands of --run, which a dry run does not start.
+  if (RequireTarget(file)->workload == kCommandsWorkload)
+    words.insert(words.end(), {"--run", "true"});
+  const Plan plan = MakePlan(ToTestOptions(ParseTestWords(words).With(options)));
   if (plan.target->file.empty() || !plan.target->steps.empty()) {
     throw UsageError(file + " is no target file of a store, so a dry run is not possible");
   }
   RequireMachine(plan);
   const bool has_fuse = WhyMachineLacks("FUSE").empty();
-  return OnRehearsalStage([&plan, has_fuse](const std::filesystem::path& folder) {
+  const auto rehearse = [&plan, has_fuse](const std::filesystem::path& folder) {
     // The survey comes first, because a server may write a file only if it is missing.
     std::optional<Rehearsal::Finding> stray;
     const bool of_store = plan.target->stack.empty();
@@ -42,7 +46,8 @@ int RehearseFile(const std::string& file, const TestRequest& options) {
       RehearseDurability(plan, folder / "slow", &rehearsal);
     std::cout << ScreenOf(rehearsal) << std::flush;
     return rehearsal.Fits() ? 0 : kEnvironment;
-  });
+  };
+  return OnRehearsalStage(rehearse, SharedPathsOf(plan));
 }
 
 }  // namespace
@@ -73,7 +78,7 @@ void AddDoctor(CLI::App& app, Action* action) {
   command->get_option("--bin")->description("look for the file's programs in this folder first");
   command->footer(
       "Tests each mechanism in a child process. With a target file, it runs that file's\n"
-      "commands, which can change your files unless it has \"private_files\": true.\n"
+      "commands, which can change your files only if it has \"private_files\": false.\n"
       "Exit: 0 when a test can run here, or when every fault that is possible here took effect\n"
       "and healed, or when the file matches its store; 255 when not.\n\n"
       "Examples:\n  cleave doctor\n  cleave doctor mystore.json\n  cleave doctor --faults\n"

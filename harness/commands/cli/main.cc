@@ -34,9 +34,10 @@ namespace cleave {
 namespace {
 
 constexpr void (*kCommands[])(CLI::App&, Action*) = {
-    AddDemo,  AddTest,    AddExplore, AddIsolation, AddReplay,  AddRestart,          AddShrink,
-    AddSuite, AddGallery, AddCheck,   AddVerify,    AddReport,  AddCompare,          AddTrend,
-    AddList,  AddDoctor,  AddHeal,    AddInit,      AddInstall, AddLauncherCommands, AddComplete,
+    AddDemo,     AddTest,    AddExplore, AddIsolation, AddReplay, AddRestart, AddShrink,
+    AddSuite,    AddGallery, AddCheck,   AddVerify,    AddReport, AddCompare, AddTrend,
+    AddList,     AddDoctor,  AddHeal,    AddClean,     AddInit,   AddInstall, AddLauncherCommands,
+    AddComplete,
 };
 
 /// The subcommand that was parsed, or the program itself if none was recognised.
@@ -129,8 +130,8 @@ int Main(std::vector<std::string> words) {
     throw;
   }
   BeginJsonOutput(Chosen(app), words);
+  FreeProvisionalData();
   const int code = action();
-  FreeDataOfDeletedRuns();  // Suites and searches delete runs, and so do users.
   return RelayedInterrupt() == 0 ? code : DieBy(RelayedInterrupt());
 }
 

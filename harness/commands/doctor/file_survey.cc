@@ -64,6 +64,7 @@ class FileSurveyor {
 FileSurvey SurveyFiles(const Plan& plan, const std::filesystem::path& folder) {
   PrivateFiles files = PrivateFilesOf(plan).value_or(
       PrivateFiles{std::filesystem::path(plan.target->file).parent_path(), HomeOfUser()});
+  files.shared = SharedPathsOf(plan);
   files.survey = true;
   FileSurvey survey;
   FileSurveyor surveyor(&survey);
@@ -91,7 +92,7 @@ Rehearsal::Finding FindStrayFiles(const Plan& plan, const std::filesystem::path&
   if (!stray.empty()) {
     return {Rehearsal::kNote, "files",
             "the servers write outside {data}: " + FirstFewFiles(stray) +
-                ". No disk fault strikes there, and old data there misleads the next run. "
+                ". No disk fault strikes there, and your old data there can mislead a run. "
                 R"(Add "private_files": true, so that each node has its own view of your files)"};
   }
   if (!NoteOnSubstitute(folder).empty()) return unknown("the kernel refuses overlays");

@@ -180,10 +180,7 @@ TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& att
   if (end == TrialEnd::kError) needless.swap(others_[attempt.error + " error"]);
   const bool shown = options_.keep_all || ScenarioKey(scenario) == published_;
   if (end != TrialEnd::kFailed || !shown) RemoveServerData(run);
-  std::error_code ignored;
-  if (!options_.keep_all && !needless.empty()) {
-    std::filesystem::remove_all(directory_.path() / needless, ignored);
-  }
+  if (!options_.keep_all && !needless.empty()) RemoveRuns(directory_.path() / needless);
   return {end, static_cast<double>(time) / 1e9};
 }
 
@@ -191,7 +188,7 @@ void ChildTrials::KeepOnly(const std::optional<Scenario>& scenario) {
   const std::filesystem::path& output = directory_.path();
   if (scenario) MoveRuns(output / examples_.at(ScenarioKey(*scenario)), output / "run");
   std::error_code ignored;
-  for (const auto& [key, run] : examples_) std::filesystem::remove_all(output / run, ignored);
+  for (const auto& [key, run] : examples_) RemoveRuns(output / run);
   std::filesystem::remove(output / "runs", ignored);  // if it is empty
 }
 

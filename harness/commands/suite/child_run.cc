@@ -44,7 +44,7 @@ struct ChildEnd {
 };
 
 std::map<std::string, std::string> OwnEnvironment() {
-  std::map<std::string, std::string> variables;
+  std::map<std::string, std::string> variables = VariablesOfProvisionalData();
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string text = *entry;
     variables.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
@@ -274,12 +274,12 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
     return attempt;
   }
   if (!IsFinished(attempt)) {
-    fs::remove_all(directory);
+    RemoveRuns(directory);
     end = RunProgram(TestCommand(run, store), run.test->timeout, night, stop);
     old_path = MoveRun(store, directory);
     attempt = ReadAttempt(directory);
     if ((end.disk_full || (stop && !end.timed_out)) && !IsFinished(attempt, end.disk_full)) {
-      fs::remove_all(directory);
+      RemoveRuns(directory);
       if (!end.disk_full) return std::nullopt;
       throw std::runtime_error("the disk of " + night.path().string() + " is full");
     }
@@ -338,7 +338,7 @@ std::string WhatChildDoes(const std::string& directory, const NightDirectory& ni
 Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirectory& night,
                  const std::atomic<bool>& stop) {
   const fs::path output = night.path() / (run.directory + kShrunkSuffix);
-  fs::remove_all(output);
+  RemoveRuns(output);
   std::vector<std::string> words = {"shrink",      night.path() / run.directory,
                                     "--quiet",     "--yes",
                                     "--output",    output,

@@ -40,7 +40,7 @@ void SetRunAside(const std::filesystem::path& run, const char* suffix) {
   if (exists(run / "results.json")) {
     rename(run, run.string() + suffix + UtcName(std::chrono::system_clock::now()));
   }
-  remove_all(run);
+  RemoveRuns(run);
 }
 
 /// A run that stopped at an anomaly, which a new ticket accepts, must now go to its end. Removes
@@ -138,8 +138,7 @@ class NightRunner {
       wanted += WantsToExplore(other) ? other.explore.budget : 0;
     const double share = SecondsLeft() * suite_.tests[test].explore / wanted;
     // A run that was killed had other options than the next one with its seed.
-    std::error_code ignored;
-    std::filesystem::remove_all(directory_.path() / "running", ignored);
+    RemoveRuns(directory_.path() / "running");
     search_ = std::make_unique<ExploreQueue>(suite_, test, share, options_.earlier, &night_);
     do {
       Guarded([this] { RunJobs(); });
@@ -247,7 +246,7 @@ class NightRunner {
         RemoveServerData(files);
     }
     const bool passed = run.status <= RunStatus::kOtherVersion;
-    if (passed) RemoveServerData(files);
+    if (passed && !test.request.options().keep_data) RemoveServerData(files);
     if (passed) TrimNodeFiles(files);
     if (attempt->judgement.judged) CompressHistory(files);
     return run;

@@ -16,6 +16,7 @@
 
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/network/netlink.h"
+#include "harness/controller/directory/outward_links.h"
 
 namespace cleave {
 
@@ -32,7 +33,10 @@ std::filesystem::path MakeMountPointOfPlaces() {
 
 PrivatePlace::PrivatePlace(const std::filesystem::path& mount_point, std::filesystem::path data)
     : data_(std::move(data)), end_(Checked(eventfd(0, EFD_CLOEXEC), "eventfd")) {
+  // The covers of sockets that appear later must arrive here too.
+  Checked(mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr), "sharing the mounts");
   Checked(unshare(CLONE_FS | CLONE_NEWNS | CLONE_NEWNET), "making namespaces for the commands");
+  Checked(mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr), "separating the mounts");
   Checked(mount("states", mount_point.c_str(), "tmpfs", 0, "mode=755"), "mounting a tmpfs");
   ifinfomsg loopback = {};
   loopback.ifi_index = 1;
@@ -48,7 +52,9 @@ PrivatePlace::PrivatePlace(const std::filesystem::path& mount_point, std::filesy
   std::promise<int> listener;
   answerer_ = std::thread(
       [this, later = listener.get_future()]() mutable { AnswerSyncs(ScopedFd(later.get())); });
-  const int held = HoldCalls(CallsThatSyncAll()), error = errno;
+  std::vector<CallRule> rules = CallsThatSyncAll();
+  rules.append_range(CallsThatMakeLinks());
+  const int held = HoldCalls(rules), error = errno;
   listener.set_value(held);
   if (held >= 0) return;
   answerer_.join();
@@ -65,7 +71,7 @@ void PrivatePlace::AnswerSyncs(ScopedFd listener) const {
   while (listener.get() >= 0 && waits[1].revents == 0) {
     if (poll(waits, std::size(waits), -1) <= 0 || (waits[0].revents & POLLIN) == 0) continue;
     const std::optional<HeldCall> call = HeldCall::Receive(listener.get());
-    if (!call) continue;
+    if (!call || GuardNewLink(*call, data_)) continue;
     SyncNodeDisk(data_);  // It fails where a state lies in plain memory.
     call->Return(0);
   }

@@ -17,7 +17,6 @@
 #include "harness/controller/scene/saved_data.h"
 #include "harness/plan/plan_files.h"
 #include "harness/project/build/build_layers.h"
-#include "harness/record/data_folder.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/published_logs.h"
 #include "harness/run/run_until_done.h"
@@ -89,9 +88,8 @@ int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
                  const fs::path& output) {
   const std::shared_ptr<const Build> build = RequireBuild(plan);
   const Outside outside;
-  FreeDataOfDeletedRuns();
   std::signal(SIGPIPE, [](int) {});
-  return EnterPrivateNamespaces([&] {
+  const auto restart = [&] {
     int code = 0;
     std::optional<PublishedLogs> logs;
     try {
@@ -115,7 +113,8 @@ int RestartStore(const Plan& plan, const fs::path& run, const fs::path& nodes,
     if (!logs) return code;
     for (const std::string& problem : logs->Publish()) std::cerr << "cleave: " << problem << "\n";
     return code;
-  });
+  };
+  return EnterPrivateNamespaces(restart, SharedPathsOf(plan));
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include "harness/base/folders.h"
 #include "harness/base/json_at.h"
 #include "harness/base/system_files.h"
+#include "harness/plan/plan_files.h"
 #include "harness/project/build/file_hash.h"
 #include "harness/project/build/kept_files.h"
 #include "harness/project/script/plan_script.h"
@@ -43,8 +44,9 @@ Build BuildOfFile(const Plan& plan, bool dry) {
   if (!plan.target->file.empty()) target = MakeTarget(plan);
   if (const DescribedStore* store = target ? target->described_store() : nullptr) {
     build.file = std::make_shared<UserDescription>(store->file());
-    build.private_files = store->file().private_files;
   }
+  build.private_files = PrivateFilesOf(plan);
+  build.common_files = CommonFilesOf(plan);
   const bool scripted = build.file && build.file->script;
   if (target && (scripted || !dry)) build.project = FreezeProject(plan, *target);
   // The script may take minutes, so git is asked before it.

@@ -19,6 +19,7 @@ struct UserDescription;
 struct Build {
   std::shared_ptr<const UserDescription> file = nullptr;  // nullptr: the target is compiled in
   std::optional<PrivateFiles> private_files = {};
+  std::optional<PrivateFiles> common_files = {};           // see CommonFilesOf
   std::map<std::string, std::string> replaced_files = {};  // see Plan
   const FrozenProject* project = nullptr;  // nullptr: the target is shipped, or runs elsewhere
   const ScriptRecord* script = nullptr;    // nullptr: the file has no "script"

@@ -3,8 +3,10 @@
 
 #include <sys/mount.h>
 
+#include "harness/cluster/view/common_view.h"
 #include "harness/cluster/view/replaced_files.h"
 #include "harness/project/script/plan_script.h"
+#include "harness/record/data_folder.h"
 
 namespace cleave {
 namespace {
@@ -15,6 +17,7 @@ namespace fs = std::filesystem;
 struct LayeredCluster {
   std::optional<FrozenLayer> frozen;
   std::optional<MemoryFolder> script;
+  std::optional<CommonView> common;
   std::unique_ptr<Cluster> cluster;
 };
 
@@ -34,6 +37,9 @@ std::shared_ptr<Cluster> MakeClusterOfBuild(asio::io_context& io, const Build& b
     UnpackScript(build, folder.path(), &*options.files);
     folder.Seal();
   }
+  if (!options.files && build.common_files)
+    whole->common.emplace(*build.common_files, options.run_directory,
+                          DataOfRun(options.run_directory));
   whole->cluster = MakeLocalCluster(io, options);
   return {whole, whole->cluster.get()};
 }

@@ -91,7 +91,7 @@ void ChangeStrings(std::string (*change)(std::string), Json* json,
 /// must stay all the same, because the judge reads them.
 void RedactDescription(Json* description) {
   static const std::vector<std::string> kOfTest = {
-      "name",  "serves",   "speaks", "offers",         "promises",         "lease",
+      "name",  "serves",   "speaks",  "offers",         "promises",         "lease",
       "avoid", "survives", "max_lag", "test_double_of", "refused_by_server"};
   if (!description->is_object()) return;
   for (const auto& [key, value] : description->items()) {

@@ -28,6 +28,76 @@ TEST(Secrets, AreKnownByTheTextAroundThem) {
   EXPECT_TRUE(SecretsIn("pg://me@h:1/a@b --no-password --port 1 password=").empty());
 }
 
+TEST(Secrets, APasswordInTheUsualOptionOfAClientIsHiddenHoweverItIsSpelt) {
+  const std::vector<std::string> forms = {"mysql -uroot -p@ db",
+                                          "mariadb-dump -p@",
+                                          "redis-cli -h x -a @ get k",
+                                          "valkey-cli -a @",
+                                          "mongosh -u me -p @",
+                                          "cqlsh -p @",
+                                          "ldapsearch -x -w @",
+                                          "rabbitmqadmin -p @ list",
+                                          "etcdctl --user root:@ get k",
+                                          "etcdctl --user=root:@",
+                                          "mc alias set s url key @",
+                                          "curl -u me:@ url",
+                                          "curl -sSu me:@",
+                                          "curl -ume:@",
+                                          "curl --user @:",
+                                          "curl -H X-Api-Key:@",
+                                          "curl --oauth2-bearer @ url",
+                                          "nodetool -u me -pw @ status"};
+  const std::vector<std::string> spellings = {"Zq7x", "'Zq7x'", R"("Zq7x; y")", R"(Zq7x\ y)",
+                                              R"(Z"q7"x)"};
+  const std::vector<std::string> places = {"@", "cd a&&/usr/bin/@|cat", "n=$(env A=1 @)\nwait"};
+  const auto with = [](std::string text, const std::string& part) {
+    return text.replace(text.find('@'), 1, part);
+  };
+  for (const std::string& form : forms) {
+    for (const std::string& spelling : spellings) {
+      for (const std::string& place : places) {
+        const std::string line = with(place, with(form, spelling));
+        EXPECT_THAT(WithoutSecrets(line), testing::Not(testing::HasSubstr("q7"))) << line;
+      }
+    }
+    EXPECT_THAT(SecretsIn("sh -c '" + with(form, "Zq7x") + "'"), testing::Contains("Zq7x")) << form;
+  }
+  EXPECT_THAT(SecretsIn(R"(curl -H 'Authorization: Basic a' -d '{"user": "u", "password": "b"}')"),
+              testing::ElementsAre("a", "b"));
+}
+
+TEST(Secrets, TheSameOptionsOfOtherProgramsAreNone) {
+  for (const char* line : {"psql -p 5432", "mysql -P 3306 -p db", "redis-cli ping; ls -a here",
+                           "curl -u me -H 'Accept: text/plain' url", "mkdir -p mongo"}) {
+    EXPECT_THAT(SecretsIn(line), testing::IsEmpty()) << line;
+  }
+}
+
+TEST(Secrets, AliasesKeepDifferentTextsApartAndLeadBack) {
+  const std::vector<std::string> parts = {"invoices", "reports", "invoices2", "a\"b\\c", "1", "-"};
+  for (const std::string& part : parts) AddSecret(part);
+  Random random(1);
+  for (int i = 0; i < 300; ++i) {
+    std::string text;
+    for (uint64_t more = random.Below(4); more > 0; --more) text += parts[random.Below(6)];
+    const std::string hidden = WithAliases(text);
+    EXPECT_EQ(Redact(hidden), hidden);
+    RecallAliases(SecretsOfAliases());
+    EXPECT_EQ(JsonWithoutAliases(DumpJson(hidden)), DumpJson(text));
+  }
+}
+
+TEST(Secrets, AVariableHidesNothingThatSaysWhatWasTested) {
+  TestRecord record;
+  record.target_description = ParseJson(R"({"name": "shop", "lease": "30s", "serves": "postgres",
+      "roles": {"postgres": {"target": "postgres"}, "shop": {"start": ["run", "shop"]}}})");
+  Json expected = record.target_description;
+  expected["roles"]["shop"]["start"][1] = kRedacted;
+  for (const char* value : {"shop", "30s", "postgres"}) AddSecret(value);
+  RedactRecord(&record);
+  EXPECT_EQ(record.target_description, expected);
+}
+
 TEST(Secrets, AShortOneIsHiddenInTheRecordAndChangesNoOtherText) {
   AddSecret("zq");
   TestRecord record;

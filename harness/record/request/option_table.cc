@@ -17,7 +17,7 @@ const std::vector<TestOption>& TestOptionTable() {
        "end the main phase after this many operations; 0: no limit"},
       {"Run", "nodes", &O::nodes, "", kEachRun | kAlways, 21,
        "nodes of the cluster (default: 5, or the only number that the target runs on)"},
-      {"Evidence", "keep-data", &O::keep_data, "", kEachRun | kUnstored, 0,
+      {"Evidence", "keep-data", &O::keep_data, "", kUnstored, 0,
        "keep the servers' data of a valid run too; `cleave clean` frees it"},
       {"Run", "share", &O::share, "", 0, 103,
        "Unix sockets of this machine that a local run may reach, and files or folders that it may "

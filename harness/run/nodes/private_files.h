@@ -23,6 +23,8 @@ struct PrivateFiles {
   std::vector<std::filesystem::path> shared = {};  // these stay the real ones
   /// To find out where a server writes: it may write in almost any folder, and nothing is kept.
   bool survey = false;
+  /// One view for all nodes and clients, in which they may write wherever the system has no files.
+  bool common = false;
   std::filesystem::path earlier_run = {};  // a path that must lead to this run's folder too
   /// What a start script has made, under its whole paths. It shows in front of the user's files,
   /// also at the paths of `data`. The folder must have a file system of its own.

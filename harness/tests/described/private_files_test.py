@@ -42,6 +42,7 @@ class Project(Case):
             (self.top / name).write_text("".join(f"k{n} 987654 .\n" for n in range(50)))
         shutil.copy(HERE / "testdata/journal_store.py", self.folder)
         self.variables = os.environ | {"HOME": f"{self.top}/home", "TMPDIR": f"{self.top}/tmp"}
+        self.variables.pop("XDG_STATE_HOME", None)
 
     def tree(self):
         own = ("store", "store.json", "kv.json", ".cache", ".local", "layers")

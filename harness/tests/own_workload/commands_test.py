@@ -309,14 +309,14 @@ class ManyRuns(Case):
     def test_a_replay_gets_the_folder_and_the_variables_after_consent(self):
         self.fail_once()
         variables = json.loads(self.file("variables.json"))
-        self.assertEqual((variables["FAST"], variables["MODE"]), ("1", None))
+        self.assertEqual((variables["MODE"], set(variables.values())), (None, {None}))
         replay = [CLEAVE, "replay", self.folder / "store/latest", "--runs", "1", "--output"]
         (self.folder / "elsewhere").mkdir()
         self.assertIn("execute the run's --run", run(*replay, "a", cwd=self.folder).stderr)
         self.assertFalse((self.folder / "a").exists())
         self.assertIn("failed 1 of 1",
                       run(*replay, "b", "--yes", cwd=self.folder / "elsewhere").stdout)
-        # A published run lacks its data folder, and so the long values.
+        # A published run lacks its data folder, and so the values.
         (self.folder / "store/latest/data-folder.txt").unlink()
         self.assertRegex(run(*replay, "c", cwd=self.folder, env=os.environ | {"FAST": ""}).stderr,
                          "did not store.*MODE")

@@ -124,30 +124,6 @@ class Secrets(Case):
         self.assertEqual(self.found_in("store"), set())
         self.assertEqual(list(self.state.glob("cleave/data/*")), [])
 
-    def test_a_deleted_run_frees_its_data_and_a_moved_one_keeps_it(self):
-        # Only a mount with access times can prove that a run was not copied.
-        script = """set -e
-            for disk in home other noatime; do mkdir $disk; mount -t tmpfs none $disk; done
-            mount -o remount,noatime noatime
-            cleave() { "$0" "$@" >&2; }
-            run() {
-                export XDG_STATE_HOME=$PWD/$2
-                cleave test raft --nodes 1 --nemesis none --ops 20 --quiet --store $3/$1
-                data=$(cat $3/$1/latest/data-folder.txt)
-            }
-            tell() { cleave list workloads; if [ -e "$data/nodes/n1/data" ]; then echo $1; fi; }
-            wait_a_month() { touch -d '31 days ago' "$data/missed"; }
-            run a home home; rm -r home/a; tell deleted
-            run b home home; mv home/b other; tell moved
-            cleave report other/b/latest; wait_a_month; tell opened
-            rm -r other/b; tell missed; wait_a_month; tell forgotten
-            run c home other; mv other/c other/d; tell renamed
-            run e noatime noatime; mv noatime/e other; tell untraced"""
-        said = subprocess.run(["unshare", "-rm", "sh", "-c", script, CLEAVE], cwd=self.folder,
-                              capture_output=True, text=True)
-        self.assertEqual(said.stdout.split(), ["moved", "opened", "missed", "renamed", "untraced"],
-                         said.stderr)
-
     def test_a_killed_run_leaves_clean_logs(self):
         log = self.folder / "store/latest/nodes/n1/server.log"
         with subprocess.Popen([CLEAVE, "test", "talk.json", *SHORT, "--nemesis", "none",

@@ -214,11 +214,11 @@ TEST_F(EndToEnd, AUserWithoutRootCanTest) {
   if (getuid() != 0) GTEST_SKIP() << "the other tests already run without root";
   ASSERT_EQ(RunShell("chown nobody " + directory_.path().string()).exit_code, 0);
   const TemporaryDirectory copy;
-  const ProgramResult result =
-      RunShell("cd " + directory_.path().string() + " && runuser -u nobody -- timeout 120 " +
-               CopyForOtherUsers(copy) +
-               " test raft --nodes 3 --time-limit 5s --nemesis partition"
-               " --nemesis-interval 1s");
+  const ProgramResult result = RunShell(
+      "cd " + directory_.path().string() +
+      " && runuser -u nobody -- env -u XDG_STATE_HOME timeout 120 " + CopyForOtherUsers(copy) +
+      " test raft --nodes 3 --time-limit 5s --nemesis partition"
+      " --nemesis-interval 1s");
   EXPECT_EQ(result.exit_code, 0) << result.output;
 }
 

@@ -30,7 +30,8 @@ TEST(FaultTrials, EveryFaultTakesEffectAndHealsAndIsPrinted) {
 }
 
 TEST(FaultTrials, EveryFaultWorksWithoutRoot) {
-  const std::string nobody = "setpriv --reuid 65534 --regid 65534 --clear-groups timeout 120 ";
+  const std::string nobody =
+      "env -u XDG_STATE_HOME setpriv --reuid 65534 --regid 65534 --clear-groups timeout 120 ";
   if (getuid() != 0) GTEST_SKIP() << "the other tests already run without root";
   if (!WhyNoNamespaces(nobody).empty()) GTEST_SKIP() << WhyNoNamespaces(nobody);
   const TemporaryDirectory copy;

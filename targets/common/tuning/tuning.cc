@@ -16,6 +16,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr char kEnteredPathsFile[] = "rare-paths.txt";
+
 bool SomeLineMatches(const fs::path& file, const RE2& text) {
   std::ifstream in(file, std::ios::binary);
   for (std::string line; std::getline(in, line);) {
@@ -80,6 +82,9 @@ void ChooseSmallThresholds(const TargetInfo& target, std::map<std::string, std::
 
 std::vector<std::string> EnteredPaths(const std::vector<RarePath>& paths, const fs::path& run) {
   std::vector<std::string> entered;
+  std::ifstream recorded(run / kEnteredPathsFile);
+  for (std::string name; std::getline(recorded, name);) entered.push_back(name);
+  if (recorded.is_open()) return entered;
   const fs::path data = DataOfRun(run);
   for (const RarePath& path : paths) {
     std::error_code absent;
@@ -90,6 +95,13 @@ std::vector<std::string> EnteredPaths(const std::vector<RarePath>& paths, const 
     }
   }
   return entered;
+}
+
+void RecordEnteredPaths(const std::vector<RarePath>& paths, const fs::path& run) {
+  if (std::ranges::all_of(paths, [](const RarePath& path) { return path.file.empty(); })) return;
+  const std::vector<std::string> entered = EnteredPaths(paths, run);
+  std::ofstream out(run / kEnteredPathsFile);
+  for (const std::string& name : entered) out << name << "\n";
 }
 
 std::string RarePathsLine(const TargetInfo& target, const std::map<std::string, std::string>& flags,

@@ -37,4 +37,7 @@ std::vector<std::string> EnteredPaths(const std::vector<RarePath>& paths,
 std::string RarePathsLine(const TargetInfo& target, const std::map<std::string, std::string>& flags,
                           const std::filesystem::path& run);
 
+/// Keeps the answer of EnteredPaths in the run, before the data with the traces is removed.
+void RecordEnteredPaths(const std::vector<RarePath>& paths, const std::filesystem::path& run);
+
 }  // namespace cleave

@@ -113,7 +113,8 @@ std::string PortOfService(const JsonReader& in, const VariableMarks& marks) {
       std::string port;
       const std::string text =
           entry.is_string() ? entry.get<std::string>() : TextAt(entry, "target");
-      if (!RE2::PartialMatch(marks.WithValues(text), R"((?:^|:)(\d{1,5})(?:-\d+)?(?:/tcp)?$)", &port))
+      if (!RE2::PartialMatch(marks.WithValues(text), R"((?:^|:)(\d{1,5})(?:-\d+)?(?:/tcp)?$)",
+                             &port))
         continue;
       const size_t begin = text.rfind(':') + 1;
       const std::string marked = text.substr(begin, text.find('/', begin) - begin);
@@ -171,9 +172,11 @@ ComposeService ReadComposeService(const JsonReader& file, const std::string& nam
   const ImageOfDockerfile image =
       service.built ? ReadDockerfile(context / TextAt(build, "dockerfile", "Dockerfile"))
                     : ImageOfDockerfile();
-  service.command = in.Find("entrypoint") ? WordsOfService(in, "entrypoint", marks) : image.entry_point;
-  const auto arguments =
-      in.Find("command") || in.Find("entrypoint") ? WordsOfService(in, "command", marks) : image.command;
+  service.command =
+      in.Find("entrypoint") ? WordsOfService(in, "entrypoint", marks) : image.entry_point;
+  const auto arguments = in.Find("command") || in.Find("entrypoint")
+                             ? WordsOfService(in, "command", marks)
+                             : image.command;
   service.command.insert(service.command.end(), arguments.begin(), arguments.end());
   service.environment = image.environment;
   ReadServiceVariables(in, folder, &service);

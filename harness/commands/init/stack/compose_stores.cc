@@ -62,8 +62,9 @@ std::vector<std::string> SetupOfPostgres(const ComposeService& service, ImageVar
   std::vector<std::string> lines;
   // psql quotes the names, which may come from variables.
   const auto run = [&](const std::string& sql) {
-    lines.push_back(ShellWordsOfSetup({"echo", sql}) + " | " + psql +
-                    ShellWordsOfSetup({"-U", "postgres", "-v", "u=" + user, "-v", "d=" + database}));
+    lines.push_back(
+        ShellWordsOfSetup({"echo", sql}) + " | " + psql +
+        ShellWordsOfSetup({"-U", "postgres", "-v", "u=" + user, "-v", "d=" + database}));
   };
   if (marks.WithValues(user) != "postgres") run(R"(CREATE ROLE :"u" SUPERUSER LOGIN)");
   if (marks.WithValues(database) != "postgres") run(R"(CREATE DATABASE :"d" OWNER :"u")");

@@ -16,8 +16,9 @@ constexpr char kMarkOfWord = '\1', kMarkOfWords = '\2', kMarkInShell = '\3', kEn
 
 using MarkSpelling = std::function<std::string(char kind, const std::string& key)>;
 
-std::string WithMarksSpelled(const std::string& text, const MarkSpelling& mark,
-                             const std::function<std::string(std::string)>& plain = std::identity()) {
+std::string WithMarksSpelled(
+    const std::string& text, const MarkSpelling& mark,
+    const std::function<std::string(std::string)>& plain = std::identity()) {
   static const RE2 kMark("(?s)(.*?)([\\x01-\\x03])(\\w+)\\x04", RE2::Latin1);
   std::string spelled;
   re2::StringPiece rest = text;
@@ -54,8 +55,8 @@ std::string VariableMarks::Unquoted(const std::string& text) const {
 bool VariableMarks::HasUnquoted(const std::string& text) { return text.contains(kMarkOfWords); }
 
 std::string VariableMarks::WithValues(const std::string& text) const {
-  return WithMarksSpelled(text,
-                          [this](char, const std::string& key) { return variables_.at(key).value; });
+  return WithMarksSpelled(
+      text, [this](char, const std::string& key) { return variables_.at(key).value; });
 }
 
 std::string VariableMarks::WithNames(const std::string& text) const {
@@ -91,7 +92,8 @@ void VariableMarks::Resolve(Json* role, const std::filesystem::path& folder) con
     needed[key] = ReferenceOrText(kMarkOfWord + key + kEndOfMark, folder);
     return kind == kMarkInShell ? key : "{" + key + "}";
   };
-  ChangeTextsOfRole([&name](const std::string& text) { return WithMarksSpelled(text, name); }, role);
+  ChangeTextsOfRole([&name](const std::string& text) { return WithMarksSpelled(text, name); },
+                    role);
   if (!needed.empty()) (*role)["environment"].update(needed);
 }
 

@@ -31,7 +31,7 @@ class PortableWords {
   const VariableValues dot_env_;
   const std::set<int> ports_;
   VariableValues inherited_;
-  std::map<std::string, std::string> assignments_;  // names, by NAME=VALUE
+  std::map<std::string, std::string> assignments_;              // names, by NAME=VALUE
   std::map<std::string, std::string, std::greater<>> secrets_;  // names; a prefix comes later
   StoreLayout& layout_;
 };

@@ -13,6 +13,7 @@
 #include "harness/commands/suite/run_files.h"
 #include "harness/history/anomalies.h"
 #include "harness/plan/plan.h"
+#include "harness/record/data_folder.h"
 #include "harness/verdict/judge.h"
 #include "reports/html.h"
 #include "workloads/own/api/api_plan.h"
@@ -286,7 +287,7 @@ std::optional<Json> ShrinkRequests(Original original, const NightDirectory& dire
   if (!shrinker.Shrink(scopes)) {
     if (!quiet) std::cerr << "No single scope repeats the anomaly.\n";
     rerun->limits.budget -= shrinker.seconds();
-    for (const char* used : {"runs", "tried", kRequestFile}) remove_all(directory.path() / used);
+    for (const char* used : {"runs", "tried", kRequestFile}) RemoveRuns(directory.path() / used);
     return std::nullopt;
   }
   return shrinker.Finish(rerun->redact, *RequireRequestsFile(*RequireTarget(options), word));

@@ -14,6 +14,7 @@
 #include "harness/commands/suite/run_files.h"
 #include "harness/commands/suite/stopwatch.h"
 #include "harness/plan/plan.h"
+#include "harness/record/data_folder.h"
 #include "harness/record/run_directory.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -155,7 +156,7 @@ class ScriptShrinker {
     if (interrupted_ || scripts.empty()) return failing;
     if (!quiet_) std::cerr << "Playing " << CountOf(scripts.size(), "script") << ".\n";
     const std::filesystem::path directory = rerun_.output / "run";
-    std::filesystem::remove_all(directory);
+    RemoveRuns(directory);
     const auto run =
         player_.play(request_, scripts, std::vector(scripts.size(), level_), times, directory);
     interrupted_ = !run;
@@ -225,7 +226,7 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
       WriteShrinkFiles({{"status", "not-reproduced"}, {"summary", summary}}, rerun.output);
       return 2;
     }
-    std::filesystem::remove_all(rerun.output / "run");
+    RemoveRuns(rerun.output / "run");
     return std::nullopt;
   }
   const std::vector<predicates::Script> best(1, shrinker.best());
