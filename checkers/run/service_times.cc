@@ -4,12 +4,22 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/history/exchanges.h"
+
 namespace cleave {
 namespace {
 
 constexpr int64_t kNoticeableSilence = 100'000'000;
 
 }  // namespace
+
+ServiceTimes::ServiceTimes(const History& history, uint16_t node, size_t block)
+    : history_(&history), exchanges_(HasExchanges(history)), node_(node), block_(block) {}
+
+int64_t ServiceTimes::CallOf(size_t operation) const {
+  const Times& times = history_->times()[operation];
+  return exchanges_ ? times.ret : times.call;
+}
 
 void ServiceTimes::Add(size_t operation) {
   const Times& times = history_->times()[operation];
@@ -23,7 +33,7 @@ void ServiceTimes::Add(size_t operation) {
   answers_.push_back(times.ret);
   Block& block = blocks_.back();
   block.end = operation + 1;
-  block.latest_call = std::max(block.latest_call, times.call);
+  block.latest_call = std::max(block.latest_call, CallOf(operation));
   block.earliest_answer = std::min(block.earliest_answer, times.ret);
 }
 
@@ -48,7 +58,7 @@ int64_t ServiceTimes::FirstAnswerSince(int64_t from) const {
     for (size_t i = block->begin; i < block->end; ++i) {
       if (node_ != 0 && history_->nodes()[i] != node_) continue;
       const auto [call, ret] = history_->times()[i];
-      if (call == kNoTime || ret == kNoTime || call < from || ret >= first) continue;
+      if (call == kNoTime || ret == kNoTime || CallOf(i) < from || ret >= first) continue;
       if (WasServed(*history_, i)) first = ret;
     }
   }

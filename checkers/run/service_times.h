@@ -21,8 +21,7 @@ struct Silence {
 class ServiceTimes {
  public:
   /// Node 0 stands for all nodes. `block` answers share an entry of the index.
-  ServiceTimes(const History& history, uint16_t node, size_t block = 256)
-      : history_(&history), node_(node), block_(block) {}
+  ServiceTimes(const History& history, uint16_t node, size_t block = 256);
 
   /// Takes each operation of the node that has both times, in the order of the history.
   void Add(size_t operation);
@@ -50,7 +49,11 @@ class ServiceTimes {
     int64_t earliest_answer = kNotInTheRun;  // of this block and all later ones
   };
 
+  /// When the request of the operation's answer was made.
+  int64_t CallOf(size_t operation) const;
+
   const History* history_;
+  bool exchanges_;
   uint16_t node_;
   size_t block_;
   std::vector<int64_t> answers_, errors_;  // completions

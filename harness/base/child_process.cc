@@ -54,15 +54,15 @@ class SpawnActions {
 /// The new process ignores and blocks no signals.
 class SpawnAttributes {
  public:
-  SpawnAttributes() {
+  explicit SpawnAttributes(bool session) {
     posix_spawnattr_init(&attributes_);
     sigset_t all, none;
     sigfillset(&all);
     sigemptyset(&none);
     posix_spawnattr_setsigdefault(&attributes_, &all);
     posix_spawnattr_setsigmask(&attributes_, &none);
-    posix_spawnattr_setflags(&attributes_,
-                             POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
+    posix_spawnattr_setflags(&attributes_, (session ? POSIX_SPAWN_SETSID : POSIX_SPAWN_SETPGROUP) |
+                                               POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
   }
   ~SpawnAttributes() { posix_spawnattr_destroy(&attributes_); }
   SpawnAttributes(const SpawnAttributes&) = delete;
@@ -90,7 +90,7 @@ ChildProcess::ChildProcess(const ChildOptions& options) {
   std::vector<std::string> variables;
   for (const auto& [name, value] : options.environment) variables.push_back(name + "=" + value);
   const SpawnActions actions(options);
-  const SpawnAttributes attributes;
+  const SpawnAttributes attributes(options.session);
   const ScopedFd mounts = MountsFor(options.environment);
   int error = 0;
   const auto spawn = [&] {
@@ -112,21 +112,23 @@ ChildProcess::ChildProcess(const ChildOptions& options) {
 ChildProcess::~ChildProcess() { End(); }
 
 bool ChildProcess::Running() const {
-  if (!ending_.empty()) return false;
+  if (!words_.empty()) return false;
   siginfo_t info = {};
   return waitid(P_PID, pid_, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid == 0;
 }
 
 const std::string& ChildProcess::End() {
-  if (!ending_.empty()) return ending_;
+  if (!words_.empty()) return words_;
   kill(-pid_, SIGKILL);
+  kill(pid_, SIGKILL);  // Without a session, it may have left its group.
   int status = 0;
   while (waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
   }
-  if (WIFEXITED(status)) exit_code_ = WEXITSTATUS(status);
-  ending_ = WIFEXITED(status) ? "exited with " + std::to_string(WEXITSTATUS(status))
-                              : "killed by signal " + std::to_string(WTERMSIG(status));
-  return ending_;
+  if (WIFEXITED(status)) ending_.code = WEXITSTATUS(status);
+  if (WIFSIGNALED(status)) ending_.signal = WTERMSIG(status);
+  words_ = WIFEXITED(status) ? "exited with " + std::to_string(ending_.code)
+                             : "killed by signal " + std::to_string(ending_.signal);
+  return words_;
 }
 
 PipedProcess::Pipe::Pipe() {

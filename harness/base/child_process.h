@@ -23,6 +23,14 @@ struct ChildOptions {
   /// The process gets these descriptors as its standard streams, and no others. The caller keeps
   /// owning them.
   int in, out, error;
+  /// Otherwise it only leads a group. Linux makes a scheduling group for each session, which costs
+  /// time, and waits long for its first turn on a busy machine.
+  bool session = true;
+};
+
+struct ProcessEnding {
+  int code = -1;   // -1: it did not exit by itself
+  int signal = 0;  // that ended it
 };
 
 class ChildProcess {
@@ -40,14 +48,15 @@ class ChildProcess {
   /// with 1" or "killed by signal 9". Later calls return the same text.
   const std::string& End();
   /// Whether the process exited by itself with 0. Call End first.
-  bool succeeded() const { return exit_code_ == 0; }
+  bool succeeded() const { return ending_.code == 0; }
   /// -1 if a signal killed the process. Call End first.
-  int exit_code() const { return exit_code_; }
+  int exit_code() const { return ending_.code; }
+  ProcessEnding ending() const { return ending_; }
 
  private:
   pid_t pid_;
-  std::string ending_;  // "": not waited for yet
-  int exit_code_ = -1;
+  std::string words_;  // "": not waited for yet
+  ProcessEnding ending_;
 };
 
 /// A child whose standard input and output are pipes, whatever the options say of these two.

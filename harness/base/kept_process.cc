@@ -62,7 +62,7 @@ int AwaitKeptCommand(pid_t command, int line, int exits) {
   sigprocmask(SIG_SETMASK, &signals, nullptr);  // The handlers are Cleave's.
   setsid();
   prctl(PR_SET_CHILD_SUBREAPER, 1);
-  KeptProcess::Ending ending = {.code = kNotExecuted};
+  KeptProcess::Ending ending = {{.code = kNotExecuted}};
   const auto tell = [&] {
     send(line, &ending, sizeof ending, MSG_NOSIGNAL);
     _exit(0);
@@ -75,8 +75,9 @@ int AwaitKeptCommand(pid_t command, int line, int exits) {
     sigemptyset(&signals);
     sigaddset(&signals, SIGCHLD);
     const int status = AwaitKeptCommand(command.pid(), line, signalfd(-1, &signals, 0));
-    ending = {WIFEXITED(status) ? WEXITSTATUS(status) : -1,
-              WIFSIGNALED(status) ? WTERMSIG(status) : 0, KillOrphans()};
+    ending = {
+        {WIFEXITED(status) ? WEXITSTATUS(status) : -1, WIFSIGNALED(status) ? WTERMSIG(status) : 0},
+        KillOrphans()};
     tell();
   } catch (const std::exception& error) {
     dprintf(options.error, "%s\n", error.what());
@@ -108,7 +109,7 @@ KeptProcess::Ending KeptProcess::Kill() {
   shutdown(line_.get(), SHUT_WR);
   while (waitpid(keeper_, nullptr, 0) < 0 && errno == EINTR) {
   }
-  Ending ending = {.signal = SIGKILL};  // if somebody has killed the keeper
+  Ending ending = {{.signal = SIGKILL}};  // if somebody has killed the keeper
   recv(line_.get(), &ending, sizeof ending, MSG_DONTWAIT);
   return *(ending_ = ending);
 }

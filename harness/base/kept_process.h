@@ -11,10 +11,8 @@ namespace cleave {
 
 class KeptProcess {
  public:
-  struct Ending {
-    int code = -1;   // -1: it did not exit by itself
-    int signal = 0;  // that ended it
-    int left = 0;    // processes that outlived it, and were killed
+  struct Ending : ProcessEnding {
+    int left = 0;  // processes that outlived it, and were killed
   };
 
   /// A program that cannot be executed ends with 127, as in a shell.
@@ -25,6 +23,8 @@ class KeptProcess {
 
   /// It becomes readable when the command and all of its descendants are gone.
   int fd() const { return line_.get(); }
+  /// All processes of the command descend from this one.
+  pid_t keeper() const { return keeper_; }
   bool Running() const;
   /// Sends SIGTERM to the command's process group.
   void Terminate() const;

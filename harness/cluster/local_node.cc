@@ -35,7 +35,7 @@ constexpr milliseconds kPauseLimit(2'000), kPauseInTrap(30);
 std::vector<std::string> Environment(const Program& program, const std::filesystem::path& home,
                                      const std::filesystem::path& logs) {
   std::map<std::string, std::string> variables = MinimalEnvironment(home);
-  if (exists(logs / kAssertionFile)) variables[kAssertionVariable] = logs / kAssertionFile;
+  if (exists(logs / kAssertionFolder)) variables.merge(AssertionVariables(logs / kAssertionFolder));
   for (const auto& [name, value] : program.environment) variables[name] = value;
   if (program.terminal) {
     variables.insert({{"TERM", "dumb"}, {"NO_COLOR", "1"}});

@@ -12,6 +12,8 @@ namespace cleave {
 inline constexpr char kAssertionMark[] = "assertion", kAssertionFailed[] = "assertion-failed";
 /// A search remembers under this prefix each Sometimes that has held, and its choices.
 inline constexpr char kSignOfAssertion[] = "assertion: ";
+/// The message of a kUnread.
+inline constexpr char kUnreadableAssertion[] = "a line was cut off, or has an unknown form";
 
 struct RecordedAssertion {
   enum Kind : uint8_t { kAlways, kSometimes, kReachable, kUnreachable };
@@ -40,6 +42,8 @@ struct RecordedAssertion {
   std::string Place() const;
   /// `Always "a read is fresh" failed in --run`
   std::string Failure() const;
+  /// Too many assertions hide no failure, because the failures have their own bound.
+  bool MayHideFailure() const { return news == kUnread && message == kUnreadableAssertion; }
   /// It has judged the work of --run.
   bool JudgesRun() const {
     return kind == kAlways && (news == kHeld || news == kFailed) && command == "--run";

@@ -1,9 +1,12 @@
 // See recorded_command.h.
 #include "harness/record/recorded_command.h"
 
+#include <sysexits.h>
+
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <cstring>
 
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
@@ -15,8 +18,9 @@ namespace {
 constexpr std::array<std::string_view, 3> kCommandRoles = {"setup", "run", "check"};
 constexpr std::array<std::string_view, 4> kCommandMoments = {"before-faults", "during-faults",
                                                              "after-faults", "after-restart"};
+constexpr std::array<std::string_view, 3> kCommandStops = {"planned", "overdue", "cut-short"};
 /// A shell adds this to the signal that has ended its child.
-constexpr int kCodeOfSignal = 128;
+constexpr int kCodeOfSignal = 128, kRealTimeSignals = 32;
 
 template <class Enum>
 Enum EnumOfMark(const auto& names, const std::string& name) {
@@ -25,16 +29,24 @@ Enum EnumOfMark(const auto& names, const std::string& name) {
 
 }  // namespace
 
-int RecordedCommand::Signal() const { return signal != 0 ? signal : code - kCodeOfSignal; }
+int RecordedCommand::Signal() const {
+  const bool of_shell = code > kCodeOfSignal && code < kCodeOfSignal + kRealTimeSignals;
+  return of_shell ? code - kCodeOfSignal : signal;
+}
 
-bool RecordedCommand::HadMemoryError() const {
-  const int by = Signal();
-  return !stopped && (by == SIGSEGV || by == SIGBUS || by == SIGILL);
+RecordedCommand::End RecordedCommand::HowItEnded() const {
+  constexpr std::array kCrashes = {SIGSEGV, SIGBUS, SIGILL, SIGABRT, SIGFPE, SIGTRAP, SIGSYS};
+  if (!assertion.empty()) return kAssertionFailed;
+  if (stopped) return kStopped;
+  if (code == 0) return doubt.empty() ? kPassed : kUnclear;
+  if (code == 126 || code == 127) return kMissing;
+  if (code == EX_TEMPFAIL) return kTryAgain;
+  if (std::ranges::contains(kCrashes, Signal())) return kCrashed;
+  return Signal() != 0 || code < 0 ? kKilled : kError;
 }
 
 bool RecordedCommand::Refutes(bool asks_store) const {
-  const bool crashed = HadMemoryError() || Signal() == SIGABRT;
-  return !stopped && (code == 1 || crashed) && (answers > 0 || !asks_store);
+  return Inexcusable() || (HowItEnded() == kError && (answers > 0 || !asks_store));
 }
 
 std::string RecordedCommand::Option() const { return "--" + std::string(kCommandRoles[role]); }
@@ -44,7 +56,10 @@ std::string RecordedCommand::Subject() const {
 }
 
 std::string RecordedCommand::Ending() const {
+  if (!assertion.empty()) return "failed the assertion " + assertion;
   if (stopped) return "was stopped by Cleave";
+  if (HowItEnded() == kUnclear) return "exited with 0, but " + doubt;
+  if (HowItEnded() == kCrashed) return std::string("died of SIG") + sigabbrev_np(Signal());
   if (code < 0) return "was killed by signal " + std::to_string(signal);
   const char* const why = code == 127   ? " (a command was not found)"
                           : code == 126 ? " (a command cannot be executed)"
@@ -61,7 +76,11 @@ Json RecordedCommand::ToJson() const {
   if (code >= 0) json["code"] = code;
   if (signal != 0) json["signal"] = signal;
   if (stopped) json["stopped"] = true;
+  if (stop != kPlanned) json["stop"] = kCommandStops[stop];
+  if (connected != 0) json["connected"] = connected;
   if (!said.empty()) json["said"] = said;
+  if (!assertion.empty()) json["assertion"] = assertion;
+  if (!doubt.empty()) json["doubt"] = doubt;
   return json;
 }
 
@@ -73,8 +92,12 @@ RecordedCommand RecordedCommand::FromJson(const Json& json) {
           .code = json.contains("code") ? static_cast<int>(CountAt(json, "code")) : -1,
           .signal = static_cast<int>(CountAt(json, "signal")),
           .stopped = At(json, "stopped") == true,
+          .stop = EnumOfMark<Stop>(kCommandStops, TextAt(json, "stop")),
           .answers = CountAt(json, "answers"),
-          .said = TextAt(json, "said")};
+          .connected = static_cast<int64_t>(CountAt(json, "connected")),
+          .said = TextAt(json, "said"),
+          .assertion = TextAt(json, "assertion"),
+          .doubt = TextAt(json, "doubt")};
 }
 
 const std::string& LineOf(RecordedCommand::Role role, const TestOptions& options) {
@@ -88,12 +111,6 @@ std::vector<MarkedCommand> CommandsOf(const History& history) {
   for (const RunMark& mark : history.course().Marks({kCommandMark}))
     commands.push_back({RecordedCommand::FromJson(mark.value), mark});
   return commands;
-}
-
-bool HasExchanges(const History& history) {
-  return std::ranges::any_of(history.course().marks, [](const RunMark& mark) {
-    return mark.name == kCommandMark && mark.value.contains("answers");
-  });
 }
 
 uint64_t AnswersInHistory(const History& history, int64_t until) {

@@ -4,16 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/history/exchanges.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
 #include "harness/record/request/test_options.h"
 
 namespace cleave {
 
-/// The function of the operations, which return how often a node has answered.
-inline constexpr char kExchange[] = "exchange";
-/// The mark at the end of each start of a command.
-inline constexpr char kCommandMark[] = "command";
 inline constexpr char kCommandsLog[] = "commands.log";
 inline constexpr char kCommandFailed[] = "command-failed", kCheckFailed[] = "check-failed";
 
@@ -21,6 +18,8 @@ struct RecordedCommand {
   enum Role : uint8_t { kSetup, kRun, kCheck };
   /// Of its start.
   enum Moment : uint8_t { kBeforeFaults, kDuringFaults, kAfterFaults, kAfterRestart };
+  /// Why Cleave has stopped it: as --endless allows, after --recovery-time, or with the whole run.
+  enum Stop : uint8_t { kPlanned, kOverdue, kCutShort };
 
   Role role = kRun;
   Moment moment = kDuringFaults;
@@ -28,21 +27,38 @@ struct RecordedCommand {
   int64_t began = 0;      // nanoseconds on the history's clock
   int code = -1;          // -1: a signal ended it
   int signal = 0;
-  bool stopped = false;   // by Cleave, so that its code says nothing
-  uint64_t answers = 0;   // that it got from the store
-  std::string said = {};  // its last lines, unless all went well
+  bool stopped = false;  // by Cleave, so that its code says nothing
+  Stop stop = kPlanned;
+  uint64_t answers = 0;        // that it got from the store
+  int64_t connected = 0;       // when it opened the newest connection on which it got any
+  std::string said = {};       // its last lines, unless all went well
+  std::string assertion = {};  // the first one that has failed in it
+  std::string doubt = {};      // why the code 0 would be no pass
 
-  bool Succeeded() const { return !stopped && code == 0; }
-  bool Failed() const { return !stopped && code != 0; }
-  /// By the codes of the shell.
-  bool IsMissing() const { return !stopped && (code == 126 || code == 127); }
-  /// The signal that ended it, also if a shell reports that as a code; otherwise 0 or less.
-  int Signal() const;
-  /// No fault explains that. An abort is different, because some programs end so on any error.
-  bool HadMemoryError() const;
-  /// Whether a check has said no. Most programs also exit with 1 if they cannot connect, so one
-  /// that usually `asks_store` must have had an answer.
+  /// The one classification of an end, for every role and target.
+  enum End : uint8_t {
+    kPassed,
+    kUnclear,  // It has exited with 0, but there is a doubt.
+    kStopped,
+    kMissing,   // by the codes of the shell
+    kTryAgain,  // the code 75, which is EX_TEMPFAIL
+    kKilled,    // by a signal from elsewhere
+    kError,     // any other code
+    kCrashed,   // an abort, a memory error or the like
+    kAssertionFailed,
+  };
+  End HowItEnded() const;
+
+  bool Succeeded() const { return HowItEnded() == kPassed; }
+  bool Failed() const { return HowItEnded() > kStopped; }
+  bool IsMissing() const { return HowItEnded() == kMissing; }
+  /// It has failed in a way that no fault excuses.
+  bool Inexcusable() const { return HowItEnded() >= kCrashed; }
+  /// Whether a check has said no. Most programs also fail if they cannot connect, so one that
+  /// usually `asks_store` must have had an answer.
   bool Refutes(bool asks_store) const;
+  /// The signal that ended it, also if a shell reports that as a code; otherwise 0.
+  int Signal() const;
 
   std::string Option() const;   // "--run"
   std::string Subject() const;  // "--run `pgbench -T 60`"
@@ -63,9 +79,6 @@ struct MarkedCommand : RecordedCommand {
 /// In their order. Empty unless the workload was a user's commands.
 std::vector<MarkedCommand> CommandsOf(const History& history);
 
-/// Whether the operations are looks at the traffic of commands. Then their durations are no
-/// latencies, and their number is no throughput.
-bool HasExchanges(const History& history);
 /// About how often the store has answered --run, until this time.
 uint64_t AnswersInHistory(const History& history, int64_t until = INT64_MAX);
 

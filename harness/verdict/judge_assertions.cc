@@ -139,6 +139,14 @@ std::optional<CheckResult> JudgeAssertions(const RunFacts& facts) {
   result.applies = gaps < fates.size();
   result.reason =
       Grouped(fates.size() - gaps) + " of " + CountOf(fates.size(), "assertion") + " held";
+  if (const auto unread = std::ranges::find_if(all, &RecordedAssertion::MayHideFailure);
+      unread != all.end()) {
+    result.applies = true;
+    result.verdict = Verdict::kUnknown;
+    result.reason = "an assertion of " +
+                    (unread->node.empty() ? unread->command : "the server of " + unread->node) +
+                    " may have failed, because " + unread->message;
+  }
   AddFailures(all, &result);
   return result;
 }

@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/recorded_assertion.h"
 #include "harness/record/run_directory.h"
 
 namespace cleave {
@@ -102,10 +103,11 @@ class DirectoryJudge {
       check_.anomalies.push_back(AnomalyOfCrash(one));
     if (const std::optional<RecordedCommand>& run = record_.failed_run) {
       const std::string words = run->Subject() + " " + run->Ending() + " without any fault.";
-      check_.anomalies.push_back({kCommandFailed, words + "\n" + run->said, {}, kNoKey, nullptr});
+      const char* const name = run->assertion.empty() ? kCommandFailed : kAssertionFailed;
+      check_.anomalies.push_back({name, words + "\n" + run->said, {}, kNoKey, nullptr});
       summary_.anomaly = 1;
       summary_.consequence = "No crash was tried.";
-      return End(Verdict::kInvalid, words, "--run failed");
+      return End(Verdict::kInvalid, words, run->Option() + " failed");
     }
     if (!record_.findings.empty()) {
       uint64_t failed = 0;

@@ -4,8 +4,9 @@
 
 namespace cleave {
 
-inline constexpr int kForkSocket = 3;
-/// The last variable of the server. Its copies see it without a value.
+/// The server's standard input. That of its copies is empty.
+inline constexpr int kForkSocket = 0;
+/// A variable of the server. Its copies see it without a value.
 inline constexpr char kPreloadPrefix[] = "LD_PRELOAD=";
 
 }  // namespace cleave

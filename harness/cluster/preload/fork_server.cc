@@ -3,6 +3,7 @@
 //
 // It is linked with -z initfirst, so each copy still runs every constructor of the program and of
 // its libraries. As in backtrace.cc, all symbols are weak, so it loads beside any C library.
+#include <fcntl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #pragma weak _Fork
 #pragma weak close
 #pragma weak environ
+#pragma weak open
 #pragma weak read
 #pragma weak setpgid
 #pragma weak waitid
@@ -29,10 +31,14 @@ void Tell(const Message& message) {
 __attribute__((constructor)) void ServeCopies(int, char**, char** variables) {
   // If `environ` is set, the C library's constructor has run already, and it is too late to fork.
   if (&_Fork == nullptr || environ != nullptr) _exit(1);
-  // The last variable is the LD_PRELOAD of this library. It is emptied and not removed, because Go
-  // finds the auxiliary vector behind the end of the list.
-  while (variables[1] != nullptr) ++variables;
-  (*variables)[sizeof cleave::kPreloadPrefix - 1] = '\0';
+  // LD_PRELOAD is emptied and not removed, because Go finds the auxiliary vector behind the end of
+  // the list.
+  for (; *variables != nullptr; ++variables) {
+    char* at = *variables;
+    const char* prefix = cleave::kPreloadPrefix;
+    while (*prefix != '\0' && *at == *prefix) ++at, ++prefix;
+    if (*prefix == '\0') *at = '\0';
+  }
   Tell(pid_t{0});
   siginfo_t ending;
   for (pid_t copy = 0;;) {
@@ -49,6 +55,7 @@ __attribute__((constructor)) void ServeCopies(int, char**, char** variables) {
     Tell(ending);
   }
   close(kForkSocket);
+  if (open("/dev/null", O_RDONLY) != kForkSocket) _exit(1);
 }
 
 }  // namespace

@@ -23,11 +23,11 @@ void AssertionWatch::Open() {
   for (const auto& node : run_.nemesis.context().cluster.nodes()) {
     if (!IsLocal(setup.options)) break;
     nodes_.push_back(node->name());
-    paths.push_back(node->log_directory() / kAssertionFile);
+    paths.push_back(node->log_directory() / kAssertionFolder);
   }
   if (!setup.options.run.empty()) {
-    path_of_commands_ = absolute(DataOfRun(setup.directory.path()) / kAssertionFile);
-    paths.push_back(path_of_commands_);
+    folder_of_commands_ = absolute(DataOfRun(setup.directory.path()) / kAssertionFolder);
+    paths.push_back(folder_of_commands_);
   }
   files_.emplace(paths, [&io = run_.io, weak = weak_from_this()] {
     asio::post(io, [weak] {
@@ -36,14 +36,18 @@ void AssertionWatch::Open() {
   });
 }
 
-std::filesystem::path AssertionWatch::CommandStarts(std::string option) {
-  command_ = std::move(option);
-  return path_of_commands_;
-}
-
-void AssertionWatch::CommandEnded() {
+std::vector<RecordedAssertion> AssertionWatch::CommandEnded() {
   if (files_) files_->CatchUp(nodes_.size());
   Record();
+  return std::exchange(of_command_, {});
+}
+
+/// The judge must know whether the assertions of a load have also held after the faults.
+asio::awaitable<void> AssertionWatch::AfterFaults() {
+  if (!files_ || folder_of_commands_.empty() || std::exchange(healed_, true)) co_return;
+  files_->ForgetHeld(nodes_.size());
+  Record();
+  known_["--run"].ForgetHeld();
 }
 
 /// A fault excuses only the server that it has struck, and not the one that its healing starts.
@@ -79,11 +83,12 @@ bool AssertionWatch::AtViolation(const std::string&) {
 asio::awaitable<void> AssertionWatch::Release(std::vector<std::string>* warnings) {
   began_ = false;
   for (size_t i = 0; i < nodes_.size(); ++i) files_->CatchUp(i);
-  if (!path_of_commands_.empty()) files_->CatchUp(nodes_.size());
+  if (!folder_of_commands_.empty()) files_->CatchUp(nodes_.size());
   Record();
   if (python_ && !has_catalog_ && !hurried_) {
     try {
-      co_await WritePythonCatalog(run_.setup.options, sources_, path_of_commands_);
+      co_await WritePythonCatalog(run_.setup.options, sources_,
+                                  folder_of_commands_ / kAssertionFile);
     } catch (const std::system_error& error) {
       warnings->push_back(std::string("cannot list the assertions of Python: ") + error.what());
     }
@@ -100,6 +105,7 @@ void AssertionWatch::Record() {
     python_ = python_ || (news[i].python && !of_server);
     for (RecordedAssertion& one : news[i].assertions) {
       (of_server ? one.node : one.command) = of_server ? nodes_[i] : command_;
+      if (!of_server) of_command_.push_back(one);
       Record(std::move(one));
     }
   }
@@ -117,7 +123,6 @@ void AssertionWatch::Record(RecordedAssertion assertion) {
   const std::string who = assertion.command + (failed ? node + " " + assertion.excuse : "");
   if (!known_[who].Admit(&assertion)) return;
   run_.setup.mark(kAssertionMark, assertion.ToJson());
-  judges_run_ = judges_run_ || assertion.JudgesRun();
   if (!assertion.command.empty()) {
     sources_.insert(assertion.file);
     has_catalog_ = has_catalog_ || assertion.news == RecordedAssertion::kDeclared;

@@ -5,7 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "harness/controller/assertions/assertion_files.h"
+#include "harness/controller/own_command/assertion_files.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/run/nodes/server_excuses.h"
 
@@ -20,15 +20,16 @@ class AssertionWatch : public RunPart, public std::enable_shared_from_this<Asser
   /// Makes the files.
   void Open();
 
-  /// Returns the path for the command of this option. One command runs at a time.
-  std::filesystem::path CommandStarts(std::string option);
-  void CommandEnded();
-  /// Whether --run has evaluated an Always.
-  bool JudgesRun() const { return judges_run_; }
+  const std::filesystem::path& folder_of_commands() const { return folder_of_commands_; }
+  /// One command runs at a time.
+  void CommandStarts(std::string option) { command_ = std::move(option); }
+  /// Returns what it has reported.
+  std::vector<RecordedAssertion> CommandEnded();
 
   void ServerStarts(const Node& node, const Program& program) override;
   void Take(const Event& event, RunPhase phase) override;
   void TakeMark(const Event& event) override;
+  asio::awaitable<void> AfterFaults() override;
   bool AtViolation(const std::string& what) override;
   void Hurry() override { hurried_ = true; }
   asio::awaitable<void> Release(std::vector<std::string>* warnings) override;
@@ -39,15 +40,16 @@ class AssertionWatch : public RunPart, public std::enable_shared_from_this<Asser
   void ReportViolation();
 
   const LiveRun& run_;
-  std::vector<std::string> nodes_;  // Their paths come first, and then that of the commands.
-  std::filesystem::path path_of_commands_;
+  std::vector<std::string> nodes_;  // Their folders come first, and then that of the commands.
+  std::filesystem::path folder_of_commands_;
   std::string command_;
+  std::vector<RecordedAssertion> of_command_;
   std::map<std::string, ServerExcuses> excuses_;  // by node
   std::map<std::string, KnownAssertions> known_;
   std::set<std::string> sources_;  // the files in which the commands have assertions
   std::string violation_;          // the first one, until it is reported
   bool began_ = false, failed_ = false, held_ = false, hurried_ = false;
-  bool judges_run_ = false, python_ = false, has_catalog_ = false;
+  bool healed_ = false, python_ = false, has_catalog_ = false;
   std::optional<AssertionFiles> files_;
 };
 

@@ -1,3 +1,4 @@
-cleave_library(cleave_directory cleave_pch_asio LINK cleave_states cleave_cluster cleave_record)
+cleave_library(cleave_directory cleave_pch_asio
+  LINK cleave_states cleave_cluster cleave_own_command)
 add_dependencies(cleave_directory cleave_preload)
 target_include_directories(cleave_directory PRIVATE ${PROJECT_BINARY_DIR}/harness/cluster)

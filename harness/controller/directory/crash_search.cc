@@ -36,8 +36,7 @@ void PrepareForCommands() {
 /// The default time limit of a command is --recovery-time.
 Workspace::Enough AfterRecoveryTime(const TestOptions& options) {
   return [&options](nanoseconds age) {
-    return search_was_interrupted ||
-           (options.recovery_time > 0 && age.count() > options.recovery_time);
+    return search_was_interrupted || age.count() > TimeForCommand(options);
   };
 }
 
@@ -63,7 +62,7 @@ class CrashSearcher {
     for (const std::future<void>& worker : workers) wait(worker);
     result_.record = Figures();
     result_.interrupted = search_was_interrupted;
-    if (result_.interrupted && !explorer_) result_.error.clear();
+    if ((result_.interrupted && !explorer_) || result_.record.failed_run) result_.error.clear();
     if (judge_) TakeFindings(run);
     return std::move(result_);
   }
@@ -96,8 +95,9 @@ class CrashSearcher {
     }
   }
 
-  static void Require(const RecordedCommand& command, const std::string& when) {
+  void Require(const RecordedCommand& command, const std::string& when) {
     if (command.Succeeded()) return;
+    if (!command.assertion.empty()) result_.record.failed_run = command;
     const std::string ending = command.stopped ? "did not end in time" : command.Ending();
     throw std::runtime_error(command.Subject() + " " + ending + when + command.Quote());
   }
@@ -109,7 +109,9 @@ class CrashSearcher {
       return search_was_interrupted || age.count() > test_.time_limit / 2;
     };
     const Workspace::Outcome run = workspace.Record(RecordedCommand::kRun, start, "", enough, {});
-    if (run.command.IsMissing()) Require(run.command, "");
+    if (run.command.IsMissing() || run.command.HowItEnded() == RecordedCommand::kUnclear) {
+      Require(run.command, "");
+    }
     DirectoryRecord& record = result_.record;
     for (const LoggedCall& call : run.recording->calls()) {
       ++(call.kind == LoggedCall::kLine ? record.lines : record.calls);

@@ -5,7 +5,12 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#include <algorithm>
+#include <csignal>
+#include <cstring>
 #include <fstream>
+#include <iterator>
+#include <sstream>
 #include <stdexcept>
 
 #include "harness/base/write_file.h"
@@ -25,36 +30,44 @@ bool IsLoadedByGlibc(const std::filesystem::path& program) {
   return ElfInterpreter(head).contains("/ld-linux");
 }
 
+/// Empty if only a shell can run the line.
+std::vector<std::string> PlainWordsOf(const std::string& line) {
+  const auto plain = [](unsigned char c) { return std::isalnum(c) || strchr(" _-+./,:=@%", c); };
+  std::istringstream in(line);
+  std::vector<std::string> words(std::istream_iterator<std::string>(in), {});
+  const bool direct = std::ranges::all_of(line, plain) && !words.empty() &&
+                      words[0].contains('/') && !words[0].contains('=');
+  if (!direct) words.clear();
+  return words;
+}
+
 }  // namespace
 
-std::unique_ptr<ForkServer> ForkServer::For(const QuickCommand& command,
-                                            const std::filesystem::path& library, int in, int out) {
+std::unique_ptr<ForkServer> ForkServer::For(const std::string& line, ChildOptions shell,
+                                            const std::filesystem::path& library) {
   constexpr int kLongestLoadMs = 5000;
-  if (!IsLoadedByGlibc(command.Program()) || !command.Variable("LD_PRELOAD").empty()) return {};
+  ChildOptions server = std::move(shell);
+  server.argv = PlainWordsOf(line);
+  if (server.argv.empty() || !server.environment["LD_PRELOAD"].empty()) return {};
+  const std::filesystem::path program = server.directory / server.argv[0];
+  if (access(program.c_str(), X_OK) < 0 || !IsLoadedByGlibc(program)) return {};
   WriteFile(library, {reinterpret_cast<const char*>(kForkLibrary), sizeof kForkLibrary});
-  QuickCommand server = command;
   // AddressSanitizer would refuse a library before its own.
-  server.SetLastVariable("ASAN_OPTIONS",
-                         command.Variable("ASAN_OPTIONS") + ":verify_asan_link_order=0");
-  server.SetLastVariable("LD_PRELOAD", library);
+  server.environment["ASAN_OPTIONS"] += ":verify_asan_link_order=0";
+  server.environment["LD_PRELOAD"] = library;
   int ends[2];
   Checked(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), "socketpair");
   ScopedFd ours(ends[0]), theirs(ends[1]);
-  static_assert(kForkSocket == 3);
-  const pid_t process = server.Start({in, out, out, theirs.get()});
+  static_assert(kForkSocket == STDIN_FILENO);
+  server.in = theirs.get();
+  server.session = false;
+  auto made = std::make_unique<ForkServer>(server, std::move(ours));
   theirs.Close();
-  std::unique_ptr<ForkServer> made(new ForkServer(process, std::move(ours)));
   pollfd greeting = {made->socket_.get(), POLLIN, 0};
   pid_t zero = 0;
   const bool serves = poll(&greeting, 1, kLongestLoadMs) == 1 &&
                       read(greeting.fd, &zero, sizeof zero) == sizeof zero;
   return serves ? std::move(made) : nullptr;
-}
-
-ForkServer::~ForkServer() {
-  kill(-server_, SIGKILL);
-  kill(server_, SIGKILL);
-  TEMP_FAILURE_RETRY(waitpid(server_, nullptr, 0));
 }
 
 template <class Message>
@@ -71,6 +84,12 @@ pid_t ForkServer::Fork() {
   return Receive<pid_t>();
 }
 
-siginfo_t ForkServer::Wait() { return Receive<siginfo_t>(); }
+ProcessEnding ForkServer::End(pid_t copy) {
+  kill(-copy, SIGKILL);
+  kill(copy, SIGKILL);  // It may have left its group.
+  const auto ending = Receive<siginfo_t>();
+  if (ending.si_code == CLD_EXITED) return {.code = ending.si_status};
+  return {.signal = ending.si_status};
+}
 
 }  // namespace cleave

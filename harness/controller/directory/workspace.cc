@@ -5,23 +5,18 @@
 #include <poll.h>
 #include <sys/inotify.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <termios.h>
 
 #include <algorithm>
-#include <csignal>
 
-#include "harness/base/text.h"
 #include "harness/cluster/disk/disk.h"
-#include "harness/history/verdict_words.h"
-#include "harness/record/logins/secrets.h"
+#include "harness/run/nodes/assertion_file.h"
 
 namespace cleave {
 namespace {
 
 /// Up to this weight, writing a state anew is as fast as finding out what has changed.
 constexpr uint64_t kLargestCopiedState = 4 << 20;
-constexpr size_t kMostSaidBytes = 1200, kLongestShownLine = 100;
 
 std::string WithPath(std::string line, const std::string& mark, const std::string& path) {
   for (size_t at = 0; (at = line.find(mark, at)) != std::string::npos; at += path.size()) {
@@ -139,69 +134,55 @@ Workspace::Workspace(const WorkspaceOptions& options)
       data_(options.mount_point / "data"),
       lines_(options.mount_point / "lines"),
       place_(options.mount_point, data_),
-      nothing_(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null")) {
+      assertions_({options.mount_point / kAssertionFolder}, [] {}),
+      variables_(options.variables) {
   int ends[2];
   Checked(pipe2(ends, O_CLOEXEC), "pipe");
   from_commands_ = ScopedFd(ends[0]);
   to_workspace_ = ScopedFd(ends[1]);
   Checked(fcntl(ends[0], F_SETFL, O_NONBLOCK), "fcntl");
-  std::map<std::string, std::string> variables = options.variables;
-  variables["STORE_DATA"] = data_;
-  variables["PWD"] = options.test.folder;
-  // The terminal must bring neither colours nor a pager.
-  variables["TERM"] = "dumb";
-  variables["PAGER"] = "cat";
+  variables_["STORE_DATA"] = data_;
   using enum RecordedCommand::Role;
   for (const auto role : {kSetup, kRun, kCheck}) {
-    const std::string& line = LineOf(role, options.test);
-    commands_.emplace_back(WithPath(WithPath(line, "{data}", data_), "{lines}", lines_), variables,
-                           options.test.folder);
-    shown_lines_.push_back(Shorten(WithoutSecrets(Redact(line)), kLongestShownLine));
+    const std::string line = WithPath(LineOf(role, options.test), "{data}", data_);
+    commands_.emplace_back(role, options.test, WithPath(line, "{lines}", lines_),
+                           options.mount_point / kAssertionFolder);
   }
 }
 
-void Workspace::TakeOutput() {
+std::string Workspace::TakeOutput() {
   char block[1 << 16];
-  const ssize_t size = read(from_commands_.get(), block, sizeof block);
-  if (size > 0) said_.append(block, size);
-  // A secret that was cut in two would not be hidden, so the part that is shown begins later.
-  if (said_.size() > 2 * sizeof block) said_.erase(0, said_.size() - sizeof block);
+  return {block, block + std::max<ssize_t>(0, read(from_commands_.get(), block, sizeof block))};
 }
 
 Workspace::Outcome Workspace::Run(RecordedCommand::Role role, int output, const Enough& enough) {
   constexpr int kTickMs = 20;
-  Outcome outcome = {{.role = role, .line = shown_lines_[role]}};
+  OwnCommand& command = commands_[role];
+  Outcome outcome;
   const auto began = std::chrono::steady_clock::now();
   ForkServer* const server = role == RecordedCommand::kCheck && checks_ ? checks_->get() : nullptr;
-  const pid_t process = server != nullptr
-                            ? server->Fork()
-                            : commands_[role].Start({nothing_.get(), output, to_workspace_.get()});
+  std::optional<ChildProcess> child;
+  if (server == nullptr) {
+    ChildOptions options = command.Begin(variables_, output, to_workspace_.get());
+    options.session = false;
+    child.emplace(options);
+  }
+  const pid_t process = child ? child->pid() : server->Fork();
   const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process, 0)), "pidfd_open"));
-  said_.clear();
+  bool stopped = false;
   for (pollfd waits[] = {{exit.get(), POLLIN, 0}, {from_commands_.get(), POLLIN, 0}};;) {
     if (poll(waits, std::size(waits), kTickMs) < 0) continue;
-    if (waits[1].revents != 0) TakeOutput();
+    if (waits[1].revents != 0) command.Take(TakeOutput());
     outcome.took = std::chrono::steady_clock::now() - began;
-    if (waits[0].revents != 0 || (outcome.command.stopped = enough(outcome.took))) break;
+    if (waits[0].revents != 0 || (stopped = enough(outcome.took))) break;
   }
-  kill(-process, SIGKILL);
-  kill(process, SIGKILL);  // It may have left its group.
-  siginfo_t ending = {};
-  if (server != nullptr) {
-    ending = server->Wait();
-  } else {
-    TEMP_FAILURE_RETRY(waitid(P_PID, process, &ending, WEXITED));
-  }
-  (ending.si_code == CLD_EXITED ? outcome.command.code : outcome.command.signal) = ending.si_status;
+  if (child) child->End();
+  const ProcessEnding ending = child ? child->ending() : server->End(process);
   outcome.left_processes = place_.KillStrays();
-  TakeOutput();
-  if (outcome.command.Succeeded()) return outcome;
-  std::string said = WithoutLastBlanks(Redact(said_));
-  if (said.size() > kMostSaidBytes) {
-    said.erase(0, said.size() - kMostSaidBytes);
-    said.replace(said.begin(), std::ranges::find_if(said, BeginsCharacter), "…");
-  }
-  outcome.command.said = std::move(said);
+  command.Take(TakeOutput());
+  options_.after_command(role);
+  assertions_.CatchUp(0);
+  outcome.command = command.End(ending, stopped, assertions_.TakeNews().front().assertions);
   return outcome;
 }
 
@@ -211,8 +192,10 @@ void Workspace::Clear() {
 }
 
 void Workspace::LoadCheck() {
-  checks_ = ForkServer::For(commands_[RecordedCommand::kCheck], options_.mount_point / "fork.so",
-                            nothing_.get(), to_workspace_.get());
+  OwnCommand& check = commands_[RecordedCommand::kCheck];
+  const int output = to_workspace_.get();
+  checks_ = ForkServer::For(check.line(), check.Begin(variables_, output, output),
+                            options_.mount_point / "fork.so");
   if (*checks_ == nullptr) Clear();
   TakeOutput();
 }

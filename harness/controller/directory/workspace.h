@@ -10,9 +10,9 @@
 #include "harness/cluster/states/recording.h"
 #include "harness/controller/directory/fork_server.h"
 #include "harness/controller/directory/private_place.h"
-#include "harness/controller/directory/quick_command.h"
 #include "harness/controller/directory/state_watch.h"
-#include "harness/record/recorded_command.h"
+#include "harness/controller/own_command/assertion_files.h"
+#include "harness/controller/own_command/own_command.h"
 
 namespace cleave {
 
@@ -25,6 +25,8 @@ struct WorkspaceOptions {
   std::map<std::string, std::string> variables;
   std::filesystem::path mount_point;
   timespec began;  // the time of all files in a state
+  /// Any thread calls it when a command has ended.
+  std::function<void(RecordedCommand::Role)> after_command = [](RecordedCommand::Role) {};
 };
 
 /// Replaces the numbers and hashes in a path, so that similar files get one name: "objects/#/#".
@@ -69,19 +71,19 @@ class Workspace {
   void LoadCheck();
   void Lay(const FileTree& state, std::string_view lines);
   Outcome Run(RecordedCommand::Role role, int output, const Enough& enough);
-  void TakeOutput();
+  std::string TakeOutput();
   /// Removes the names that a check has changed. Returns the hash for Outcome::traces.
   uint64_t RemoveChanges(const std::optional<StateWatch::Changes>& changes);
 
   const WorkspaceOptions& options_;
   const std::filesystem::path data_, lines_;
   const PrivatePlace place_;
-  ScopedFd nothing_, from_commands_, to_workspace_;
-  std::vector<QuickCommand> commands_;  // by role
+  AssertionFiles assertions_;
+  std::map<std::string, std::string> variables_;
+  ScopedFd from_commands_, to_workspace_;
+  std::vector<OwnCommand> commands_;  // by role
   /// Set by the first check, because --setup may have built its program. Null: there is none.
   std::optional<std::unique_ptr<ForkServer>> checks_;
-  std::vector<std::string> shown_lines_;
-  std::string said_;
   std::optional<StateWatch> watch_;
   bool checks_on_disk_ = false;
   FileTree present_;  // null: there is no directory

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "harness/base/line_buffer.h"
+#include "harness/record/recorded_command.h"
 
 namespace cleave {
 
@@ -24,8 +25,7 @@ class CommandOutput {
   /// One command runs at a time. Times are nanoseconds.
   void Begin(std::string option, int64_t time, const std::string& line);
   void Take(int64_t time, std::string_view bytes);
-  /// Returns the last lines that the command has printed.
-  std::string End(int64_t time, const std::string& ending, bool failed);
+  void End(int64_t time, const RecordedCommand& end);
   /// The bytes that the file lacks.
   uint64_t dropped() const { return dropped_; }
 
@@ -36,8 +36,7 @@ class CommandOutput {
   std::ofstream out_;
   std::string option_;
   LineBuffer unread_;
-  std::string last_;       // the end of the present command's output, as it came
-  bool cut_ = false;       // The file lacks a part of that output.
+  bool cut_ = false;       // The file lacks a part of the present output.
   bool too_long_ = false;  // The line that goes on now was written already.
   uint64_t written_ = 0, dropped_ = 0;
 };

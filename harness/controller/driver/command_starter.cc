@@ -8,7 +8,6 @@
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/live/store_view.h"
-#include "harness/run/nodes/assertion_file.h"
 #include "harness/run/sleep.h"
 #include "targets/common/store_socket.h"
 
@@ -16,7 +15,6 @@ namespace cleave {
 namespace {
 
 constexpr int64_t kTimeToTerminate = 2 * kSecond;
-constexpr size_t kLongestRecordedLine = 100;
 
 uint16_t PortAmong(const std::map<std::string, std::string>& access) {
   const auto port = access.find("PORT");
@@ -71,67 +69,69 @@ asio::awaitable<void> CommandStarter::FindPlaces(const Node& chosen) {
 
 asio::awaitable<RecordedCommand> CommandStarter::Run(RecordedCommand::Role role,
                                                      RecordedCommand::Moment moment,
-                                                     std::function<bool(int64_t age)> enough) {
-  const std::string& line = LineOf(role, setup_.options);
-  RecordedCommand end = {.role = role, .moment = moment};
-  end.line = Shorten(WithoutSecrets(Redact(line)), kLongestRecordedLine);
+                                                     Enough enough) {
+  OwnCommand command(role, setup_.options, LineOf(role, setup_.options),
+                     assertions_.folder_of_commands());
   const Node* const node = co_await ChooseNode();
   co_await FindPlaces(*node);
-  end.stopped = closed_;
-  if (closed_) co_return end;
+  if (closed_) co_return command.End({}, /*stopped=*/true, {});
 
   int ends[2];
   Checked(pipe2(ends, O_CLOEXEC), "pipe");
   ScopedFd output(ends[0]);
   const uint64_t answers = traffic_.answers();
-  end.began = Now();
-  option_ = end.Option();
-  output_.Begin(option_.substr(2), end.began, WithoutSecrets(line));
+  const int64_t began = Now();
+  option_ = RecordedCommand{.role = role}.Option();
+  output_.Begin(option_.substr(2), began, WithoutSecrets(command.line()));
+  assertions_.CommandStarts(option_);
   {
-    const ScopedFd written(ends[1]),
-        input(Checked(open("/dev/null", O_RDONLY | O_CLOEXEC), "open"));
-    ChildOptions child = {{"/bin/sh", "-c", line}, variables_(*node),
-                          setup_.options.folder,   input.get(),
-                          written.get(),           written.get()};
-    child.environment[kAssertionVariable] = assertions_.CommandStarts(option_);
-    traffic_.Start([&] { process_.emplace(child); });
+    const ScopedFd written(ends[1]);
+    const ChildOptions child = command.Begin(variables_(*node), written.get(), written.get());
+    traffic_.Start([&] { return process_.emplace(child).keeper(); });
   }
-  end.stopped = co_await Follow(std::move(output), enough);
+  const MayStop stop = co_await Follow(&command, std::move(output), enough);
   const KeptProcess::Ending ending = process_->Kill();
   process_.reset();
-  assertions_.CommandEnded();
-  end.code = ending.code;
-  end.signal = ending.signal;
-  if (ending.left > 0 && !end.stopped) left_[option_] += ending.left;
-  const std::string said = output_.End(Now(), end.Ending(), !end.Succeeded());
-  if (!end.Succeeded() || traffic_.answers() == 0) end.said = said;
+  if (ending.left > 0 && !stop) left_[option_] += ending.left;
+  RecordedCommand end = command.End(ending, stop.has_value(), assertions_.CommandEnded());
+  end.stop = stop.value_or(RecordedCommand::kPlanned);
+  end.moment = moment;
+  end.began = began;
+  output_.End(Now(), end);
   // The kernel tells of closed connections a moment later.
   co_await Sleep(StoreTraffic::kTick);
   traffic_.Look();
   end.answers = traffic_.answers() - answers;
+  if (end.answers > 0) end.connected = (traffic_.newest_answered() - epoch_).count();
+  if (traffic_.answers() == 0 && end.Succeeded()) end.said = command.LastLines();
   setup_.mark(kCommandMark, end.ToJson());
   co_return end;
 }
 
-/// Returns whether Cleave has stopped the command. The output ends when all processes are gone,
-/// unless they close it themselves.
-asio::awaitable<bool> CommandStarter::Follow(ScopedFd output,
-                                             std::function<bool(int64_t age)> enough) {
+/// The output ends when all processes are gone, unless they close it themselves.
+asio::awaitable<CommandStarter::MayStop> CommandStarter::Follow(OwnCommand* command,
+                                                                ScopedFd output, Enough enough) {
   Checked(fcntl(output.get(), F_SETFL, O_NONBLOCK), "fcntl");
   const int64_t began = Now();
-  std::optional<int64_t> terminated;
+  MayStop stop;
+  int64_t terminated = 0;
   std::string bytes(size_t{64} << 10, '\0');
   for (;;) {
     const bool running = process_->Running();
     const ssize_t size = read(output.get(), bytes.data(), bytes.size());
-    if (size > 0) output_.Take(Now(), {bytes.data(), static_cast<size_t>(size)});
-    if (!running) co_return terminated.has_value() || closed_;
-    traffic_.Look();
-    if (!terminated && enough(Now() - began)) {
-      terminated = Now();
-      process_->Terminate();
+    if (size > 0) {
+      const std::string_view printed(bytes.data(), size);
+      command->Take(printed);
+      output_.Take(Now(), printed);
     }
-    if (terminated && Now() - *terminated > kTimeToTerminate) process_->Kill();
+    if (!running) co_return killed_ ? RecordedCommand::kCutShort : stop;
+    traffic_.Look();
+    if (!stop) {
+      stop = enough(Now() - began);
+      terminated = Now();
+      if (stop) process_->Terminate();
+    }
+    if (Now() - terminated > kTimeToTerminate) process_->Kill();
     // A command that floods its output waits, and leaves the processor to the store.
     co_await Sleep(size > 0 ? std::chrono::milliseconds(1) : StoreTraffic::kTick / 2);
   }
@@ -139,7 +139,10 @@ asio::awaitable<bool> CommandStarter::Follow(ScopedFd output,
 
 void CommandStarter::Close() {
   closed_ = true;
-  if (process_) process_->Kill();
+  // One that has just ended by itself keeps its result.
+  if (!process_ || !process_->Running()) return;
+  killed_ = true;
+  process_->Kill();
 }
 
 std::vector<std::string> CommandStarter::Warnings() const {

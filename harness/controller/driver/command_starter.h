@@ -7,6 +7,7 @@
 #include "harness/base/kept_process.h"
 #include "harness/controller/driver/command_output.h"
 #include "harness/controller/driver/store_traffic.h"
+#include "harness/controller/own_command/own_command.h"
 #include "harness/run/test.h"
 #include "workloads/own/commands/command_record.h"
 
@@ -18,6 +19,9 @@ class CommandStarter {
  public:
   /// `variables` are those of the store on a node: see StoreVariables.
   using Variables = std::function<std::map<std::string, std::string>(const Node&)>;
+  using MayStop = std::optional<RecordedCommand::Stop>;
+  /// Gets the nanoseconds since the command's start.
+  using Enough = std::function<MayStop(int64_t age)>;
 
   CommandStarter(const TestSetup& setup, StoreTraffic* traffic, AssertionWatch* assertions,
                  Variables variables);
@@ -26,10 +30,10 @@ class CommandStarter {
   void SetTime(int64_t now);
   int64_t Now() const;
 
-  /// Runs the line of this role until it ends, or until `enough` holds for the nanoseconds since
-  /// its start. Then it gets SIGTERM, and SIGKILL two seconds later. One command runs at a time.
+  /// Runs the line of this role until it ends, or until `enough` gives a reason to stop it. Then it
+  /// gets SIGTERM, and SIGKILL two seconds later. One command runs at a time.
   asio::awaitable<RecordedCommand> Run(RecordedCommand::Role role, RecordedCommand::Moment moment,
-                                       std::function<bool(int64_t age)> enough);
+                                       Enough enough);
   /// Kills the present command, and all later ones at their start.
   void Close();
   bool closed() const { return closed_; }
@@ -40,7 +44,7 @@ class CommandStarter {
  private:
   asio::awaitable<const Node*> ChooseNode();
   asio::awaitable<void> FindPlaces(const Node& chosen);
-  asio::awaitable<bool> Follow(ScopedFd output, std::function<bool(int64_t age)> enough);
+  asio::awaitable<MayStop> Follow(OwnCommand* command, ScopedFd output, Enough enough);
 
   const TestSetup& setup_;
   StoreTraffic& traffic_;
@@ -51,7 +55,7 @@ class CommandStarter {
   std::optional<KeptProcess> process_;
   std::string option_;
   std::map<std::string, int> left_;  // processes that outlived their commands, by option
-  bool closed_ = false;
+  bool closed_ = false, killed_ = false;
 };
 
 }  // namespace cleave

@@ -1,6 +1,7 @@
 // Runs a workload that is a user's commands: --setup once, --run again and again, and --check
 // before the faults, after them, and after the audit's restart. It only decides what runs when. The
 // verdict comes from the marks: see workloads/own/commands/judge_commands.cc.
+#include "harness/base/hangup.h"
 #include "harness/controller/assertions/assertion_watch.h"
 #include "harness/controller/driver/command_starter.h"
 #include "harness/controller/driver/exchanges.h"
@@ -20,10 +21,11 @@ namespace {
 constexpr std::chrono::milliseconds kAfterFailedCommand{200};
 /// A command that has ended so often without an answer of the store is not going to get one.
 constexpr int kStartsWithoutStore = 3;
-/// At the end, --run goes on for this long after the store has answered it again.
+/// At the end, an endless --run goes on for this long after the store has answered it again.
 constexpr int64_t kLastLoad = 2 * kSecond;
-/// A command that ends so soon after a healing may have met its error only then.
-constexpr int64_t kErrorsOfFault = kSecond;
+/// Tools such as make fail with other codes than 1, but so does many a check that could not ask.
+/// Such a failure is an anomaly once it has lasted this long.
+constexpr int64_t kLastingFailure = 10 * kSecond;
 
 std::vector<std::string> NamesOfServingNodes(const TestSetup& setup) {
   std::vector<std::string> names;
@@ -35,9 +37,8 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
  public:
   explicit Driver(const LiveRun& run)
       : setup_(run.setup),
-        nemesis_(run.nemesis),
-        limit_(setup_.options.recovery_time > 0 ? setup_.options.recovery_time
-                                                : TestOptions().recovery_time),
+        limit_(TimeForCommand(setup_.options)),
+        signals_(run.io),
         traffic_(run.nemesis.context().clients),
         exchanges_(&traffic_, NamesOfServingNodes(setup_), setup_.options.op_timeout),
         assertions_(AssertionWatch::Of(setup_)),
@@ -55,17 +56,12 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
     if (!std::exchange(has_time_, true)) starter_.SetTime(event.time);
   }
 
-  void Take(const Event& event, RunPhase) override {
-    if (event.process != kNemesis) return;
-    const bool calm = event.type != EventType::kInvoke && nemesis_.HealOps().empty();
-    calm_from_ = calm ? event.time + kErrorsOfFault : INT64_MAX;
-  }
-
   asio::awaitable<void> BeforeClients() override {
+    CloseAtSignals();
     if (!setup_.options.setup.empty()) {
-      const auto enough = [this](int64_t age) { return age > limit_; };
       const RecordedCommand end =
-          co_await starter_.Run(RecordedCommand::kSetup, RecordedCommand::kBeforeFaults, enough);
+          co_await starter_.Run(RecordedCommand::kSetup, RecordedCommand::kBeforeFaults,
+                                OverdueAt(starter_.Now() + limit_));
       Require(end, "");
     }
     if (has_check()) {
@@ -115,17 +111,38 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
     return false;
   }
 
-  void BeforeStop() override { starter_.Close(); }
+  void BeforeStop() override {
+    starter_.Close();
+    signals_.cancel();
+  }
   void Hurry() override { starter_.Close(); }
 
   std::string WaitsFor() const override {
     const std::string option = starter_.Running();
-    return option.empty() || (option == "--run" && !healed_) ? "" : "the end of " + option;
+    if (option != "--run") return option.empty() ? "" : "the end of " + option;
+    return healed_ ? "the end of --run (give --endless for a load that need not end)" : "";
   }
 
   std::vector<std::string> Warnings() const override { return starter_.Warnings(); }
 
  private:
+  using MayStop = CommandStarter::MayStop;
+
+  /// An interrupted run cannot pass, so nobody need wait for a command.
+  void CloseAtSignals() {
+    for (const int signal : {SIGINT, SIGTERM}) signals_.add(signal);
+    if (!HangupIsIgnored()) signals_.add(SIGHUP);
+    signals_.async_wait([self = shared_from_this()](boost::system::error_code error, int) {
+      if (!error) self->starter_.Close();
+    });
+  }
+
+  CommandStarter::Enough OverdueAt(int64_t time) const {
+    return [this, time](int64_t) {
+      return starter_.Now() > time ? RecordedCommand::kOverdue : MayStop();
+    };
+  }
+
   bool has_check() const { return !setup_.options.check.empty(); }
   bool HasReachedStore() const { return traffic_.answers() > answers_before_run_; }
   bool HasReachedStoreAgain() const { return traffic_.answers() > answers_at_recovery_; }
@@ -136,7 +153,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
   }
 
   void Require(const RecordedCommand& end, const std::string& rule) const {
-    if (end.Succeeded() || starter_.closed()) return;
+    if (end.Succeeded() || !end.assertion.empty() || starter_.closed()) return;
     const std::string late = " did not end within --recovery-time, " + Duration(limit_);
     throw WorkloadError(end.Subject() + (end.stopped ? late : " " + end.Ending() + rule) +
                         end.Quote());
@@ -149,13 +166,17 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
 
   /// Repeats the check until it has decided, or the recovery time is over.
   asio::awaitable<RecordedCommand> Check(RecordedCommand::Moment moment) {
-    const int64_t until = starter_.Now() + limit_;
-    const auto late = [this, until](int64_t) { return starter_.Now() > until; };
-    for (;;) {
+    const CommandStarter::Enough late = OverdueAt(starter_.Now() + limit_);
+    for (int64_t lasts_at = INT64_MAX;;) {
       const RecordedCommand end = co_await starter_.Run(RecordedCommand::kCheck, moment, late);
-      const bool decided = end.Succeeded() || end.Refutes(check_asks_store_);
+      if (!end.Failed() || !end.assertion.empty()) co_return end;
       // Before the faults, the store is ready, so repeating a failed check would not help.
-      if (decided || end.stopped || moment == RecordedCommand::kBeforeFaults) co_return end;
+      const bool asks = end.HowItEnded() == RecordedCommand::kTryAgain;
+      if (!asks && moment == RecordedCommand::kBeforeFaults) co_return end;
+      if (end.Refutes(check_asks_store_)) {
+        if (end.code == 1 || end.began > lasts_at) co_return end;
+        lasts_at = std::min(lasts_at, end.began + kLastingFailure);
+      }
       co_await Sleep(kAfterFailedCommand);
       if (late(0)) co_return end;
     }
@@ -164,60 +185,62 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
   asio::awaitable<void> JudgeByCheck(RecordedCommand::Moment moment) {
     const RecordedCommand end = co_await Check(moment);
     check_passed_ = end.Succeeded();
-    if (end.Refutes(check_asks_store_)) Violate(kCheckFailed, end);
+    const bool blames_stop = overdue_ && moment == RecordedCommand::kAfterFaults;
+    if (end.Refutes(check_asks_store_) && end.assertion.empty() && !blames_stop)
+      Violate(kCheckFailed, end);
   }
 
-  /// Stopping --run can leave its work half done, so a command that has ended by itself before may
-  /// finish. Without --check or an Always it must finish, because only its exit code judges it.
-  bool HasRunEnough(int64_t age) const {
-    if (!recovered_at_) return false;
+  /// Stopping --run can leave its work half done, and its last word unsaid. So it gets all of its
+  /// time, whatever else judges the run, unless the user has said that it need not end.
+  MayStop WhyStopRun(int64_t age) const {
+    if (!recovered_at_) return {};
+    if (violated_ || !HasReachedStore()) return RecordedCommand::kCutShort;
     const int64_t waited = std::min(age, starter_.Now() - *recovered_at_);
-    if (waited > limit_ || violated_ || !HasReachedStore()) return true;
-    return (has_check() || assertions_.JudgesRun()) && HasReachedStoreAgain() &&
-           waited > kLastLoad && age > kLastLoad + (2 * longest_start_);
+    if (!setup_.options.endless) return waited > limit_ ? RecordedCommand::kOverdue : MayStop();
+    const bool shown = HasReachedStoreAgain() && waited > kLastLoad;
+    return shown || waited > limit_ ? RecordedCommand::kPlanned : MayStop();
   }
 
   asio::awaitable<void> RunAgainAndAgain() {
+    const CommandStarter::Enough enough = [this](int64_t age) { return WhyStopRun(age); };
     for (int starts = 1;; ++starts) {
       const bool after_faults = recovered_at_.has_value();
-      const auto enough = [this](int64_t age) { return HasRunEnough(age); };
-      RecordedCommand end = co_await starter_.Run(
+      const RecordedCommand end = co_await starter_.Run(
           RecordedCommand::kRun,
           after_faults ? RecordedCommand::kAfterFaults : RecordedCommand::kDuringFaults, enough);
-      // A start that a fault has cut short does not show how long the command takes.
-      const bool whole = end.Succeeded() || (end.Failed() && starter_.Now() > calm_from_);
-      if (whole) longest_start_ = std::max(longest_start_, starter_.Now() - end.began);
+      overdue_ = end.stopped && end.stop != RecordedCommand::kPlanned;
       if (end.IsMissing() && !FirstFault::HasBegun()) Require(end, "");
       if (starter_.closed() || (!HasReachedStore() && starts == kStartsWithoutStore)) co_return;
-      const bool excused = has_check() && FirstFault::HasBegun() && !end.HadMemoryError();
-      if (end.Failed() && HasReachedStore() && !excused) {
+      // Whether a fault explains the failure is for the judge, who also knows what came later.
+      const bool may_be_excused = has_check() && FirstFault::HasBegun() && !end.Inexcusable();
+      if (end.Failed() && end.assertion.empty() && HasReachedStore() && !may_be_excused) {
         Violate(kCommandFailed, end);
         if (violated_) co_return;
       }
+      if (setup_.options.once) co_return;
       if (end.Failed()) co_await Sleep(kAfterFailedCommand);
       if (!healed_) continue;
       while (!recovered_at_ && !starter_.closed()) co_await Sleep(StoreTraffic::kTick);
       if (!recovered_at_ || violated_ || end.stopped) co_return;
       // The last start must show that the command works again.
-      const bool shown = end.Succeeded() && (after_faults || HasReachedStoreAgain());
-      const bool needless = end.Succeeded() && !FirstFault::HasBegun();
-      if (shown || needless || starter_.Now() - *recovered_at_ > limit_) co_return;
+      const bool shown = after_faults || HasReachedStoreAgain() || !FirstFault::HasBegun();
+      const bool works = !end.Failed() || !end.assertion.empty();  // That has decided the run.
+      if ((shown && works) || starter_.Now() - *recovered_at_ > limit_) co_return;
     }
   }
 
   TestSetup& setup_;
-  const Nemesis& nemesis_;
   const int64_t limit_;  // nanoseconds for --setup, for --check, and for the end of --run
+  asio::signal_set signals_;
   StoreTraffic traffic_;
   Exchanges exchanges_;
   AssertionWatch& assertions_;
   CommandStarter starter_;
   uint64_t answers_before_run_ = 0, answers_at_recovery_ = 0;
-  int64_t longest_start_ = 0;
-  int64_t calm_from_ = 0;  // when the last fault's errors were over; INT64_MAX during a fault
   std::optional<int64_t> recovered_at_;
   bool has_time_ = false, healed_ = false, over_ = false, violated_ = false;
   bool check_asks_store_ = false, check_passed_ = false;
+  bool overdue_ = false;  // Cleave has stopped --run before its work was done.
   std::exception_ptr error_;
 };
 

@@ -55,7 +55,8 @@ std::optional<int> StoreTraffic::Connect(int socket, const sockaddr* address, so
   });
   if (place == places_.end()) return std::nullopt;
   ++counts_[place->node].requests;
-  watched_[CookieOfSocket(socket)] = {place->node, std::chrono::steady_clock::now()};
+  const auto now = std::chrono::steady_clock::now();
+  watched_[CookieOfSocket(socket)] = {place->node, now, now};
   if (relay == nullptr) return std::nullopt;
   return relay->Connect(place->node, socket, to.data(), to.size());
 }
@@ -74,10 +75,11 @@ void StoreTraffic::Look() {
     counts.requests += count.sent - before.sent;
     // A greeting answers nothing, and a long answer has many segments.
     if (count.sent > 0 && count.received != before.received) {
+      newest_answered_ = std::max(newest_answered_, before.opened);
       counts.answers += std::max(
           1U, std::min(count.sent, count.received) - std::min(before.sent, before.received));
     }
-    before = {before.node, now, count.sent, count.received};
+    before = {before.node, before.opened, now, count.sent, count.received};
     if (count.closed) watched_.erase(found);
   }
   std::erase_if(watched_,

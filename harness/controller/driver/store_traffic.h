@@ -38,18 +38,20 @@ class StoreTraffic {
   /// With `on_loopback`, a connection to that port on loopback leads to that node, unless somebody
   /// listens there. Many test suites know no other address.
   void SetPlaces(std::vector<Place> places, std::optional<Place> on_loopback);
-  /// Calls `start`. The programs that it starts are watched.
-  void Start(const std::function<void()>& start) { programs_.Start(start); }
+  /// Calls `start`, which returns a process. Its descendants are watched.
+  void Start(const std::function<pid_t()>& start) { programs_.Start(start); }
 
   /// Brings the counts up to date, unless that was done just now.
   void Look();
   Counts Of(const std::string& node) const;
   uint64_t answers() const;
+  /// When the newest connection that has had an answer was opened.
+  std::chrono::steady_clock::time_point newest_answered() const { return newest_answered_; }
 
  private:
   struct Watched {
     std::string node;
-    std::chrono::steady_clock::time_point seen;
+    std::chrono::steady_clock::time_point opened, seen;
     uint32_t sent = 0, received = 0;
   };
 
@@ -58,7 +60,7 @@ class StoreTraffic {
   ClientRelay* const faults_;
   std::optional<ClientRelay> from_loopback_;
   TcpCounters counters_;
-  std::chrono::steady_clock::time_point looked_;
+  std::chrono::steady_clock::time_point looked_, newest_answered_;
   mutable std::mutex mutex_;  // Connect has a thread of its own.
   std::vector<Place> places_;
   std::optional<Place> on_loopback_;

@@ -51,11 +51,15 @@ const std::vector<TestOption>& TestOptionTable() {
        "shell line that runs once before --run, to make its tables or data", "LINE"},
       {"Workload", "check", &O::check, "", kSecret, 42,
        "shell line that judges the data before the faults, after them, and after the audit's "
-       "restart: 0 passes, 1 is an anomaly, and any other code means to try again. The target "
+       "restart: 0 passes, 75 asks for another try, and any other code is a failure. The target "
        "directory runs it after each crash, on {data} and the printed {lines}",
        "LINE"},
       {"Workload", "folder", &O::folder, "", kPath, 43,
        "where these three run (default: the working directory)", "DIR"},
+      {"Workload", "once", &O::once, "", 0, 44,
+       "start --run only once, as for a test that expects an empty store; the faults end with it"},
+      {"Workload", "endless", &O::endless, "", 0, 45,
+       "--run is a load that may be stopped at any moment, so do not wait for its end"},
       {"Workload", "concurrency", &O::concurrency, "10", kEachRun | kAlways, 22,
        "concurrent clients"},
       {"Workload", "rate", &O::rate, "1000", kEachRun | kAlways, 23,

@@ -15,6 +15,7 @@ struct TestOptions {
   std::string workload = "register";
   std::string setup, run, check;           // shell lines of a workload that is a user's commands
   std::filesystem::path folder;            // where they run
+  bool once = false, endless = false;      // `run` starts only once; it may be stopped at any time
   std::string beside;                      // "api" or a file: requests beside the workload
   std::filesystem::path requests;          // a list that the workload api sends
   std::vector<std::string> skip_requests;  // kinds that it never sends

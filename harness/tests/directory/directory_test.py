@@ -179,12 +179,12 @@ class Verdicts(Case):
         self.assertNotIn("durability", self.directory(0, SAVES, KEPT))
 
     def test_a_traceback_of_the_check_is_told_by_its_last_line(self):
-        check = "test -s {data}/f || test ! -e {data}/f || ! { seq 200; echo f is empty; }"
+        check = "test -s {data}/f || test ! -e {data}/f || ! { seq -f %040g 200; echo f is empty; }"
         self.assertIn("The check said: f is empty", self.directory(1, SAVES, check))
 
     def test_a_check_without_an_answer_is_no_pass(self):
         if_empty = "test -s {data}/f || test ! -e {data}/f || "
-        self.assertIn("exited with 101", self.directory(2, SAVES, if_empty + "exit 101"))
+        self.assertIn("exited with 75", self.directory(2, SAVES, if_empty + "exit 75"))
         said = self.directory(2, SAVES, if_empty + "sleep 100", "--recovery-time", "3s")
         self.assertIn("The check hangs", said)
         self.assertEqual((data_of(self.latest) / "saved/1/data/f").read_text(), "")

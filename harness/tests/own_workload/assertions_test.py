@@ -67,12 +67,33 @@ class Commands(AssertionCase):
                           'line("Unreachable", "never", False, hit=False)',
                           'line("Always", "Go application under test compiled with CGO enabled", '
                           'False, file="")')
-        said = self.raft(0, "--run", f"{app}; {LOAD}", *CALM, "--recovery-time", "1h")
+        said = self.raft(0, "--run", f"{app}; {LOAD}", *CALM, "--endless")
         self.assertIn("3 of 6 assertions held", said)
         self.assertEqual(self.gaps(), {'Always "idle"': "never reached",
                                        'Sometimes "rare"': "never true",
                                        'Reachable "far"': "never reached"})
         self.assertEqual(self.result()["data"]["reached"], ["usual"])
+
+    def test_a_stopped_load_needs_an_always_that_has_held_after_the_faults(self):
+        for code, idle, words in [(0, "", "was stopped by Cleave"),
+                                  (2, "write(line('Always', 'last', False, hit=False))",
+                                   'before it had reached Always "last"')]:
+            app = self.program("app.py", f"import time\nwrite = start()\n{idle}\n"
+                                         "while write(line('Always', 'held')): time.sleep(0.1)")
+            self.assertIn(words, self.raft(code, "--run", f"{PUT}; {app}", *CALM,
+                                           "--recovery-time", "3s"))
+
+    def test_details_of_any_bytes_may_stand_anywhere(self):
+        app = self.program("app.py", r"""
+with open(os.environ["ANTITHESIS_OUTPUT_DIR"] + "/sdk.jsonl", "ab") as file:
+    for n, key in enumerate([b"\xff", b"a\nb\0", b'\\"}', b"\xc3"]):
+        for held in (b"true", b"false"):
+            file.write(b'{"antithesis_assert":{"assert_type":"always","condition":%s,"details":'
+                       b'{"key":"%s","share":-nan},"hit":true,"id":"%d"}}' % (held, key, n))
+""")
+        self.raft(1, "--run", f"{PUT}; {app}", *TO_THE_END)
+        self.assertEqual(self.failed(), list("0123"))
+        self.assertNotIn("some assertions", self.gaps())
 
     def test_a_sometimes_judges_no_load(self):
         app = self.writer('line("Sometimes", "usual")')

@@ -85,7 +85,7 @@ class Verdicts(Case):
     KILLS = ("--nemesis", "kill", "--time-limit", "6s", "--nemesis-interval", "2s")
 
     def test_a_fault_explains_the_failures_of_a_checked_load(self):
-        said = self.raft(0, *CHECK_ONE, "--run", LOAD, *self.KILLS)
+        said = self.raft(0, *CHECK_ONE, "--run", LOAD, "--endless", *self.KILLS)
         self.assertIn("No consistency model was checked", said)
         self.assertIn(3, [end.get("code") for end in self.ends("run")])
         self.assertTrue(self.ends("run")[-1]["stopped"])
@@ -111,15 +111,6 @@ class Verdicts(Case):
         said = self.raft(1, "--setup", PUT, "--check", third, "--run", PUT, *self.KILLS)
         self.assertIn("failed after the audit's restart", said)
 
-    def test_a_check_that_does_not_decide_is_no_pass_and_no_anomaly(self):
-        for later in ("exit 2", "exit 1", "sleep 999"):  # The second one has not asked the store.
-            with self.subTest(later):
-                (self.folder / "checked").unlink(missing_ok=True)
-                check = f"if test -e checked; then {later}; fi; touch checked; {KV_PY} expect 1"
-                said = self.raft(2, "--setup", PUT, "--check", check, "--run", PUT, *CALM,
-                                 "--recovery-time", "5s")
-                self.assertIn("did not decide within --recovery-time", said)
-
     def test_a_load_must_work_again_at_the_end(self):
         spoilt = f"{PUT} || touch spoilt; test ! -e spoilt"
         said = self.raft(2, *CHECK_ONE, "--run", spoilt, *self.KILLS, "--recovery-time", "5s")
@@ -137,17 +128,48 @@ class Verdicts(Case):
                            "--recovery-time", "12s")
         self.assertIn("did not succeed again", said)
 
-    def test_a_check_excuses_a_late_failure_aloud_but_no_memory_error(self):
-        for code, failure, words in [(0, "exit 1", "the cause of 1 late failure"),
-                                     (1, "kill -SEGV $$", "had a memory error"),
-                                     (1, "kill -BUS $$", "had a memory error")]:
-            (self.folder / "starts").unlink(missing_ok=True)
-            # The history also has this line itself, so a bare word would match at once.
-            healed = """grep -q '"f":"stop-pause"' store/*/latest/history.jsonl"""
-            line = (f"{PUT}; sleep 0.2; if {healed}; then "
-                    f"echo >> starts; test $(wc -l < starts) != 4 || {failure}; fi")
-            said = self.paused(code, *CHECK_ONE, "--run", line, "--time-limit", "10s")
-            self.assertIn(words, said + self.file("results.json"))
+    def test_a_load_that_cleave_has_stopped_is_not_blamed_unless_it_is_endless(self):
+        between_steps = [*CHECK_ONE, "--run", f"{KV_PY} put 2; sleep 999", *CALM,
+                         "--recovery-time", "5s"]
+        self.assertIn("may have left its work half done", self.raft(2, *between_steps))
+        self.assertIn("failed after --run", self.raft(1, *between_steps, "--endless"))
+
+    def test_a_test_that_expects_an_empty_store_runs_once(self):
+        self.raft(0, "--run", f"mkdir first && {PUT}", "--once", "--nemesis", "none",
+                  "--time-limit", "1h")
+        self.assertEqual(len(self.ends("run")), 1)
+
+    def test_a_failure_before_the_first_answer_counts(self):
+        said = self.raft(1, "--run", f"test -e tried || ! touch tried && {PUT}", *CALM)
+        self.assertIn("exited with 1 before any fault", said)
+
+    def test_a_pipe_hides_no_failure_and_changes_nothing_else(self):
+        for code, line in [(1, "(false | cat)"), (2, "false | cat && echo passed"),
+                           (0, "yes | head -1 && ! yes | grep -q y; test $? = 1"),
+                           (0, "n=$(grep x /dev/null | wc -l) && test $n = 0"),
+                           (0, "echo 'a\\nb' {a,b} | grep -qx 'b {a,b}'")]:
+            with self.subTest(line):
+                self.raft(code, "--run", f"{PUT}; {line}", "--once", *CALM)
+
+    def test_ctrl_c_ends_each_command_and_starts_no_other(self):
+        waits = "trap '' TERM; touch waits; sleep 999"
+        second = f"{KV_PY} expect 1; test -e checked && {{ {waits}; }}; touch checked"
+        for words in [["--setup", waits, "--run", "touch ran"], ["--run", f"{PUT}; {waits}"],
+                      ["--check", waits, "--run", "touch ran"],
+                      ["--setup", PUT, "--check", second, "--run", PUT]]:
+            with self.subTest(words), subprocess.Popen(
+                    [CLEAVE, "test", "raft", "--nodes", "1", *words, *CALM], cwd=self.folder,
+                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as cleave:
+                while not (self.folder / "waits").exists():
+                    self.assertIsNone(cleave.poll())
+                    time.sleep(0.05)
+                cleave.send_signal(signal.SIGINT)
+                self.assertNotIn("--recovery-time", cleave.communicate()[0])
+                (self.folder / "waits").unlink()
+                self.assertEqual(cleave.returncode, -signal.SIGINT)
+                self.assertFalse((self.folder / "ran").exists())
+                self.assertIn('"stop":"cut-short"', self.file("history.jsonl"))
+                self.assertNotIn("waits no longer", self.file("cleave.log"))
 
     def test_a_check_that_never_asks_the_store_has_not_checked_its_data(self):
         self.assertIn("never asked the store", self.raft(0, "--run", PUT, "--check", "true", *CALM))
@@ -183,8 +205,8 @@ class Reports(Case):
         self.assertRegex(page, 'id="commands-canvas"[^>]*exited with 5')
 
     def test_no_figure_takes_the_looks_at_the_traffic_for_requests(self):
-        self.raft(0, *CHECK_ONE, "--run", f"{LOAD} & {LOAD} & {LOAD}", *CALM)
-        self.assertNotRegex(self.file("results.json"), "latency-ms|write-gap-ms")
+        self.raft(0, *CHECK_ONE, "--run", f"{LOAD} & {LOAD} & {LOAD}", "--endless", *CALM)
+        self.assertNotRegex(self.file("results.json"), "latency-ms|write-gap-ms|served-share")
         page = self.file("report.html")
         self.assertNotIn('id="latency-canvas"', page)
         self.assertNotIn("with the latencies", page)

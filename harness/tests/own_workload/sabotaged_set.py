@@ -36,7 +36,7 @@ def serve(port: str, node: str, data: str, folder: str, what: str, where: str, w
 
 
 def ask(host: str, element: str = "") -> set[str]:
-    """Exits with 2 unless the node serves."""
+    """Exits with 75 unless the node serves."""
     try:
         with socket.create_connection((host, int(os.environ["STORE_PORT"])), timeout=999) as server:
             server.sendall(f"{element}\n".encode())
@@ -44,7 +44,7 @@ def ask(host: str, element: str = "") -> set[str]:
     except OSError:
         words = []
     if words[:1] != ["ok"]:
-        sys.exit(2)
+        sys.exit(75)
     return set(words)
 
 

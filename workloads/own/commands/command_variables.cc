@@ -47,8 +47,6 @@ CommandVariables VariablesOfCommands(const TargetInfo& target, const TestSetup& 
   // A proxy would hide the store's address.
   for (const char* name : {"no_proxy", "NO_PROXY"})
     AppendToList(&all[name], ',', all["STORE_HOSTS"]);
-  all.emplace("PYTHONUNBUFFERED", "1");  // Each line gets the time at which it arrives.
-  all["PWD"] = setup.options.folder;
   return all;
 }
 

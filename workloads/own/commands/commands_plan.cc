@@ -45,14 +45,18 @@ void FitOptionsToCommands(const TargetInfo& target, TestOptions* options) {
   const bool listed = ListedCommandsOf(target).contains(options->workload);
   if (!listed && WithoutBlanksAround(options->run).empty()) {
     if (options->workload != kCommandsWorkload &&
-        (options->setup + options->run + options->check).empty() && options->folder.empty())
+        (options->setup + options->run + options->check).empty() && options->folder.empty() &&
+        !options->once && !options->endless)
       return;
     throw UsageError(
-        "--run is missing: the shell line that works with the store. --setup, --check and --folder "
-        R"(need it, and so does a target file without a "client")");
+        "--run is missing: the shell line that works with the store. --setup, --check, --folder, "
+        R"(--once and --endless need it, and so does a target file without a "client")");
   }
   if (!listed && options->workload != kCommandsWorkload) {
     throw UsageError("--run is the workload, so leave out --workload " + options->workload);
+  }
+  if (options->once && options->endless) {
+    throw UsageError("--once waits for the end of --run, and --endless does not: choose one");
   }
   RefuseOptionsOfOperations(*options);
   ChooseUsualIsolation(target, options);

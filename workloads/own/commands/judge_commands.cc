@@ -1,39 +1,23 @@
-// Judges a run of a user's commands by how they ended, and by their exchanges with the store.
+// Judges a run of a user's commands by how they ended. These laws hold:
 //
-// With --check, a fault excuses all but a memory error of --run, which must work again at the end.
-// Without it, each failure of --run is an anomaly. Neither says whether the store is to blame.
-// Assertions do not change that, because a test may also fail in its own way.
+// - Every start that has failed or was stopped appears in the result.
+// - A failure of --run is excused only if a fault explains it, and a check has then asked the
+//   store and passed. An assertion that holds excuses nothing.
+// - A start that Cleave has stopped is no pass, and what it has left half done is no anomaly.
+//
+// No result says whether the store is to blame.
 #include <algorithm>
-#include <optional>
+#include <format>
 
-#include "checkers/run/run_checkers.h"
-#include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/recorded_assertion.h"
 #include "harness/run/run_part.h"
+#include "workloads/own/commands/command_ends.h"
 #include "workloads/own/commands/command_record.h"
 
 namespace cleave {
 namespace {
-
-using MarkedEnds = std::vector<MarkedCommand>;
-
-MarkedEnds EndsOfRole(const History& history, RecordedCommand::Role role) {
-  MarkedEnds ends = CommandsOf(history);
-  std::erase_if(ends, [role](const MarkedCommand& end) { return end.role != role; });
-  return ends;
-}
-
-/// The last fault that was asked for before the command ended; nullptr if there is none.
-const FaultSpan* LastFaultBefore(const History& history, const MarkedCommand& end) {
-  const FaultSpan* last = nullptr;
-  for (const FaultSpan& fault : history.course().faults) {
-    if (fault.asked.position < end.at.position) last = &fault;
-  }
-  return last;
-}
 
 Anomaly AnomalyOfEnd(const char* name, const MarkedCommand& end, const std::string& what) {
   return {.name = name,
@@ -57,16 +41,26 @@ Anomaly FailureOfRun(const MarkedCommand& end, const FaultSpan* fault) {
   return anomaly;
 }
 
-/// Where the first assertion of a command failed; kNever if none did. That ends the run.
-Position FirstFailedAssertion(const History& history) {
-  for (const RecordedAssertion& one : AssertionsOf(history)) {
-    if (one.news == RecordedAssertion::kFailed && !one.command.empty()) return one.at.position;
-  }
-  return kNever;
+/// Whether the assertions of --run have judged its work, although Cleave has stopped it.
+bool AssertionsJudgeLoad(const History& history, const MarkedCommand& stopped) {
+  const RunCourse& course = history.course();
+  const Position from = stopped.stop == RecordedCommand::kPlanned ? 0 : course.phases.heal.position;
+  return std::ranges::any_of(AssertionsOf(history), [from](const RecordedAssertion& one) {
+    return one.JudgesRun() && one.at.position >= from;
+  });
 }
 
-std::string LastWords(const RecordedCommand& end) {
-  return end.said.empty() ? "" : ": " + end.said.substr(end.said.rfind('\n') + 1);
+/// It may be the last word of --run; "" if there is none.
+std::string UnreachedAlways(const History& history) {
+  const std::vector<RecordedAssertion> all = AssertionsOf(history);
+  for (const RecordedAssertion& one : all) {
+    if (one.kind != RecordedAssertion::kAlways || one.command != "--run") continue;
+    const auto reached = [&one](const RecordedAssertion& other) {
+      return other.id == one.id && other.news != RecordedAssertion::kDeclared;
+    };
+    if (std::ranges::none_of(all, reached)) return one.Name();
+  }
+  return "";
 }
 
 class CommandsJudge {
@@ -75,37 +69,73 @@ class CommandsJudge {
       : history_(history),
         runs_(EndsOfRole(history, RecordedCommand::kRun)),
         checks_(EndsOfRole(history, RecordedCommand::kCheck)),
-        asserts_(std::ranges::any_of(AssertionsOf(history), &RecordedAssertion::JudgesRun)) {}
+        check_asks_store_(std::ranges::any_of(checks_, &RecordedCommand::answers)) {}
 
   CheckResult Judge() {
-    JudgeRuns();
+    if (std::ranges::any_of(runs_, &RecordedCommand::answers)) {
+      JudgeFailures();
+      JudgeLastStart();
+    } else {
+      doubts_.emplace_back("--run has not worked with the store");
+    }
     if (!checks_.empty()) JudgeChecks();
+    ListEnds(runs_);
+    ListEnds(checks_);
     result_.anomaly_count = result_.anomalies.size();
     result_.data["exchanges"] = AnswersInHistory(history_);
     result_.data["starts"] = runs_.size();
-    result_.unchecked.push_back({CheckEnding::kDoesNotApply, "a consistency model and lost writes",
-                                 "Cleave did not see the operations of your command"});
+    LeaveOut("a consistency model and lost writes",
+             "Cleave did not see the operations of your command");
     if (!result_.anomalies.empty()) {
       result_.verdict = Verdict::kInvalid;
       result_.reason = WhatHappened(result_.anomalies[0].explanation);
       result_.reason.pop_back();
+      result_.reason += ends_;
     } else if (!doubts_.empty()) {
       result_.verdict = Verdict::kUnknown;
-      result_.reason = Join(doubts_, "; ");
+      result_.reason = Join(doubts_, "; ") + ends_;
     } else {
       result_.reason = Join(passed_, "; ") + "; no consistency model was checked";
-      const std::string passed = !checks_.empty() ? "Your check passed."
-                                 : asserts_       ? "No assertion of your command failed."
-                                                  : "Your command passed every time.";
+      const bool asserts =
+          std::ranges::any_of(AssertionsOf(history_), &RecordedAssertion::JudgesRun);
+      const std::string passed = check_asks_store_ ? "Your check passed."
+                                 : asserts         ? "No assertion of your command failed."
+                                                   : "Your command passed every time.";
       result_.data["headline"] = passed + " No consistency model was checked.";
     }
     return std::move(result_);
   }
 
  private:
-  std::string ConsequenceOf(const MarkedCommand& end, const FaultSpan* fault) const {
-    if (fault == nullptr) return "Your command fails on a healthy store.";
-    if (end.HadMemoryError()) return "Your command had a memory error, which no fault explains.";
+  void LeaveOut(std::string subject, std::string cause) {
+    result_.unchecked.push_back({CheckEnding::kDoesNotApply, std::move(subject), std::move(cause)});
+  }
+
+  /// Whatever the verdict is, it names each kind of end but a pass.
+  void ListEnds(const MarkedEnds& all) {
+    std::map<std::string, std::vector<const MarkedCommand*>> kinds;
+    for (const MarkedCommand& end : all) {
+      if (!end.Succeeded()) kinds[end.Ending()].push_back(&end);
+      if (end.HowItEnded() == RecordedCommand::kUnclear && kinds[end.Ending()].size() == 1)
+        doubts_.push_back(end.Subject() + " " + end.Ending());
+    }
+    for (const auto& [ending, ends] : kinds) {
+      const MarkedCommand& first = *ends.front();
+      result_.data["ends"].push_back(
+          {{"command", first.Option()}, {"ending", ending}, {"starts", ends.size()}});
+      const std::string share = std::format("{} of {} of {}", Grouped(ends.size()),
+                                            CountOf(all.size(), "start"), first.Option());
+      ends_ += std::format("; in {}, it {}", share, ending);
+      LeaveOut(share, (ends.size() > 1 ? "the first time, " : "") + WhenAndHow(first));
+    }
+  }
+
+  std::string ConsequenceOf(const MarkedCommand& end, const FaultBehindEnd& behind) const {
+    if (behind.fault == nullptr) return "Your command fails on a healthy store.";
+    if (end.Inexcusable()) return "No fault explains an abort or a memory error.";
+    if (behind.explains == FaultBehindEnd::kNo)
+      return "No fault explains that, because " + behind.why_not + ".";
+    if (!checks_.empty()) return "--check never asked the store, so it excuses no failure.";
     if (std::ranges::none_of(runs_, &RecordedCommand::Succeeded)) {
       return "No start of your command has passed, so also try it with --nemesis none. A store may "
              "answer with errors during a fault, so this alone shows no bug of the store.";
@@ -114,197 +144,144 @@ class CommandsJudge {
            "this alone shows no bug of the store.";
   }
 
-  /// Whether the command had worked again after the fault, before this start.
-  bool FailsLate(const MarkedCommand& end, const FaultSpan& fault) const {
-    return fault.last() < end.at.position && std::ranges::any_of(
-                                                 runs_,
-                                                 [&](const auto& other) {
-                                                   return other.Succeeded() &&
-                                                          other.began > fault.healed.time &&
-                                                          other.at.position < end.at.position;
-                                                 });
-  }
-
-  void JudgeRuns() {
-    bool reached = false;
-    size_t explained = 0;
-    std::vector<const MarkedCommand*> late;
+  void JudgeFailures() {
+    size_t explained = 0, unexplained = 0;
     // The assertion says more than the exit codes that follow it.
     const Position refuted = FirstFailedAssertion(history_);
     for (const MarkedCommand& end : runs_) {
-      reached = reached || end.answers > 0;
-      if (!end.Failed() || !reached) continue;
+      if (!end.Failed()) continue;
       if (end.at.position > refuted) {
-        doubts_.push_back(end.Subject() + " " + end.Ending() + " after an assertion had failed");
+        doubts_.push_back(end.Subject() + " " + end.Ending() +
+                          (end.assertion.empty() ? " after an assertion had failed" : ""));
         return;
       }
-      const FaultSpan* const fault = LastFaultBefore(history_, end);
-      if (fault != nullptr && !checks_.empty() && !end.HadMemoryError()) {
+      const FaultBehindEnd behind = FindFaultBehind(history_, runs_, end);
+      if (!check_asks_store_ || end.Inexcusable() || behind.explains == FaultBehindEnd::kNo) {
+        result_.anomalies.push_back(FailureOfRun(end, behind.fault));
+        result_.data["consequence"] = ConsequenceOf(end, behind);
+        return;
+      }
+      if (behind.explains == FaultBehindEnd::kYes) {
         ++explained;
-        if (FailsLate(end, *fault)) late.push_back(&end);
-      } else if (result_.anomalies.empty()) {
-        result_.anomalies.push_back(FailureOfRun(end, fault));
-        result_.data["consequence"] = ConsequenceOf(end, fault);
+      } else if (++unexplained == 1) {
+        doubts_.push_back(std::format("Cleave cannot tell whether a fault made {} fail: {}, but {}",
+                                      end.Subject(), behind.why_not, WhenAndHow(end)));
       }
-    }
-    // A store may still end connections then, as when an old leader steps down.
-    if (!late.empty()) {
-      result_.unchecked.push_back(
-          {CheckEnding::kDoesNotApply, "the cause of " + CountOf(late.size(), "late failure"),
-           "--run had worked again after the last fault, but at " + Duration(late[0]->at.time) +
-               " it " + late[0]->Ending() + LastWords(*late[0])});
-    }
-    if (explained > 0 && std::ranges::none_of(runs_, &RecordedCommand::Succeeded)) {
-      result_.unchecked.push_back({CheckEnding::kDoesNotApply, "the result of --run",
-                                   "each start failed or was stopped, so only --check has judged"});
-    }
-    if (!reached) {
-      doubts_.emplace_back("--run has not worked with the store");
-      return;
-    }
-    const MarkedCommand& last = runs_.back();
-    if (last.Failed()) {
-      doubts_.push_back(last.Subject() +
-                        " did not succeed again within --recovery-time after the " +
-                        "faults, and " + last.Ending() + LastWords(last));
-    } else if (last.stopped && checks_.empty() && !asserts_) {
-      if (!history_.course().Marks({kViolationMark}).empty()) {
-        doubts_.push_back(last.Subject() + " was stopped after a violation");
-        return;
-      }
-      doubts_.push_back(last.Subject() + " had not ended when the run did, so its result is not " +
-                        "known: give it more --time-limit or --recovery-time, or judge a load " +
-                        "that never ends with --check or with assertions");
     }
     passed_.push_back("--run was started " + CountOf(runs_.size(), "time") +
-                      (explained == 0 ? " and never failed"
-                                      : ", and its " + CountOf(explained, "failure") +
-                                            " came after faults, so only the check counts"));
+                      (explained == 0
+                           ? " and never failed"
+                           : ", and faults explain its " + CountOf(explained, "failure") +
+                                 ", so only the check counts"));
   }
 
-  const MarkedCommand* LastCheckAt(RecordedCommand::Moment moment) const {
-    const auto last =
-        std::ranges::find(checks_.rbegin(), checks_.rend(), moment, &MarkedCommand::moment);
-    return last == checks_.rend() ? nullptr : &*last;
+  void JudgeLastStart() {
+    const MarkedCommand& last = runs_.back();
+    if (last.HowItEnded() > RecordedCommand::kStopped && last.assertion.empty()) {
+      doubts_.push_back(std::format("{} did not succeed again after the faults, and {}{}",
+                                    last.Subject(), last.Ending(), LastWords(last)));
+    }
+    if (!last.stopped) return;
+    const std::string unreached = UnreachedAlways(history_);
+    if (last.stop == RecordedCommand::kCutShort) {
+      const bool violated = !history_.course().Marks({kViolationMark}).empty();
+      doubts_.push_back(last.Subject() + " was stopped " +
+                        (violated ? "after a violation" : "with the run"));
+    } else if (!check_asks_store_ && !AssertionsJudgeLoad(history_, last)) {
+      doubts_.push_back(last.Subject() + " had not ended when the run did, so its result is not " +
+                        "known: give it more --time-limit or --recovery-time, or judge a load " +
+                        "that never ends with assertions or with a --check that asks the store");
+    } else if (last.stop == RecordedCommand::kOverdue && !unreached.empty()) {
+      doubts_.push_back(std::format(
+          "Cleave stopped {} before it had reached {}: give it more --recovery-time, or --endless",
+          last.Subject(), unreached));
+    }
+  }
+
+  /// Returns whether the tries of the check at this moment have ended with a pass.
+  bool JudgeTries(RecordedCommand::Moment moment, const std::string& cause) {
+    MarkedEnds tries = checks_;
+    std::erase_if(tries, [moment](const MarkedCommand& end) { return end.moment != moment; });
+    const auto refutes = [this](const MarkedCommand& end) {
+      return end.Refutes(checks_.front().answers > 0);
+    };
+    const MarkedCommand& last = tries.back();
+    if (last.Succeeded()) {
+      if (const auto failed = std::ranges::find_if(tries, refutes); failed != tries.end()) {
+        doubts_.push_back(std::format(
+            "{} passed after {} only when it ran again: {}; a check asks for another try with the "
+            "exit code 75",
+            last.Subject(), cause, WhenAndHow(*failed)));
+      }
+      return true;
+    }
+    const MarkedCommand& settled = last.stopped && tries.size() > 1 ? tries.rbegin()[1] : last;
+    if (!settled.assertion.empty() || last.stop == RecordedCommand::kCutShort) {
+      doubts_.push_back(last.Subject() + " " + last.Ending());
+    } else if (refutes(settled)) {
+      JudgeRefutation(settled, cause);
+    } else if (last.HowItEnded() != RecordedCommand::kUnclear) {
+      const bool unanswered = settled.HowItEnded() == RecordedCommand::kError;
+      doubts_.push_back(std::format("{} did not decide within --recovery-time after {}, and {}{}{}",
+                                    last.Subject(), cause, settled.Ending(),
+                                    unanswered ? " without an answer of the store" : "",
+                                    LastWords(settled)));
+    }
+    return false;
+  }
+
+  void JudgeRefutation(const MarkedCommand& check, const std::string& cause) {
+    const bool restarted = check.moment == RecordedCommand::kAfterRestart;
+    const bool stopped = !restarted && !runs_.empty() && runs_.back().stopped;
+    if (stopped && runs_.back().stop != RecordedCommand::kPlanned) {
+      doubts_.push_back(std::format(
+          "{} {}{}; but Cleave had stopped --run, which may have left its work half done: give it "
+          "more --recovery-time, or --endless if it may be stopped at any moment",
+          check.Subject(), check.Ending(), LastWords(check)));
+      return;
+    }
+    result_.anomalies.insert(
+        result_.anomalies.begin(),
+        AnomalyOfEnd(kCheckFailed, check,
+                     check.Subject() + " failed after " + cause + ", and had passed before."));
+    std::string consequence = restarted ? "Your command did not run in between."
+                                        : "The cause may be in the store or in your command.";
+    if (stopped) consequence += " Cleave had stopped --run with a signal, as --endless allows.";
+    if (check.code != 1 && !check.Inexcusable()) {
+      consequence +=
+          std::format(" The check {} each time, and only 75 asks for another try.", check.Ending());
+    }
+    result_.data["consequence"] = consequence;
   }
 
   void JudgeChecks() {
-    const MarkedCommand* const healed = LastCheckAt(RecordedCommand::kAfterFaults);
-    const MarkedCommand* const restarted = LastCheckAt(RecordedCommand::kAfterRestart);
-    if (healed == nullptr) {
+    const auto tried = [this](RecordedCommand::Moment moment) {
+      return std::ranges::contains(checks_, moment, &MarkedCommand::moment);
+    };
+    if (!tried(RecordedCommand::kAfterFaults)) {
       if (doubts_.empty()) doubts_.emplace_back("the run ended before --check could judge it");
       return;
     }
-    const bool faults = !history_.course().faults.empty();
-    const std::string middle = faults ? "the faults" : "--run";
-    const MarkedCommand& last = restarted != nullptr ? *restarted : *healed;
-    const std::string cause = restarted != nullptr ? "the audit's restart" : middle;
-    if (last.Refutes(checks_.front().answers > 0)) {
-      result_.anomalies.insert(
-          result_.anomalies.begin(),
-          AnomalyOfEnd(kCheckFailed, last,
-                       last.Subject() + " failed after " + cause + ", and had passed before."));
-      std::string consequence = "The cause may be in the store or in your command.";
-      if (restarted != nullptr) consequence = "Your command did not run in between.";
-      if (restarted == nullptr && !runs_.empty() && runs_.back().stopped)
-        consequence += " Cleave had stopped --run with a signal, because it did not end by itself.";
-      result_.data["consequence"] = consequence;
-    } else if (!last.Succeeded()) {
-      const char* const unanswered = last.code == 1 ? " without an answer of the store" : "";
-      doubts_.push_back(last.Subject() + " did not decide within --recovery-time after " + cause +
-                        ", and " + last.Ending() + unanswered + LastWords(last));
-    }
+    const std::string middle = history_.course().faults.empty() ? "--run" : "the faults";
+    const bool restarted = tried(RecordedCommand::kAfterRestart);
+    if (JudgeTries(RecordedCommand::kAfterFaults, middle) && restarted)
+      JudgeTries(RecordedCommand::kAfterRestart, "the audit's restart");
     passed_.insert(passed_.begin(), "--check passed before and after " + middle +
-                                        (restarted != nullptr ? ", and after a restart" : ""));
-    if (std::ranges::all_of(checks_, [](const MarkedCommand& end) { return end.answers == 0; })) {
-      result_.unchecked.push_back(
-          {CheckEnding::kDoesNotApply, "the store's data", "--check never asked the store"});
-    }
-    if (restarted != nullptr) return;
-    result_.unchecked.push_back(
-        {CheckEnding::kDoesNotApply, "--check after a restart", "the audit made none"});
+                                        (restarted ? ", and after a restart" : ""));
+    if (!check_asks_store_) LeaveOut("the store's data", "--check never asked the store");
+    if (!restarted) LeaveOut("--check after a restart", "the audit made none");
   }
 
   const History& history_;
   const MarkedEnds runs_, checks_;
-  const bool asserts_;  // --run has evaluated an Always, so it need not end.
+  const bool check_asks_store_;
   std::vector<std::string> doubts_, passed_;
+  std::string ends_;  // for a verdict that does not list what was not checked
   CheckResult result_;
 };
-
-/// Such a driver has usually caught an error at each step, so its exit code says nothing.
-bool OnlyDeclaresAssertions(const History& history) {
-  bool declares = false;
-  for (const RecordedAssertion& one : AssertionsOf(history)) {
-    if (one.command.empty()) continue;
-    if (one.news == RecordedAssertion::kHeld || one.news == RecordedAssertion::kFailed)
-      return false;
-    if (one.news == RecordedAssertion::kDeclared && one.kind == RecordedAssertion::kAlways)
-      declares = true;
-  }
-  return declares;
-}
-
-std::vector<std::string> WhatExchangesLack(const History& history) {
-  const MarkedEnds runs = EndsOfRole(history, RecordedCommand::kRun);
-  const std::string command = runs.empty() ? "--run" : runs.back().Subject();
-  std::string last;
-  if (!runs.empty()) last = "; the last start " + runs.back().Ending() + LastWords(runs.back());
-  std::optional<Position> first_answer, last_call;
-  for (const Operation& op : history.operations()) {
-    if (op.outcome != Outcome::kOk) continue;
-    first_answer = std::min(first_answer.value_or(kNever), op.ret);
-    last_call = op.call;
-  }
-  if (!first_answer || !last_call) {
-    return {command + " never got an answer from the store over TCP: it must connect to " +
-            "$STORE_URL" + last};
-  }
-  std::vector<std::string> lacks;
-  const RunCourse& course = history.course();
-  Position healed = 0;
-  for (const FaultSpan& fault : course.faults) {
-    if (fault.last() != kNever) healed = std::max(healed, fault.last());
-  }
-  if (!course.faults.empty() && !course.phases.faults_from_start &&
-      course.faults.back().asked.position < *first_answer) {
-    lacks.push_back(command + " got its first answer only after the faults");
-  }
-  if (*last_call < healed && FirstFailedAssertion(history) == kNever)
-    lacks.push_back(command + " got no answer after the last fault" + last);
-  if (EndsOfRole(history, RecordedCommand::kCheck).empty() && OnlyDeclaresAssertions(history))
-    lacks.push_back(command + " has an Always, but none of its assertions has held or failed");
-  return lacks;
-}
 
 }  // namespace
 
 CheckResult JudgeCommands(const History& history) { return CommandsJudge(history).Judge(); }
-
-void FitFiguresToExchanges(const History& history, CheckResult* result) {
-  Json& data = result->data;
-  if (!data.contains("answers")) return;
-  data.erase("latency-ms");
-  data.erase("by-node");
-  // Nobody knows which exchanges were writes.
-  data.erase("write-gap-ms");
-  for (Json& fault : data["faults"]) fault.erase("write-gap-ms");
-  // The count of `availability` covers the operations that ended before the clients stopped.
-  std::vector<int64_t> ends;
-  for (size_t i = 0; i < history.operations().size(); ++i) {
-    if (history.operations()[i].outcome == Outcome::kOk) ends.push_back(history.times()[i].ret);
-  }
-  std::ranges::sort(ends);
-  const size_t counted = std::min<size_t>(CountAt(data, "answers"), ends.size());
-  data["answers"] = counted == 0 ? 0 : AnswersInHistory(history, ends[counted - 1]);
-}
-
-CheckResult JudgeVacuousCommands(const History& history, const CheckOptions& options) {
-  const uint64_t answers = AnswersInHistory(history);
-  // If the store never answered, no fault has begun, and the verdict need not list each one.
-  return JudgeFaultsAlone(history, answers > 0 ? options : CheckOptions(),
-                          WhatExchangesLack(history),
-                          "the store answered --run about " + CountOf(answers, "time"));
-}
 
 }  // namespace cleave

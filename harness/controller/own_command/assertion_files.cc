@@ -1,5 +1,5 @@
 // See assertion_files.h. While no program opens a file, the thread sleeps.
-#include "harness/controller/assertions/assertion_files.h"
+#include "harness/controller/own_command/assertion_files.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <csignal>
+
+#include "harness/run/nodes/assertion_file.h"
 
 namespace cleave {
 namespace {
@@ -49,11 +51,13 @@ void FreeBytes(int fd, uint64_t begin, uint64_t end) {
 
 }  // namespace
 
-AssertionFiles::AssertionFiles(const std::vector<std::filesystem::path>& paths,
+AssertionFiles::AssertionFiles(const std::vector<std::filesystem::path>& folders,
                                std::function<void()> at_news)
-    : at_news_(std::move(at_news)), places_(paths.size()) {
-  for (size_t i = 0; i < paths.size(); ++i) {
-    places_[i].path = paths[i];
+    : at_news_(std::move(at_news)), places_(folders.size()) {
+  for (size_t i = 0; i < folders.size(); ++i) {
+    create_directory(folders[i]);
+    chmod(folders[i].c_str(), 0755);  // A server may have become another user.
+    places_[i].path = folders[i] / kAssertionFile;
     PutNewFile(&places_[i]);
   }
   thread_ = std::jthread([this](const std::stop_token& stop) { Follow(stop); });
@@ -61,13 +65,14 @@ AssertionFiles::AssertionFiles(const std::vector<std::filesystem::path>& paths,
 
 AssertionFiles::~AssertionFiles() {
   thread_ = {};
-  for (const Place& place : places_) unlink(place.path.c_str());
+  std::error_code ignored;
+  for (const Place& place : places_) remove_all(place.path.parent_path(), ignored);
 }
 
 void AssertionFiles::PutNewFile(Place* place) {
   const std::string next = place->path.string() + ".next";
   ScopedFd fd(Checked(open(next.c_str(), O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600), next));
-  fchmod(fd.get(), 0622);  // A server may have become another user.
+  fchmod(fd.get(), 0622);
   const bool leased = TakeLease(fd.get());
   SignalThisThread(fd.get());
   Checked(rename(next.c_str(), place->path.c_str()), next);
@@ -149,15 +154,21 @@ void AssertionFiles::Follow(const std::stop_token& stop) {
   }
 }
 
-void AssertionFiles::CatchUp(size_t path) {
+void AssertionFiles::CatchUp(size_t folder) {
   const std::lock_guard lock(mutex_);
-  Place& place = places_.at(path);
+  Place& place = places_.at(folder);
   for (File& file : place.files) {
+    if (file.leased) continue;  // Nobody has opened it.
     const uint64_t size = SizeOfOpenFile(file.fd.get());
     while (Read(&file, &place.news) && file.read < size) {
     }
     file.lines.End(&place.news);
   }
+}
+
+void AssertionFiles::ForgetHeld(size_t folder) {
+  const std::lock_guard lock(mutex_);
+  for (File& file : places_.at(folder).files) file.lines.ForgetHeld();
 }
 
 std::vector<SdkNews> AssertionFiles::TakeNews() {

@@ -1,18 +1,20 @@
 // See sdk_lines.h. A writer that was killed may have left half a line, behind which the next one
 // goes on. So an object is sought at each key of the SDKs, and not only where a line begins.
-#include "harness/controller/assertions/sdk_lines.h"
+#include "harness/controller/own_command/sdk_lines.h"
 
 #include <optional>
 
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
+#include "harness/controller/own_command/sdk_objects.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
 
 namespace cleave {
 namespace {
 
-constexpr std::string_view kKeyOfSdk = "\"antithesis_", kKeyOfAssertion = "\"antithesis_assert\"";
+constexpr std::string_view kKeyOfAssertion = "\"antithesis_assert\"";
+constexpr std::string_view kKeyOfGreeting = "\"antithesis_sdk\"";
 constexpr size_t kLongestSdkLine = 16 << 20, kMostAssertions = 20'000, kMostFailedAssertions = 100;
 /// Built without cgo, Go's SDK fails this assertion of its own, which says nothing of the program.
 constexpr char kGoWithoutCgo[] = "Go application under test compiled with CGO enabled";
@@ -24,8 +26,9 @@ std::string CleanSdkText(const std::string& text, size_t most) {
 }
 
 RecordedAssertion UnreadableAssertion() {
-  constexpr char kWhy[] = "a line was cut off, or has an unknown form";
-  return {.news = RecordedAssertion::kUnread, .id = kWhy, .message = kWhy};
+  return {.news = RecordedAssertion::kUnread,
+          .id = kUnreadableAssertion,
+          .message = kUnreadableAssertion};
 }
 
 std::optional<RecordedAssertion> AssertionOfSdk(const Json& json) {
@@ -57,61 +60,73 @@ std::optional<RecordedAssertion> AssertionOfSdk(const Json& json) {
   return one;
 }
 
-/// The details come last. They may be cut off, or be no JSON, as Python's NaN is not.
-Json WithoutDetails(std::string_view object) {
-  const size_t details = object.find("\"details\"");
-  if (details == std::string_view::npos) return nullptr;
-  return TryParseJson(std::string(object.substr(0, details)) + "\"details\":null}}");
+size_t FindKeyOfSdk(std::string_view text, size_t from) {
+  for (size_t at = from; (at = text.find("\"antithesis_", at)) != std::string_view::npos; ++at) {
+    const std::string_view rest = text.substr(at);
+    if (rest.starts_with(kKeyOfAssertion) || rest.starts_with(kKeyOfGreeting)) return at;
+  }
+  return std::string_view::npos;
 }
 
 }  // namespace
 
 bool KnownAssertions::Admit(RecordedAssertion* assertion) {
   const bool failed = assertion->news == RecordedAssertion::kFailed;
-  std::set<Key>& known = failed ? failures_ : others_;
+  const bool grave = failed || assertion->MayHideFailure();
+  std::set<Key>& known = grave ? failures_ : others_;
   Key key = {assertion->id, assertion->kind, assertion->news};
   if (known.contains(key)) return false;
-  if (known.size() < (failed ? kMostFailedAssertions : kMostAssertions))
+  if (known.size() < (grave ? kMostFailedAssertions : kMostAssertions))
     return known.insert(std::move(key)).second;
   assertion->news = RecordedAssertion::kUnread;
   assertion->id = assertion->message = "there were more than Cleave records";
   return !std::exchange(full_, true);
 }
 
-void SdkLines::Take(std::string_view bytes, SdkNews* news) {
-  const size_t last = bytes.rfind('\n');
-  if (last == std::string_view::npos) {
-    rest_ += bytes;
-    if (rest_.size() > kLongestSdkLine) End(news);
-    return;
-  }
-  const std::string text = std::exchange(rest_, bytes.substr(last + 1)) +=
-      bytes.substr(0, last + 1);
-  for (size_t key = text.find(kKeyOfSdk); key != std::string::npos;) {
-    const size_t begin = text.rfind('\n', key) + 1, end = text.find('\n', key);
-    TakeLine(std::string_view(text).substr(begin, end - begin), news);
-    key = text.find(kKeyOfSdk, end);
-  }
+void KnownAssertions::ForgetHeld() {
+  std::erase_if(others_, [](const Key& key) {
+    const auto& [id, kind, news] = key;
+    return kind == RecordedAssertion::kAlways && news == RecordedAssertion::kHeld;
+  });
 }
 
-void SdkLines::End(SdkNews* news) { TakeLine(std::exchange(rest_, {}), news); }
+void SdkLines::ForgetHeld() {
+  recent_.clear();
+  known_.ForgetHeld();
+}
 
-void SdkLines::TakeLine(std::string_view line, SdkNews* news) {
-  constexpr int kMostObjectsInLine = 16;
-  if (recent_.size() > kMostAssertions) recent_.clear();
-  if (!recent_.insert(std::hash<std::string_view>()(line)).second) return;
-  size_t key = line.find(kKeyOfSdk);
-  for (int tries = 0; key != std::string_view::npos && tries < kMostObjectsInLine; ++tries) {
-    const std::string_view object = line.substr(std::min(line.rfind('{', key), key));
-    const bool asserts = line.substr(key).starts_with(kKeyOfAssertion);
-    key = line.find(kKeyOfSdk, key + 1);
-    Json json = TryParseJson(object);
-    if (json.is_object()) key = std::string_view::npos;
-    if (TextAt(At(At(json, "antithesis_sdk"), "language"), "name") == "Python") news->python = true;
-    if (!asserts) continue;
-    if (!json.is_object()) json = WithoutDetails(object);
-    Add(AssertionOfSdk(At(json, "antithesis_assert")).value_or(UnreadableAssertion()), news);
+void SdkLines::Take(std::string_view bytes, SdkNews* news) {
+  const std::string_view text = rest_ += bytes;
+  size_t kept = text.size() - std::min(text.size(), kKeyOfAssertion.size() - 1);
+  for (size_t key = FindKeyOfSdk(text, 0); key != std::string_view::npos;) {
+    const size_t next = FindKeyOfSdk(text, key + 1);
+    const std::string_view object = text.substr(key, next - key);
+    const bool ended = next != std::string_view::npos || object.size() > kLongestSdkLine;
+    kept = TakeObject(object, ended, news) ? std::max(kept, key + 1) : key;
+    key = next;
   }
+  rest_.erase(0, kept);
+}
+
+void SdkLines::End(SdkNews* news) {
+  if (FindKeyOfSdk(rest_, 0) == 0) TakeObject(rest_, true, news);
+  *this = {};
+}
+
+bool SdkLines::TakeObject(std::string_view text, bool ended, SdkNews* news) {
+  if (recent_.size() > kMostAssertions) recent_.clear();
+  const size_t hash = std::hash<std::string_view>()(text);
+  if (recent_.contains(hash)) return true;
+  std::optional<Json> json = SdkObjectAt(text);
+  if (!json && !ended) return false;
+  recent_.insert(hash);
+  if (!json || !json->is_object()) json = CutSdkObjectAt(text);
+  if (text.starts_with(kKeyOfAssertion)) {
+    Add(AssertionOfSdk(*json).value_or(UnreadableAssertion()), news);
+  } else if (TextAt(At(*json, "language"), "name") == "Python") {
+    news->python = true;
+  }
+  return true;
 }
 
 void SdkLines::Add(RecordedAssertion assertion, SdkNews* news) {

@@ -17,20 +17,23 @@
 #include <vector>
 
 #include "harness/base/scoped_fd.h"
-#include "harness/controller/assertions/sdk_lines.h"
+#include "harness/controller/own_command/sdk_lines.h"
 
 namespace cleave {
 
 class AssertionFiles {
  public:
-  /// Makes the files, or throws. Another thread calls `at_news` when TakeNews has something.
-  AssertionFiles(const std::vector<std::filesystem::path>& paths, std::function<void()> at_news);
-  /// Removes the files.
+  /// Makes the folders with their files, or throws. Another thread calls `at_news` when TakeNews
+  /// has something.
+  AssertionFiles(const std::vector<std::filesystem::path>& folders, std::function<void()> at_news);
+  /// Removes the folders.
   ~AssertionFiles();
 
-  /// Reads all that was written to this path. Its writers must be gone.
-  void CatchUp(size_t path);
-  /// What is new at each path.
+  /// Reads all that was written in this folder. Its writers must be gone.
+  void CatchUp(size_t folder);
+  /// See KnownAssertions.
+  void ForgetHeld(size_t folder);
+  /// What is new in each folder.
   std::vector<SdkNews> TakeNews();
 
  private:

@@ -1,5 +1,5 @@
-// Reads what an SDK of Antithesis writes: one object of JSON on each line. All lines but assertions
-// and the greeting are skipped.
+// Reads what an SDK of Antithesis writes: one object of JSON on each line. All but assertions and
+// the greeting are skipped.
 #pragma once
 
 #include <set>
@@ -21,6 +21,8 @@ class KnownAssertions {
  public:
   /// Returns whether it is new. The first one beyond the bound turns into a kUnread.
   bool Admit(RecordedAssertion* assertion);
+  /// An Always is new again when it holds the next time.
+  void ForgetHeld();
 
  private:
   using Key = std::tuple<std::string, RecordedAssertion::Kind, RecordedAssertion::News>;
@@ -33,17 +35,20 @@ class KnownAssertions {
 class SdkLines {
  public:
   void Take(std::string_view bytes, SdkNews* news);
-  /// Nothing follows the bytes so far, so the last line counts even without its newline.
+  /// Nothing follows the bytes so far. What comes later is new, even if it repeats them.
   void End(SdkNews* news);
   /// The file is read again from its beginning.
   void Rewind() { rest_.clear(); }
+  /// See KnownAssertions.
+  void ForgetHeld();
 
  private:
-  void TakeLine(std::string_view line, SdkNews* news);
+  /// `text` begins with a key of the SDKs. Returns false if its object may still go on.
+  bool TakeObject(std::string_view text, bool ended, SdkNews* news);
   void Add(RecordedAssertion assertion, SdkNews* news);
 
   std::string rest_;
-  std::set<size_t> recent_;  // hashes of lines, so that a flood is not parsed
+  std::set<size_t> recent_;  // hashes of objects, so that a flood is not parsed
   KnownAssertions known_;
 };
 

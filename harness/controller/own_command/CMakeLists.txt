@@ -1,0 +1,1 @@
+cleave_library(cleave_own_command cleave_pch_asio LINK cleave_record)
