@@ -285,12 +285,12 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
     std::cerr << "cleave: " << problem << "\n";
   }
   RecordLastPhases(directory, judged_at - began, std::chrono::steady_clock::now() - judged_at);
+  SettleData(plan, judgement.verdict, directory);
   const std::filesystem::path report = directory / "report.html";
   if (!brief && std::filesystem::exists(report, ignored)) {
     std::cout << "  report: " << (PrintsToScreen() ? ShortPath(report) : report).string()
               << std::endl;
   }
-  SettleData(plan, judgement.verdict, directory);
   if (!brief && !PrintsToScreen()) PrintKnownCauses(judgement);
   const bool judged = outcome.error.empty() || outcome.error_cause == kMachineLost ||
                       judgement.verdict == Verdict::kInvalid;

@@ -155,7 +155,7 @@ TEST_F(PrivateNamespacesTest, TheExitCodePasses) {
 TEST_F(PrivateNamespacesTest, TheControllerIsRootAndSeesNoOtherProcesses) {
   Spawn([] {
     const bool alone = getuid() == 0 && getppid() == 1 && getpid() == 2 && InPrivateNamespaces();
-    return alone && !fs::exists("/proc/3") ? 0 : 1;
+    return alone && !fs::exists("/proc/4") ? 0 : 1;  // 3 guards the sockets.
   });
   EXPECT_EQ(OuterStatus(), 0);
 }

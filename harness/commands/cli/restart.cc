@@ -30,7 +30,7 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
   if (copies.empty() || !IsLocal(recorded)) {
     throw UsageError(
         arguments.run + " has no data of its servers. Only runs on local nodes keep " +
-        "it, on the machine where they ran, and suites remove it from runs that passed");
+        "it, on the machine where they ran. A valid run keeps it only with --keep-data");
   }
   if (from.empty()) from = copies.back();
   if (!std::ranges::contains(copies, from)) throw UsageError(UnknownWord("copy", from, copies));

@@ -47,7 +47,7 @@ class SharedSecrets {
 
 std::atomic<bool> has_used_aliases = false;
 
-std::string AliasOfSecret(size_t index) { return std::format("{0}{1}{0}", kRedacted, index + 1); }
+std::string AliasOfSecret(size_t index) { return std::format("{}[{}]", kRedacted, index + 1); }
 
 std::string InJsonString(const std::string& text) {
   const std::string quoted = DumpJson(text);

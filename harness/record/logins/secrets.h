@@ -30,7 +30,7 @@ void ShowPathAs(const std::string& folder, const std::string& published);
 std::string Redact(std::string text);
 /// The members in `symbols` stay: they have words of Cleave's own, on which a verdict depends.
 void RedactStrings(Json* json, const std::vector<std::string>& symbols = {});
-/// Like Redact, but each secret has its own alias, such as ***2***. So different texts stay
+/// Like Redact, but each secret has its own alias, such as ***[2]. So different texts stay
 /// different, which evidence needs that is judged later.
 std::string WithAliases(std::string text);
 void AliasStrings(Json* json);

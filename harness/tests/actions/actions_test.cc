@@ -159,11 +159,11 @@ class ActionsEndToEnd : public PlannedActions {
 
 TEST_F(ActionsEndToEnd, OneIsRecordedWithItsOutputAndUndoneAtTheEnd) {
   const std::string store = Store(R"({"drain": {"do": ["echo", "drained {node}"],
-                                                "undo": ["touch", "{dir}/undone"]}})");
+                                                "undo": ["echo", "undone {node}"]}})");
   const ProgramResult result =
       Test(store + WithSchedule(R"({"after":{"ok":3},"f":"start-drain"})"));
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_TRUE(std::filesystem::exists(folder_ / "undone"));
+  EXPECT_THAT(Latest("history.jsonl"), testing::HasSubstr("undone n1"));
   EXPECT_THAT(Latest("report.html"), testing::HasSubstr("&quot;: &quot;drained n1"));
 }
 

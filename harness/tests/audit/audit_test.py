@@ -49,7 +49,7 @@ class Audit(Case):
         (self.folder / "s.json").write_text(json.dumps(store | ({"audit": audit} if audit else {})))
         (self.folder / "kill.json").write_text(json.dumps(KILL))
         return self.cleave(code, "test", "s.json", "--nodes", str(nodes), "--concurrency", "1",
-                           "--op-timeout", "30s", *(options or CALM))
+                           "--op-timeout", "30s", "--keep-data", *(options or CALM))
 
     def starts(self):
         return len((data_of(self.run_folder) / "nodes/n1/data/starts").read_text())

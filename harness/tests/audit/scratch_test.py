@@ -38,8 +38,9 @@ class Scratch(unittest.TestCase):
     def stop_in_backup(self, name: str) -> tuple[subprocess.Popen[bytes], Path]:
         """Starts a run whose backup opens its folder to everybody, and then never ends."""
         backup = f'chmod 777 $CLEAVE_SCRATCH; ln -s $CLEAVE_SCRATCH {name}; exec sleep 999'
-        store = describe(name, audit={"dump": DUMP, "local": "*.seen", "timeout": "9m",
-                                      "backups": {"endless": ["sh", "-c", backup]}})
+        store = describe(name, private_files=False,
+                         audit={"dump": DUMP, "local": "*.seen", "timeout": "9m",
+                                "backups": {"endless": ["sh", "-c", backup]}})
         cleave = subprocess.Popen([CLEAVE, "test", store, *CALM],
                                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.addCleanup(cleave.wait)

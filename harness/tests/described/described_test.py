@@ -49,7 +49,8 @@ class Case(unittest.TestCase):
         return done.stdout + done.stderr
 
     def run_store(self, code, store, *arguments):
-        return self.cleave(code, "test", self.write("store.json", store), *arguments)
+        return self.cleave(code, "test", self.write("store.json", store), "--keep-data",
+                           *arguments)
 
     def stored(self, name):
         return (self.folder / "store/latest" / name).read_text()

@@ -276,7 +276,7 @@ class Drafts(Scripted):
         file = self.init(script, lines)
         self.assertEqual(file["script"], {"run": "bash cluster.sh"} | expected)
         self.assertFalse({"start", "files", "setup"} & set(file))
-        self.cleave(0, "test", "kv.json", *FEW)
+        self.cleave(0, "test", "kv.json", *FEW, "--keep-data")
         served = {one["node"] for one in self.events() if (one["f"], one["type"]) == ("read", "ok")}
         self.assertEqual(served, {"n1", "n2"})
 

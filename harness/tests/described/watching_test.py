@@ -29,7 +29,8 @@ class Watched(Case):
         return json.loads("".join(one for one in self.text.splitlines() if "// " not in one))
 
     def verdict(self, code=0):
-        return " ".join(self.cleave(code, "test", "kv.json", *CALM, "--ops", 60).split())
+        return " ".join(self.cleave(code, "test", "kv.json", *CALM, "--ops", 60,
+                                    "--keep-data").split())
 
 
 class Scripts(Watched):

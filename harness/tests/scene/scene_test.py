@@ -216,7 +216,7 @@ class Scene(unittest.TestCase):
         self.ends_with(0)
 
     def test_a_valid_run_keeps_no_copy(self):
-        self.cut_power("none")
+        self.cut_power("none", "--keep-data")
         self.ends_with(0)
         self.assertEqual(self.evidence("start-power-loss")["copy"], "power-loss-1")
         self.assertFalse((data_of(self.latest) / "saved").exists())

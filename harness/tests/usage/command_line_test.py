@@ -110,7 +110,7 @@ class Terminal(unittest.TestCase):
         verdict = shown[shown.rindex("\x1b[1;31mINVALID"):].splitlines()
         # Chance and the machine's load decide which notes and warnings come with the failure.
         failure = re.sub(r"\n  (note|warning|Also): .*(\n {4}\S.*)*", "", "\n".join(verdict))
-        self.assertLessEqual(len(failure.splitlines()), 13, shown)
+        self.assertLessEqual(len(failure.splitlines()), 14, shown)
         others = "Also:|note:|warning:|Tested:|Next:"
         parts = [row for row in verdict[:-1] if re.match(rf"  (?!{others})\S+: [A-Z]", row)]
         self.assertEqual(len(parts), 1, shown)

@@ -67,7 +67,7 @@ class VerdictEndToEnd : public testing::Test {
          "value": {"nodes": ["n2"], "unsynced": "lost"}},
         {"after": {"ms": 500}, "f": "stop-power-loss"})");
     const ProgramResult result =
-        RunCleave("test " + target + " --workload set --rate 30" + faults + Store());
+        RunCleave("test " + target + " --workload set --rate 30 --keep-data" + faults + Store());
     if (result.output.contains("is not installed")) GTEST_SKIP() << result.output;
     EXPECT_THAT(result.output, HasSubstr("recovery: valid (every node"));
     EXPECT_GT(std::filesystem::file_size(DataOfRun(Latest()) / "nodes/n2/data" / file), 0u);
