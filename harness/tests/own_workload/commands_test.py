@@ -273,7 +273,8 @@ class Places(Case):
            "$STORE_URL")
 
     def test_a_target_file_lists_commands_that_run_in_its_folder(self):
-        self.store(workloads=[{"name": "get", "setup": "touch made", "run": self.GET}])
+        self.store(workloads=[{"name": "get", "setup": "touch made", "run": self.GET}],
+                   private_files=False)
         (self.folder / "elsewhere").mkdir()
         done = run(CLEAVE, "test", "../web.json", *CALM, cwd=self.folder / "elsewhere")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
