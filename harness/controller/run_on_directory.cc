@@ -8,6 +8,8 @@
 #include "harness/controller/directory/outward_links.h"
 #include "harness/controller/phases/write_record.h"
 #include "harness/history/verdict_words.h"
+#include "harness/project/build/build.h"
+#include "harness/project/build/command_files.h"
 #include "harness/project/recorded_variables.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/hidden_parts.h"
@@ -72,6 +74,7 @@ class StatesProgress {
 TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_point,
                            RunDirectory& directory) {
   TestOutcome outcome;
+  CommandFiles files(plan.options);
   const auto write_test = [&] {
     TestRecord record = NewTestRecord(plan.options);
     record.cleave = CleaveVersion();
@@ -79,7 +82,9 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
     record.warnings = outcome.warnings;
     NoteOutcome(outcome, &record);
     HideSecretsOfRun(directory.path(), &record);
-    directory.WriteFile("test.json", DumpJson(ToJson(record), 2) + "\n");
+    Json test = ToJson(record);
+    if (!outcome.interrupted) files.RecordBuild(plan.build->checkout, &test);
+    directory.WriteFile("test.json", DumpJson(test, 2) + "\n");
   };
   outcome.interrupted = true;  // until the end says otherwise: this process may be killed
   write_test();
@@ -91,9 +96,10 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
   RecordVariables(plan.options, directory.path());
 
   StatesProgress progress(plan.options.quiet || plan.brief);
-  CrashSearch search =
-      SearchCrashes(WorkspaceOptionsOf(plan.options, mount_point), directory.path(),
-                    [&](const DirectoryRecord& so_far) { progress.Show(so_far); });
+  WorkspaceOptions options = WorkspaceOptionsOf(plan.options, mount_point);
+  options.after_command = std::bind_front(&CommandFiles::After, &files);
+  CrashSearch search = SearchCrashes(options, directory.path(),
+                                     [&](const DirectoryRecord& so_far) { progress.Show(so_far); });
   AccountForOutwardLink(&search);
   outcome.interrupted = search.interrupted;
   outcome.warnings = search.warnings;

@@ -399,10 +399,8 @@ PlanOutcome RunPlan(const Plan& planned) {
   RequireMachine(plan);
   const bool has_nodes = !TestsDirectory(plan.options);
   const std::filesystem::path mount_point = has_nodes ? "" : MakeMountPointOfPlaces();
-  if (has_nodes) {
-    plan.build = RequireBuild(plan);
-    std::ranges::move(plan.build->Warnings(), std::back_inserter(plan.options.warnings));
-  }
+  plan.build = RequireBuild(plan);
+  std::ranges::move(plan.build->Warnings(), std::back_inserter(plan.options.warnings));
   LookAtMachines(&plan);
   KeepWayBack(&plan);
   if (!plan.brief) {

@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <sstream>
 
 #include "harness/base/child_mounts.h"
@@ -32,6 +33,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/project/build/code_changes.h"
 #include "harness/project/build/code_files.h"
+#include "harness/project/build/command_files.h"
 #include "harness/project/build/file_hash.h"
 #include "harness/project/build/folder_watch.h"
 #include "harness/project/build/kept_files.h"
@@ -86,6 +88,7 @@ class BuildWatch : public RecordPart {
         file_(plan.target->file),
         bin_(BinOfFlags(*plan.target, plan.options.target_flags)),
         build_(*plan.build) {
+    if (!plan.options.run.empty()) commands_.emplace(plan.options);
     for (const fs::path& folder : {bin_, BinOfFlags(*plan.target, plan.options.upgrade_flags)}) {
       if (folder.empty()) continue;
       folders_.emplace_back(folder);
@@ -168,12 +171,7 @@ class BuildWatch : public RecordPart {
     constexpr size_t kDigits = 16;
     Json& build = (*test)["target"]["build"];
     build["fingerprint"] = Sha256OfText(Join({hashes.begin(), hashes.end()})).substr(0, kDigits);
-    if (const Checkout& git = build_.checkout; !git.commit.empty()) {
-      build["git"] = {{"commit", git.commit},
-                      {"subject", Redact(git.subject)},
-                      {"edited", git.edited},
-                      {"time", git.time}};
-    }
+    if (!build_.checkout.commit.empty()) build["git"] = ToJson(build_.checkout);
     build["files"] = build["inputs"] = Json::object();
     for (const auto& [path, hash] : executed_) build["files"][Redact(path)] = hash;
     for (const auto& [path, hash] : files_) build["files"][Redact(path)] = hash;
@@ -189,7 +187,12 @@ class BuildWatch : public RecordPart {
       for (const auto& [link, real] : reads_->Links()) build["links"][Redact(link)] = Redact(real);
       if (!reads_->complete() || project_->LacksCode()) build[kReadFilesGapKey] = true;
     }
-    if (!file_.empty()) RecordUnservedFiles({file_, bin_, sides_, FilesOfServers()}, test);
+    const CodeFiles of_commands = RecordFilesOfCommands(test);
+    if (!file_.empty()) {
+      CodeFiles served = FilesOfServers();
+      for (const fs::path& file : of_commands) served.erase(file);
+      RecordUnservedFiles({file_, bin_, sides_, served}, test);
+    }
     for (const std::string& warning : build_.Warnings()) build["warnings"] += Redact(warning);
     changed_ = ChangeWords();
     if (!changed_.empty()) build[kChangedFilesKey] = Redact(changed_);
@@ -197,6 +200,18 @@ class BuildWatch : public RecordPart {
   }
 
  private:
+  /// --setup and the first --check run before the clients, so their files seem to be the servers'.
+  CodeFiles RecordFilesOfCommands(Json* test) {
+    if (!commands_) return {};
+    CodeFiles store = FilesNamedBy(sides_.store, file_.parent_path());
+    store.insert_range(std::views::keys(files_));
+    store.insert_range(std::views::keys(executed_));
+    std::erase_if(store, [this](const fs::path& file) {
+      return !IsInProject(file) && (bin_.empty() || !BelongsToBin(file, bin_));
+    });
+    return commands_->RecordTest(store, reads_ ? reads_->Opened() : CodeFiles(), test);
+  }
+
   /// A probe that runs on a node opens its files too, and so may a client that starts early.
   CodeFiles FilesOfServers() {
     CodeFiles files = reads_ ? reads_->OfServers() : CodeFiles();
@@ -419,6 +434,7 @@ class BuildWatch : public RecordPart {
   const fs::path run_ = weakly_canonical(setup_.directory.path());
   std::vector<FolderWatch> folders_;  // that of --bin first
   std::optional<ProjectReads> reads_;
+  std::optional<CommandFiles> commands_;
   FileHashes files_, inputs_, modules_;
   FileHashes executed_;      // by the servers' processes
   CodeFiles last_executed_;  // at the last look that found any

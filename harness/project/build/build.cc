@@ -10,6 +10,7 @@
 #include "harness/project/build/file_hash.h"
 #include "harness/project/build/kept_files.h"
 #include "harness/project/script/plan_script.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/request/run_place.h"
 #include "targets/described/running.h"
 #include "targets/registry.h"
@@ -40,6 +41,10 @@ const FrozenProject* FreezeProject(const Plan& plan, const Target& target) {
 Build BuildOfFile(const Plan& plan, bool dry) {
   Build build = {.replaced_files = plan.replaced_files};
   if (!IsLocal(plan.options)) return build;
+  if (TestsDirectory(plan.options)) {
+    build.checkout = CheckoutOf(plan.options.folder);
+    return build;
+  }
   std::unique_ptr<Target> target;
   if (!plan.target->file.empty()) target = MakeTarget(plan);
   if (const DescribedStore* store = target ? target->described_store() : nullptr) {

@@ -6,6 +6,7 @@
 
 #include "harness/base/git.h"
 #include "harness/project/build/file_archive.h"
+#include "harness/record/logins/secrets.h"
 
 namespace cleave {
 namespace {
@@ -37,6 +38,13 @@ std::string AskGit(const fs::path& folder) {
 }
 
 }  // namespace
+
+Json ToJson(const Checkout& checkout) {
+  return {{"commit", checkout.commit},
+          {"subject", Redact(checkout.subject)},
+          {"edited", checkout.edited},
+          {"time", checkout.time}};
+}
 
 Checkout CheckoutOf(const fs::path& folder) {
   Checkout checkout = {TopOfRepository(folder)};

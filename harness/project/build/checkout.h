@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/base/json.h"
+
 namespace cleave {
 
 struct Checkout {
@@ -13,6 +15,9 @@ struct Checkout {
   std::string problem = {};               // why a folder in a repository has no commit
   int64_t time = 0;                       // of the commit, in seconds since 1970
 };
+
+/// As test.json has it, without secrets.
+Json ToJson(const Checkout& checkout);
 
 /// Only a command's first call for a folder asks git, and its children get the same answer.
 Checkout CheckoutOf(const std::filesystem::path& folder);

@@ -14,6 +14,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/project/build/build.h"
 #include "harness/project/build/file_hash.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/logins/secrets.h"
 
 namespace cleave {
@@ -93,13 +94,17 @@ SuiteBuilds::SuiteBuilds(Suite* suite) {
   std::map<std::string, std::optional<FailedBuild>> taken;
   for (SuiteTest& test : suite->tests) {
     const TestOptions& given = test.request.options();
-    const Json store = {given.target, given.target_flags, given.workload, given.connect};
+    const Json store = {given.target, given.target_flags, given.workload, given.connect,
+                        given.folder};
     const auto [failure, fresh] = taken.try_emplace(DumpJson(store));
     test.failed_build = failure->second;
     if (!fresh) continue;
     const Plan plan = PlanOfRequest(test.request);
     try {
-      const auto build = builds_.emplace(plan.options.target, TakeBuild(plan));
+      // The project is the folder of the target file, or that of the commands on a directory.
+      const fs::path file = TestsDirectory(plan.options) ? plan.options.folder / kDirectoryTarget
+                                                         : fs::path(plan.options.target);
+      const auto build = builds_.emplace(file, TakeBuild(plan));
       test.failed_build = failure->second = FailureOfBuild(*build->second);
     } catch (const std::runtime_error&) {
       if (RelayedInterrupt() != 0) throw;

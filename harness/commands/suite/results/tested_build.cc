@@ -6,6 +6,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/system_files.h"
+#include "harness/record/directory_record.h"
 
 namespace cleave {
 namespace {
@@ -19,7 +20,7 @@ std::string SumOfHashes(const std::string& one, const std::string& other) {
   return std::to_string(sum);
 }
 
-void AddFilesOfBuild(const Json& build, const std::string& target, TestedBuild* tested) {
+void AddFilesOfBuild(const Json& build, const std::string& project, TestedBuild* tested) {
   std::map<std::string, std::string> by_path, by_name;
   std::set<std::string> served;
   // "own" also has the code that nobody has opened, such as the project's other tools.
@@ -34,7 +35,7 @@ void AddFilesOfBuild(const Json& build, const std::string& target, TestedBuild* 
   const bool own = !At(build, "own").empty();
   for (const auto& [path, hash] : by_path) {
     if (own && IsFileOfSystem(path)) continue;
-    std::string name = NameOfPart(path, std::filesystem::path(target).parent_path());
+    std::string name = NameOfPart(path, project);
     // Each line of runs.jsonl has these names, so a large project has only its top folders there.
     if (by_path.size() > kMostParts && name.contains('/')) {
       name.resize(name.find('/') + 1);
@@ -106,7 +107,9 @@ TestedBuild BuildOfTest(const Json& test) {
   TestedBuild build = {TextAt(seen, "fingerprint"), TextAt(git, "commit"), TextAt(git, "subject"),
                        At(git, "edited") == true};
   build.commit_time = static_cast<int64_t>(CountAt(git, "time"));
-  AddFilesOfBuild(seen, TextAt(options, "target"), &build);
+  const std::filesystem::path file = TextAt(options, "target");
+  const std::string folder = TextAt(options, "folder");
+  AddFilesOfBuild(seen, file == kDirectoryTarget ? folder : file.parent_path().string(), &build);
   if (const std::string version = TextAt(target, "version"); !version.empty()) {
     build.parts["the store's version"] = {version};
   }
