@@ -20,7 +20,8 @@ void AddPostgresAccess(StoreUrl url, std::map<std::string, std::string>* access)
   const std::pair<const char*, std::string> variables[] = {
       {"PGHOST", url.host},         {"PGPORT", url.port == 0 ? "" : std::to_string(url.port)},
       {"PGUSER", url.user},         {"PGDATABASE", url.path},
-      {"PGPASSWORD", url.password}, {"PGOPTIONS", options}};
+      {"PGPASSWORD", url.password}, {"PGOPTIONS", options},
+      {"PGSSLMODE", url.parameters["sslmode"]}};
   for (const auto& [name, value] : variables) {
     if (!value.empty()) values[name] = value;  // Otherwise the caller's counts, as for Cleave.
   }

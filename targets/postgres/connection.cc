@@ -86,6 +86,7 @@ pg_conn* BeginToConnect(const PostgresServer& server) {
       {"options", options.c_str()},
       {"sslmode", "disable"},
       {"gssencmode", "disable"},
+      {"channel_binding", "disable"},
       {"password", "none"},  // unused, but keeps libpq from reading a password file
       {nullptr, nullptr}};
   std::vector<const char*> names, values;

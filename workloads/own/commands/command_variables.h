@@ -9,7 +9,7 @@
 namespace cleave {
 
 /// The caller's variables, with those of own workloads, and those by which the usual clients of the
-/// store find this node.
+/// store find this node. Writes the files that these clients need into the run's data folder.
 std::map<std::string, std::string> VariablesOfCommands(const TargetInfo& target,
                                                        const TestSetup& setup, const Node& node);
 
