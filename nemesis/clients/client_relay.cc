@@ -79,6 +79,14 @@ ClientRelay::~ClientRelay() {
 std::optional<int> ClientRelay::Connect(const std::string& node, int client,
                                         const sockaddr* address, socklen_t size) {
   if (size < sizeof(sockaddr_in) || !IsUnconnectedTcp(client, address->sa_family)) return {};
+  ScopedFd server(socket(address->sa_family, SOCK_STREAM | kRelaySocketFlags, 0));
+  if (server.get() < 0) return errno;
+  return Carry(node, std::move(server), address, size,
+               [&](ScopedFd* accepted) { return Attach(client, address->sa_family, accepted); });
+}
+
+int ClientRelay::Carry(const std::string& node, ScopedFd server, const sockaddr* address,
+                       socklen_t size, const std::function<int(ScopedFd* accepted)>& attach) {
   const std::lock_guard lock(mutex_);
   nodes_.insert(node);
   if (troubles_[ClientTrouble::kCut].Strikes(node)) return EHOSTUNREACH;
@@ -87,12 +95,11 @@ std::optional<int> ClientRelay::Connect(const std::string& node, int client,
   if (known != unreached_.end() && std::chrono::steady_clock::now() < known->second.until) {
     return known->second.error;
   }
-  ScopedFd server(socket(address->sa_family, SOCK_STREAM | kRelaySocketFlags, 0)), accepted;
-  if (server.get() < 0) return errno;
   int error = ConnectDirectly(server.get(), address, size);
   if (error == EINPROGRESS) error = SocketOption(server.get(), SO_ERROR);
   if (error != 0) return error;
-  error = Attach(client, address->sa_family, &accepted);
+  ScopedFd accepted;
+  error = attach(&accepted);
   if (accepted.get() < 0) return error;
   carried_.push_back({name, {node, std::move(accepted), std::move(server)}});
   eventfd_write(wake_.get(), 1);

@@ -4,6 +4,7 @@
 
 #include <netinet/in.h>
 
+#include <functional>
 #include <list>
 #include <map>
 #include <mutex>
@@ -27,6 +28,10 @@ class ClientRelay {
   /// what ClientLink::Connect does.
   std::optional<int> Connect(const std::string& node, int socket, const sockaddr* address,
                              socklen_t size);
+  /// Connects the new socket `server`, which must not block, to `address`. Unless that fails,
+  /// `attach` gives the relay's side of the client's connection. Both return 0 or an errno.
+  int Carry(const std::string& node, ScopedFd server, const sockaddr* address, socklen_t size,
+            const std::function<int(ScopedFd* accepted)>& attach);
   /// The nodes whose clients have tried to connect.
   std::set<std::string> Nodes() const;
 

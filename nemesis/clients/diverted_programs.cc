@@ -40,9 +40,19 @@ ScopedFd FilterSocketCalls() {
   const std::string what =
       "following the connections of programs needs seccomp's user notification";
   Checked(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), what);
-  return ScopedFd(static_cast<int>(Checked(
-      syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program),
-      what)));
+  const auto install = [&program](unsigned flags) {
+    return static_cast<int>(syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                                    SECCOMP_FILTER_FLAG_NEW_LISTENER | flags, &program));
+  };
+  // From Linux 5.19 on, a signal can fail a call only until this process has received it.
+  constexpr unsigned kWaitKillably = 1 << 5;
+  int listener = install(kWaitKillably);
+  if (listener < 0 && errno == EINVAL) listener = install(0);
+  if (listener < 0 && errno == EBUSY) {
+    ThrowErrno(what + ", which a program around Cleave uses already, as WSL 2 does in its " +
+               "mirrored mode");
+  }
+  return ScopedFd(Checked(listener, what));
 }
 
 /// A new thread inherits its creator's name, which thus marks all threads of a client's driver.
@@ -88,9 +98,15 @@ DivertedPrograms::DivertedPrograms(Connector connect, std::optional<std::string>
   Start([this] { calls_ = FilterSocketCalls(); });
   if (!node_) Start(KeepThreadNames);
   server_ = std::thread([this] { Serve(); });
+  Start([] { const ScopedFd trial(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)); });
+  if (can_lend_) return;
+  Stop();
+  ThrowErrno("following the connections of programs needs Linux 5.14", EINVAL);
 }
 
-DivertedPrograms::~DivertedPrograms() {
+DivertedPrograms::~DivertedPrograms() { Stop(); }
+
+void DivertedPrograms::Stop() {
   eventfd_write(stop_.get(), 1);
   server_.join();
 }
@@ -139,6 +155,7 @@ bool DivertedPrograms::Lend(const seccomp_notif& call) {
   gift.srcfd = made.get();
   gift.newfd_flags = (type & SOCK_CLOEXEC) != 0 ? O_CLOEXEC : 0;
   const int theirs = ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ADDFD, &gift);
+  if (theirs < 0 && errno == EINVAL) can_lend_ = false;
   if (theirs < 0) return false;
   lent_.emplace(file.st_ino,
                 Lent{std::move(made), CallersFile(call, "fd/" + std::to_string(theirs))});

@@ -5,6 +5,7 @@
 #include <linux/seccomp.h>
 #include <sys/types.h>
 
+#include <atomic>
 #include <map>
 #include <string>
 #include <thread>
@@ -23,7 +24,7 @@ class DivertedPrograms {
   using Connector = std::function<std::optional<int>(const std::string& node, int socket,
                                                      const sockaddr* address, socklen_t size)>;
 
-  /// Throws if this machine forbids the filter. Without a `node`, the name of the connecting thread
+  /// Throws if this machine cannot do it. Without a `node`, the name of the connecting thread
   /// tells it: see kClientThreadPrefix.
   DivertedPrograms(Connector connect, std::optional<std::string> node);
   ~DivertedPrograms();
@@ -37,6 +38,7 @@ class DivertedPrograms {
     std::string path;  // of the program's descriptor, in /proc
   };
 
+  void Stop();
   void Serve();
   bool Lend(const seccomp_notif& call);
   std::optional<int> Connect(const seccomp_notif& call);
@@ -46,6 +48,7 @@ class DivertedPrograms {
   asio::thread_pool starter_{1};
   ScopedFd calls_, stop_;
   std::map<ino_t, Lent> lent_;  // sockets that the programs have not connected yet
+  std::atomic<bool> can_lend_ = true;
   std::thread server_;
 };
 

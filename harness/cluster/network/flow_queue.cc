@@ -10,9 +10,9 @@
 namespace cleave {
 namespace {
 
-NetlinkRequest FlowQueueMessage(uint16_t type) {
+NetlinkRequest FlowQueueMessage(uint16_t type, uint16_t queue) {
   return NetlinkRequest(NFNL_SUBSYS_QUEUE << 8 | type, 0,
-                        nfgenmsg{AF_UNSPEC, NFNETLINK_V0, htons(FlowQueue::kNumber)});
+                        nfgenmsg{AF_UNSPEC, NFNETLINK_V0, htons(queue)});
 }
 
 template <class T>
@@ -41,14 +41,14 @@ NewFlow FlowOfPacket(std::string_view ip) {
 
 }  // namespace
 
-FlowQueue::FlowQueue() {
+FlowQueue::FlowQueue(uint16_t number) : number_(number) {
   constexpr uint32_t kBytesUpToPorts = 64;
   const int on = 1, room = 8 << 20;
   setsockopt(fd(), SOL_NETLINK, NETLINK_NO_ENOBUFS, &on, sizeof on);
   setsockopt(fd(), SOL_SOCKET, SO_RCVBUF, &room, sizeof room);
   const nfqnl_msg_config_cmd command = {NFQNL_CFG_CMD_BIND, 0, 0};
   const nfqnl_msg_config_params head = {htonl(kBytesUpToPorts), NFQNL_COPY_PACKET};
-  NetlinkRequest request = FlowQueueMessage(NFQNL_MSG_CONFIG);
+  NetlinkRequest request = FlowQueueMessage(NFQNL_MSG_CONFIG, number_);
   request.Add(NFQA_CFG_CMD, &command, sizeof command).Add(NFQA_CFG_PARAMS, &head, sizeof head);
   // A batch of datagrams, as QUIC sends them, must stay one packet with one verdict.
   request.Add(NFQA_CFG_FLAGS, htonl(NFQA_CFG_F_GSO)).Add(NFQA_CFG_MASK, htonl(NFQA_CFG_F_GSO));
@@ -76,7 +76,7 @@ std::optional<FlowQueue::Waiting> FlowQueue::Next() {
 
 void FlowQueue::Decide(const Waiting& packet, std::optional<uint32_t> address) {
   const nfqnl_msg_verdict_hdr header = {htonl(address ? NF_ACCEPT : NF_DROP), packet.id};
-  NetlinkRequest verdict = FlowQueueMessage(NFQNL_MSG_VERDICT);
+  NetlinkRequest verdict = FlowQueueMessage(NFQNL_MSG_VERDICT, number_);
   verdict.Add(NFQA_VERDICT_HDR, &header, sizeof header);
   // The kernel swaps the bytes back, so the mark lies in memory as an address does.
   netlink_.Post(verdict.Add(NFQA_MARK, htonl(address.value_or(kUnchanged))));

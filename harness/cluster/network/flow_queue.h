@@ -32,7 +32,7 @@ class FlowQueue {
   };
 
   /// Throws std::system_error if the kernel refuses.
-  FlowQueue();
+  explicit FlowQueue(uint16_t number = kNumber);
   int fd() const { return netlink_.fd(); }
   /// Does not block.
   std::optional<Waiting> Next();
@@ -41,6 +41,7 @@ class FlowQueue {
   void Decide(const Waiting& packet, std::optional<uint32_t> address);
 
  private:
+  uint16_t number_;
   NetlinkSocket netlink_{NETLINK_NETFILTER};
 };
 

@@ -67,6 +67,11 @@ class Nftables {
   void CreateTranslation(uint32_t own, uint32_t controller);
   /// The same for flows to ::1, which cross the link between the twins of two addresses.
   void CreateIpv6Translation(uint32_t own);
+  /// In place of Create, for ConnectionGate. Queues the first packet of each TCP connection that
+  /// begins here, unless its socket has the mark `spared`.
+  void CreateGate(bool ipv6, uint16_t queue, uint32_t spared);
+  /// After CreateGate: leads a connection to this big-endian address if that is its packet's mark.
+  void DivertMarked(uint32_t address);
   /// In place of Create. Refuses every packet that would leave through this big-endian gateway.
   void CreateDeadEnd(uint32_t gateway);
   void ReplaceKeys(const std::string& set, std::span<const std::string> keys);

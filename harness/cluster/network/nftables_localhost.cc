@@ -13,15 +13,19 @@ namespace {
 constexpr int kAfterTracking = -150, kAfterQueue = -120, kDestinationNat = -100, kSourceNat = 100;
 constexpr uint32_t kIndexOfLoopback = 1;
 
-/// Matches by one bit of what connection tracking knows.
-void MatchTracking(NetlinkRequest& rule, uint32_t key, uint32_t bit, bool set) {
+void MatchLoadedBit(NetlinkRequest& rule, uint32_t bit, bool set) {
   const uint32_t none = 0, loaded = htonl(NFT_REG32_00);
-  Expression(rule, "ct").Add(NFTA_CT_KEY, htonl(key)).Add(NFTA_CT_DREG, loaded).End().End();
   Expression(rule, "bitwise").Add(NFTA_BITWISE_SREG, loaded).Add(NFTA_BITWISE_DREG, loaded);
   rule.Add(NFTA_BITWISE_LEN, htonl(sizeof bit));
   rule.Begin(NFTA_BITWISE_MASK).Add(NFTA_DATA_VALUE, bit).End();
   rule.Begin(NFTA_BITWISE_XOR).Add(NFTA_DATA_VALUE, none).End().End().End();
   CompareLoaded(rule, set ? NFT_CMP_NEQ : NFT_CMP_EQ, &none, sizeof none);
+}
+
+/// Matches by one bit of what connection tracking knows.
+void MatchTracking(NetlinkRequest& rule, uint32_t key, uint32_t bit, bool set) {
+  Expression(rule, "ct").Add(NFTA_CT_KEY, htonl(key)).Add(NFTA_CT_DREG, htonl(NFT_REG32_00));
+  MatchLoadedBit(rule.End().End(), bit, set);
 }
 
 /// Peers know a datagram's sender by its port. If the first datagrams of a flow meet, NAT would
@@ -83,6 +87,30 @@ void Nftables::CreateDeadEnd(uint32_t gateway) {
   Commit({TableMessage(NFT_MSG_NEWTABLE, NLM_F_CREATE),
           NewChain("refuse", NF_INET_LOCAL_OUT, kAfterNat), reset, EndRule(leaves, NF_DROP)},
          "refusing the packets of the default route");
+}
+
+/// The gate comes before the queue of LocalhostRouter, which then finds the gate's listener.
+void Nftables::CreateGate(bool ipv6, uint16_t queue, uint32_t spared) {
+  constexpr uint32_t kWordOfFlags = 12, kSyn = 0x0002'0000, kAck = 0x0010'0000;
+  family_ = ipv6 ? NFPROTO_IPV6 : NFPROTO_IPV4;
+  NetlinkRequest rule = BeginRule("gate");
+  MatchMeta(rule, NFT_META_L4PROTO, NFT_CMP_EQ, uint8_t{IPPROTO_TCP});
+  for (const uint32_t flag : {kSyn, kAck}) {
+    LoadFromHeader(rule, kWordOfFlags, sizeof flag, NFT_PAYLOAD_TRANSPORT_HEADER);
+    MatchLoadedBit(rule, htonl(flag), flag == kSyn);
+  }
+  MatchMeta(rule, NFT_META_MARK, NFT_CMP_NEQ, spared);
+  Commit({NewOwnedTable(), NewChain("gate", NF_INET_LOCAL_OUT, kAfterTracking - 1)},
+         "making a table for new connections");
+  CommitQueueing({rule}, queue);
+}
+
+void Nftables::DivertMarked(uint32_t address) {
+  NetlinkRequest rule = BeginRule("divert");
+  MatchMeta(rule, NFT_META_MARK, NFT_CMP_EQ, address);
+  Commit({NewChain("divert", NF_INET_LOCAL_OUT, kDestinationNat, "nat"),
+          TranslateToLoaded(rule, NFT_NAT_DNAT, IPPROTO_TCP)},
+         "making a chain for NAT");
 }
 
 void Nftables::CreateTranslation(uint32_t own, uint32_t controller) {

@@ -30,6 +30,7 @@ struct Mechanism {
   const char* remedy;
   const char* fault = "";
   const char* key = "";
+  const char* option = "";
 };
 
 constexpr const char* kUserNamespaces =
@@ -42,6 +43,9 @@ constexpr const char* kNftables =
     "needs CONFIG_NF_TABLES and CONFIG_NF_TABLES_BRIDGE: modprobe nf_tables nf_tables_bridge";
 constexpr const char* kPtrace =
     "sysctl -w kernel.yama.ptrace_scope=1; in a container: --cap-add SYS_PTRACE";
+constexpr const char* kSeccomp =
+    "needs Linux 5.14 with CONFIG_SECCOMP_FILTER, and no other listener around Cleave, as WSL 2 "
+    "has in its mirrored mode";
 constexpr const char* kClocks =
     "needs an x86-64 machine with Linux 5.5, and ptrace: sysctl -w kernel.yama.ptrace_scope=1; in "
     "a container: --cap-add SYS_PTRACE --security-opt seccomp=unconfined";
@@ -58,8 +62,13 @@ constexpr Mechanism kMechanisms[] = {
     {"FUSE", false, Where::kInside, trials::Fuse,
      "modprobe fuse, and let the user open it: chmod 666 /dev/fuse", "that strikes disks"},
     {"ptrace", false, Where::kHere, trials::Ptrace, kPtrace, "clock"},
-    {"seccomp user notification", false, Where::kHere, trials::SeccompNotification,
-     "needs Linux 5.0 with CONFIG_SECCOMP_FILTER", "clock"},
+    {"seccomp user notification", false, Where::kHere, trials::SeccompNotification, kSeccomp,
+     "clock"},
+    {"connections of commands", false, Where::kInside, trials::GateOfConnections,
+     "needs Linux 5.12: modprobe -a nft_queue nfnetlink_queue nft_chain_nat nft_nat tcp_diag", "",
+     "", "--run"},
+    {"sockets for commands", false, Where::kHere, trials::LentDescriptor, kSeccomp, "", "",
+     "--run with --connect or --cluster"},
     {"clocks of nodes", false, Where::kInside, trials::ClocksOfNodes, kClocks, "clock"},
     {"shared localhost", false, Where::kInside, trials::SharedLocalhost,
      "needs Linux 5.12: modprobe -a nft_chain_nat nft_nat nft_ct nft_queue nfnetlink_queue "
@@ -123,6 +132,7 @@ ProbeResult ProbeOne(const Mechanism& mechanism) {
   result.used = mechanism.used;
   result.fault = mechanism.fault;
   result.key = mechanism.key;
+  result.option = mechanism.option;
   result.works = answer[0] == '+';
   // EnterPrivateNamespaces adds a line for each reason that it knows. Those lines are better than a
   // general remedy.
@@ -158,6 +168,7 @@ std::string FormatProbes(const std::vector<ProbeResult>& results) {
     text += std::string(width - result.name.size() + 2, ' ') + result.detail;
     if (!result.fault.empty()) text += "  (for the fault " + result.fault + ")";
     if (!result.key.empty()) text += "  (for the key \"" + result.key + "\")";
+    if (!result.option.empty()) text += "  (for " + result.option + ")";
     text += "\n";
     if (!result.remedy.empty()) text += "           to enable: " + result.remedy + "\n";
   }

@@ -16,6 +16,7 @@ struct ProbeResult {
   std::string remedy;      // what a user can do about it; "" when it works
   std::string fault = "";  // that needs it, if not every run does
   std::string key = "";    // of a target file, likewise
+  std::string option = "";  // likewise
 };
 
 /// Tries every mechanism; takes about a second, never hangs. Call it before any thread starts,

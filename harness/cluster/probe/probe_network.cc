@@ -3,7 +3,9 @@
 
 #include <stdexcept>
 
+#include "harness/cluster/network/connection_gate.h"
 #include "harness/cluster/network/localhost_router.h"
+#include "harness/cluster/network/socket_lookup.h"
 #include "harness/cluster/network/net_namespace.h"
 #include "harness/cluster/network/netlink.h"
 #include "harness/cluster/network/nftables.h"
@@ -53,6 +55,12 @@ std::string SharedLocalhost() {
   const ScopedFd controller = CurrentNetNamespace(), node = MakeNetNamespace();
   const LocalhostRouter router({{controller.get(), 1}, {node.get(), 2}});
   return "NAT, a queue of packets, a list of sockets";
+}
+
+std::string GateOfConnections() {
+  const SocketLookup sockets;
+  const ConnectionGate gate([](ConnectionGate::Held&) {}, /*diverts=*/true);
+  return "a queue of packets, NAT, a list of sockets";
 }
 
 }  // namespace cleave::trials

@@ -66,6 +66,28 @@ int NotifyOfGetppid() {
       syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &filter));
 }
 
+constexpr int kAnswerToGetppid = 242;
+
+/// Lets a child call getppid, which must return what `answer` gives it.
+void AnswerGetppid(void (*answer)(int listener, uint64_t call)) {
+  int ready[2];
+  Checked(pipe(ready), "pipe");
+  Child child(
+      [&] {
+        const int listener = NotifyOfGetppid(), told = listener >= 0 ? listener : -errno;
+        (void)!write(ready[1], &told, sizeof told);
+        return syscall(SYS_getppid) == kAnswerToGetppid ? 0 : 1;
+      },
+      CLONE_FILES);  // shares the listener with this process
+  int listener = -EPIPE;
+  (void)!read(ready[0], &listener, sizeof listener);
+  if (listener < 0) ThrowErrno("a filter with a listener is refused", -listener);
+  seccomp_notif request = {};
+  Checked(ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request), "receiving a notification");
+  answer(listener, request.id);
+  Require(child.Wait() == 0, "the system call did not return our answer");
+}
+
 }  // namespace
 
 std::string UserNamespace() {
@@ -105,27 +127,25 @@ std::string Ptrace() {
 }
 
 std::string SeccompNotification() {
-  constexpr pid_t kAnswer = 4242;
-  int ready[2];
-  Checked(pipe(ready), "pipe");
-  Child child(
-      [&] {
-        const int listener = NotifyOfGetppid();
-        (void)!write(ready[1], &listener, sizeof listener);
-        return syscall(SYS_getppid) == kAnswer ? 0 : 1;
-      },
-      CLONE_FILES);  // shares the listener with this process
-  int listener = -1;
-  Require(read(ready[0], &listener, sizeof listener) == sizeof listener && listener >= 0,
-          "a filter with a listener is refused");
-  seccomp_notif request = {};
-  Checked(ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request), "receiving a notification");
-  seccomp_notif_resp answer = {};
-  answer.id = request.id;
-  answer.val = kAnswer;
-  Checked(ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer), "answering a notification");
-  Require(child.Wait() == 0, "the system call did not return our answer");
+  AnswerGetppid([](int listener, uint64_t call) {
+    seccomp_notif_resp answer = {};
+    answer.id = call;
+    answer.val = kAnswerToGetppid;
+    Checked(ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer), "answering a notification");
+  });
   return "a system call was answered";
+}
+
+std::string LentDescriptor() {
+  AnswerGetppid([](int listener, uint64_t call) {
+    seccomp_notif_addfd gift = {};
+    gift.id = call;
+    gift.flags = SECCOMP_ADDFD_FLAG_SEND | SECCOMP_ADDFD_FLAG_SETFD;
+    gift.srcfd = listener;
+    gift.newfd = kAnswerToGetppid;
+    Checked(ioctl(listener, SECCOMP_IOCTL_NOTIF_ADDFD, &gift), "answering with a descriptor");
+  });
+  return "a system call was answered with a descriptor";
 }
 
 }  // namespace cleave::trials

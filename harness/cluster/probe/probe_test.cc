@@ -22,7 +22,8 @@ TEST(Probe, EveryResultSaysWhatWasSeenAndWhatToDo) {
   std::set<std::string> names;
   for (const ProbeResult& result : Probe()) {
     EXPECT_TRUE(names.insert(result.name).second) << result.name;
-    EXPECT_TRUE(result.used || !result.fault.empty() || !result.key.empty())
+    EXPECT_TRUE(result.used || !result.fault.empty() || !result.key.empty() ||
+                !result.option.empty())
         << "nothing needs " << result.name;
     EXPECT_FALSE(result.detail.empty()) << result.name;
     EXPECT_EQ(result.remedy.empty(), result.works) << result.name;

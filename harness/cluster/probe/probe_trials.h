@@ -12,6 +12,7 @@ std::string UserNamespace();
 std::string StopAndContinue();
 std::string Ptrace();
 std::string SeccompNotification();
+std::string LentDescriptor();
 
 // Inside private namespaces.
 std::string PrivateNamespaces();
@@ -20,6 +21,7 @@ std::string VethAndBridge();
 std::string NftablesBridge();
 std::string PacketSockets();
 std::string SharedLocalhost();
+std::string GateOfConnections();
 std::string Fuse();
 std::string ClocksOfNodes();
 

@@ -5,9 +5,11 @@
 #include "harness/controller/assertions/assertion_watch.h"
 #include "harness/controller/driver/command_starter.h"
 #include "harness/controller/driver/exchanges.h"
+#include "harness/controller/driver/recovery_write.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/phases/final/last_phase.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/request/run_place.h"
 #include "harness/run/faults/first_fault.h"
 #include "harness/run/sleep.h"
 #include "harness/run/spawn.h"
@@ -39,7 +41,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
       : setup_(run.setup),
         limit_(TimeForCommand(setup_.options)),
         signals_(run.io),
-        traffic_(run.nemesis.context().clients),
+        traffic_(run.nemesis.context().clients, IsLocal(setup_.options)),
         exchanges_(&traffic_, NamesOfServingNodes(setup_), setup_.options.op_timeout),
         assertions_(AssertionWatch::Of(setup_)),
         starter_(setup_, &traffic_, &assertions_, [&run](const Node& node) {
@@ -247,7 +249,9 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
 }  // namespace
 
 void SetUpDriver(const LiveRun& run) {
-  if (!run.plan.options.run.empty()) run.setup.parts.push_back(std::make_shared<Driver>(run));
+  if (run.plan.options.run.empty()) return;
+  run.setup.parts.push_back(std::make_shared<Driver>(run));
+  SetUpRecoveryWrite(run);
 }
 
 }  // namespace cleave

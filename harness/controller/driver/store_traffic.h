@@ -1,6 +1,8 @@
-// Sees the exchanges between a user's commands and the nodes of the store. A seccomp filter tells
-// which connections the commands make, and the kernel counts what these carry. Their bytes pass
-// through Cleave only in a run with faults of clients.
+// Sees the exchanges between a user's commands and the nodes of the store. The kernel counts what
+// their connections carry, so the bytes pass through Cleave only under faults of clients.
+//
+// In a local run, a gate in the private network tells of each new connection. Elsewhere the network
+// is the user's own, which Cleave leaves alone. A seccomp filter then holds the commands' calls.
 #pragma once
 
 #include <chrono>
@@ -10,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/cluster/network/connection_gate.h"
+#include "harness/controller/driver/socket_holders.h"
 #include "harness/controller/driver/tcp_counters.h"
 #include "nemesis/clients/diverted_programs.h"
 
@@ -33,13 +37,13 @@ class StoreTraffic {
   };
 
   /// `faults` is the relay of the faults of clients, or nullptr. Throws if the kernel lacks a part.
-  explicit StoreTraffic(ClientRelay* faults);
+  StoreTraffic(ClientRelay* faults, bool local);
 
   /// With `on_loopback`, a connection to that port on loopback leads to that node, unless somebody
   /// listens there. Many test suites know no other address.
   void SetPlaces(std::vector<Place> places, std::optional<Place> on_loopback);
   /// Calls `start`, which returns a process. Its descendants are watched.
-  void Start(const std::function<pid_t()>& start) { programs_.Start(start); }
+  void Start(const std::function<pid_t()>& start);
 
   /// Brings the counts up to date, unless that was done just now.
   void Look();
@@ -52,21 +56,27 @@ class StoreTraffic {
   struct Watched {
     std::string node;
     std::chrono::steady_clock::time_point opened, seen;
-    uint32_t sent = 0, received = 0;
+    std::optional<TcpCount> count = {};  // none until the kernel has listed it
   };
 
-  std::optional<int> Connect(int socket, const sockaddr* address, socklen_t size);
+  const Place* PlaceAt(const asio::ip::address& address, uint16_t port) const;
+  void Watch(const Place& place, uint64_t cookie, const std::optional<TcpCount>& count);
+  void Count(const TcpCount& now);
+  void AtGate(ConnectionGate::Held& held);
+  std::optional<int> AtConnect(int socket, const sockaddr* address, socklen_t size);
 
   ClientRelay* const faults_;
   std::optional<ClientRelay> from_loopback_;
   TcpCounters counters_;
   std::chrono::steady_clock::time_point looked_, newest_answered_;
-  mutable std::mutex mutex_;  // Connect has a thread of its own.
+  mutable std::mutex mutex_;  // AtGate and AtConnect have a thread of their own.
   std::vector<Place> places_;
   std::optional<Place> on_loopback_;
   std::map<uint64_t, Watched> watched_;  // by cookie
   std::map<std::string, Counts> counts_;
-  DivertedPrograms programs_;
+  SocketHolders commands_;
+  std::optional<ConnectionGate> gate_;
+  std::optional<DivertedPrograms> programs_;
 };
 
 }  // namespace cleave

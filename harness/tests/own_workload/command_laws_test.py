@@ -31,7 +31,7 @@ socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer(("", 7000), Echo).serve_forever()
 """
 STORE = {"name": "echo", "nodes": 1, "ports": {"port": 7000}, "ready": "tcp://{ip}:{port}",
-         "start": [sys.executable, "-IS", "{dir}/echo.py"]}
+         "start": [sys.executable, "-IS", "{dir}/echo.py"], "private_files": False}
 KILL = {"faults": [{"after": {"log": "strike"}, "f": "start-kill", "value": {"nodes": ["n1"]}},
                    {"after": {"ms": 300}, "f": "stop-kill"}]}
 # The words by which the verdict must tell of each ending.

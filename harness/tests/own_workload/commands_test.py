@@ -169,7 +169,7 @@ class Verdicts(Case):
                 self.assertEqual(cleave.returncode, -signal.SIGINT)
                 self.assertFalse((self.folder / "ran").exists())
                 self.assertIn('"stop":"cut-short"', self.file("history.jsonl"))
-                self.assertNotIn("waits no longer", self.file("cleave.log"))
+                self.assertNotIn("waits no longer", self.file("harness.log"))
 
     def test_a_check_that_never_asks_the_store_has_not_checked_its_data(self):
         self.assertIn("never asked the store", self.raft(0, "--run", PUT, "--check", "true", *CALM))

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # generated_command.sh ROLE ENDING WHEN BESIDE: a command that is right, apart from one ending at one
 # moment. It leaves the file `ended` then. Each moment is an event of the run, and never a time.
-role=$1 ending=$2 when=$3 beside=$4
+role=$1 ending=$2 when=$3 beside=$4 assertions=${ANTITHESIS_SDK_LOCAL_OUTPUT:-/dev/null}
 ulimit -c 0
 trap '' PIPE
 
 always() {
   printf '{"antithesis_assert":{"assert_type":"always","hit":true,"id":"%s","condition":%s}}\n' \
-    "$1" "$2" >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
+    "$1" "$2" >>"$assertions"
 }
 end() {
   : >>ended
@@ -15,7 +15,7 @@ end() {
     exit-*) exit "${ending#exit-}" ;;
     kill-*) kill "-${ending#kill-}" $$ ;;
     asserts) always "no write is lost" false ;;
-    garbles) echo '{"antithesis_assert":{"condition":fal' >>"$ANTITHESIS_SDK_LOCAL_OUTPUT" ;;
+    garbles) echo '{"antithesis_assert":{"condition":fal' >>"$assertions" ;;
     hangs) sleep 999 ;;
   esac
   exit 0
