@@ -46,6 +46,7 @@ TestRecord Unusual() {
   o.share = {"db.sock"};
   o.backtraces = false;
   o.core_files = o.audit = o.no_audit = o.facts = o.no_facts = true;
+  o.once = o.endless = true;
   o.beside = "api";
   o.requests = "requests.jsonl";
   o.skip_requests = {"compact"};

@@ -51,7 +51,8 @@ std::optional<RecordedAssertion> AssertionOfSdk(const Json& json) {
   }
   if (hit == false) one.news = RecordedAssertion::kDeclared;
   one.message = CleanSdkText(TextAt(json, "message", TextAt(json, "id")), kLongestName);
-  one.id = CleanSdkText(TextAt(json, "id"), kLongestName);
+  // Two assertions that differ only in a secret stay two.
+  one.id = CleanSdkText(WithAliases(TextAt(json, "id")), kLongestName);
   if (one.id.empty()) one.id = one.message;
   one.file = CleanSdkText(TextAt(At(json, "location"), "file"), kLongestName);
   one.line = CountAt(At(json, "location"), "begin_line");

@@ -60,6 +60,14 @@ class Commands(AssertionCase):
                          ["assertion-i-a-i-b-bf30", "assertion-i-a-i-b-8b16"])
         self.assertIn("assertion-failed", self.cleave(1, "check", "store/latest"))
 
+    def test_two_that_differ_only_in_a_secret_stay_two(self):
+        app = self.writer('line("Always", os.environ["FIRST_TOKEN"])',
+                          'line("Always", os.environ["SECOND_TOKEN"], False, hit=False)')
+        said = self.raft(0, "--run", f"{PUT}; {app}", *CALM,
+                         FIRST_TOKEN="swordfish", SECOND_TOKEN="catfish-7")
+        self.assertIn("1 of 2 assertions held", said)
+        self.assertNotRegex(self.file("history.jsonl"), "swordfish|catfish")
+
     def test_an_always_judges_a_load_that_never_ends(self):
         app = self.writer('line("Always", "held")', 'line("Always", "idle", False, hit=False)',
                           'line("Sometimes", "rare", False)', 'line("Sometimes", "usual", False)',
