@@ -48,6 +48,9 @@ std::string StoryOfCrash(const Json& detail) {
   if (const std::string advice = TextAt(detail, "advice"); !advice.empty()) {
     html += "<h3>What to do</h3>" + CrashParagraph("why", advice);
   }
+  if (const std::string id = TextAt(detail, "id"); !id.empty()) {
+    html += CrashParagraph("why", "`--known " + id + "` accepts this finding.");
+  }
   const uint64_t states = CountAt(detail, "states");
   html += "<h3>The state</h3><p class=\"why\">";
   if (states > 1) html += Grouped(states) + " states ended like this one. ";
@@ -66,7 +69,8 @@ std::string BannerOfCrashes(const ReportInput& input, const RunSummary& summary)
     if (check.verdict == Verdict::kValid || check.verdict == Verdict::kInvalid) continue;
     if (!check.data.contains("undecided")) html += CrashParagraph("note", check.reason);
   }
-  html += CrashParagraph("why", summary.consequence.empty() ? summary.load : summary.consequence);
+  html += CrashParagraph("why", summary.consequence) + CrashParagraph("why", summary.load);
+  html += CrashParagraph("why", summary.caveat);
   for (const auto& [title, list] :
        {std::pair("Not checked", &summary.unchecked), std::pair("Not tried", &summary.untried)}) {
     if (list->empty()) continue;
@@ -96,15 +100,19 @@ std::string PageOfCrashes(const ReportInput& input) {
             ? StoryOfCrash(anomaly->detail)
             : "<pre>" + Escape(WhyItIsWrong(anomaly->explanation)) + "</pre>");
   }
+  for (const Json& known : ListAt(input.results.DataOf(kStatesCheck), "accepted")) {
+    frame.body +=
+        CrashSection("accepted-" + std::to_string(++number),
+                     "Accepted: " + WithCode(TextAt(known, "headline")), StoryOfCrash(known));
+  }
   if (const Json& state = At(input.results.DataOf(kStatesCheck), "undecided"); state.is_object()) {
     frame.body += CrashSection("undecided", "The state without an answer", StoryOfCrash(state));
   }
   frame.navigation += "<a href=\"#run\">What was tested</a>";
-  frame.body +=
-      CrashSection("run", "What was tested",
-                   CrashParagraph("why", "Tested: " + summary.tested + ".") +
-                       CrashParagraph("why", summary.load) + "<div class=\"command\"><pre>" +
-                       Escape(CommandLine(input.test->options.command)) + "</pre></div>");
+  frame.body += CrashSection("run", "What was tested",
+                             CrashParagraph("why", "Tested: " + summary.tested + ".") +
+                                 "<div class=\"command\"><pre>" +
+                                 Escape(CommandLine(input.test->options.command)) + "</pre></div>");
   frame.footer =
       "Written by Cleave from the run directory. <code>cleave report RUN</code> writes it again.";
   return RenderFrame(frame);

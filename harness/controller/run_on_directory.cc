@@ -21,8 +21,7 @@ namespace {
 
 WorkspaceOptions WorkspaceOptionsOf(const TestOptions& options,
                                     const std::filesystem::path& mount_point) {
-  // The clock of files lags a little, and a file that a command writes must get a later time.
-  return {options, CallersVariables(), mount_point, {time(nullptr) - 1, 0}};
+  return {options, CallersVariables(), mount_point};
 }
 
 /// A command may have failed only because Cleave has refused its write.
@@ -55,12 +54,12 @@ class StatesProgress {
       points += one.points;
       tried += one.tried;
     }
-    const std::string text = record.calls == 0
-                                 ? "recording the run"
-                                 : std::to_string(record.milliseconds / 1000) +
-                                       " s: " + CountOf(record.states, "state") + ", " +
-                                       Grouped(tried) + " of " + CountOf(points, "crash point") +
-                                       ", " + CountOf(record.failed_syncs, "failed sync");
+    const std::string text =
+        record.calls == 0 ? "recording the run"
+                          : std::to_string(record.milliseconds / 1000) +
+                                " s: " + CountOf(record.states, "state") + ", " + Grouped(tried) +
+                                " of " + CountOf(points, "crash point") + ", " +
+                                CountOf(record.failed_syncs + record.failed_writes, "failed call");
     std::fprintf(stderr, on_terminal_ ? "\r%s\033[K" : "cleave: %s\n", text.c_str());
   }
 
@@ -114,9 +113,9 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
   return outcome;
 }
 
-std::vector<RecordedCommand> CheckStatesAgain(const TestOptions& options,
-                                              const std::filesystem::path& mount_point,
-                                              const std::vector<std::filesystem::path>& folders) {
+std::vector<CheckedState> CheckStatesAgain(const TestOptions& options,
+                                           const std::filesystem::path& mount_point,
+                                           const std::vector<std::filesystem::path>& folders) {
   return CheckSavedStates(WorkspaceOptionsOf(options, mount_point), folders);
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/plan/plan.h"
-#include "harness/record/recorded_command.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/run_directory.h"
 #include "harness/run/test.h"
 
@@ -14,8 +14,8 @@ TestOutcome RunOnDirectory(const Plan& plan, const std::filesystem::path& mount_
                            RunDirectory& directory);
 
 /// The same for the check alone, on states that a run has kept.
-std::vector<RecordedCommand> CheckStatesAgain(const TestOptions& options,
-                                              const std::filesystem::path& mount_point,
-                                              const std::vector<std::filesystem::path>& folders);
+std::vector<CheckedState> CheckStatesAgain(const TestOptions& options,
+                                           const std::filesystem::path& mount_point,
+                                           const std::vector<std::filesystem::path>& folders);
 
 }  // namespace cleave

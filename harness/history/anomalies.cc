@@ -52,6 +52,8 @@ constexpr AnomalyInfo kRows[] = {
     {"torn-write", 0, 0, kBrokenInvariant},
     {"not-atomic", 0, 0, kBrokenInvariant},
     {"ignored-sync-error", 0, 0, kBrokenInvariant},
+    {"mishandled-error", 0, 0, kBrokenInvariant},
+    {"bad-recovery", 0, 0, kBrokenInvariant},
 
     // Liveness.
     {"did-not-recover", kStandstill | kStaysDown, 0, kNoRecovery},

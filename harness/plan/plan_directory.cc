@@ -1,11 +1,14 @@
 // See plan_directory.h.
 #include "harness/plan/plan_directory.h"
 
-#include <sched.h>
+#include <bit>
 
 #include "harness/base/environment.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
+#include "harness/base/usable_cores.h"
+#include "harness/record/findings/accepted.h"
+#include "harness/record/logins/shell_secrets.h"
 #include "targets/described/own_workloads.h"
 #include "workloads/own/commands/commands_plan.h"
 
@@ -13,16 +16,12 @@ namespace cleave {
 namespace {
 
 const std::vector<std::string> kOptionsOfDirectory = {
-    "setup",       "run",           "check",      "folder",    "nemesis", "time-limit", "seed",
-    "concurrency", "recovery-time", "keep-going", "save-data", "share",   "keep-data",  "store"};
+    "setup",       "run",       "check",      "dump",      "folder",      "nemesis",
+    "sector-size", "known",     "time-limit", "seed",      "concurrency", "recovery-time",
+    "keep-going",  "save-data", "share",      "keep-data", "store"};
 const std::vector<std::string> kFaultsOfDirectory = {
     "crash-point", "crash-point:kill", "crash-point:power-loss", "crash-point:power-loss-strict",
-    "error-point", "error-point:eio"};
-
-int UsableCores() {
-  cpu_set_t cores;
-  return sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
-}
+    "error-point", "error-point:eio",  "error-point:enospc",     "error-point:short-write"};
 
 std::vector<std::string> CommandOfDirectory(const TestOptions& options) {
   const TestRequest usual;
@@ -50,6 +49,14 @@ const TargetInfo& DirectoryTarget() {
   return kTarget;
 }
 
+void RefuseOptionsOfDirectory(const TestRequest& request) {
+  for (const char* name : {"dump", "sector-size", "known"}) {
+    if (!request.Has(TestOptionNamed(name).member)) continue;
+    throw UsageError("--" + std::string(name) + " of `cleave test` works only with the target " +
+                     kDirectoryTarget);
+  }
+}
+
 TestOptions OptionsOfDirectory(const TestRequest& request) {
   for (const auto& [option, text] : request.given()) {
     const bool harmless = option->Sets(&TestOptions::target) || option->Sets(&TestOptions::quiet) ||
@@ -62,6 +69,7 @@ TestOptions OptionsOfDirectory(const TestRequest& request) {
   TestOptions options = request.options();
   options.workload = kCommandsWorkload;
   options.nodes = 1;
+  options.known = KnownPatterns(options.known);
   if (!request.Has(&TestOptions::concurrency)) options.concurrency = UsableCores();
   if (!request.Has(&TestOptions::nemesis)) options.nemesis = {"crash-point", "error-point"};
   return options;
@@ -72,9 +80,19 @@ Plan PlanDirectory(TestOptions options) {
   const auto require = [](bool right, const std::string& words) {
     if (!right) throw UsageError(words);
   };
-  require(!WithoutBlanksAround(options.run).empty() && !WithoutBlanksAround(options.check).empty(),
-          "the target directory needs two shell lines, as in: --run './prog {data}' --check "
-          "'./check {data} {lines}'");
+  require(!WithoutBlanksAround(options.run).empty() &&
+              !WithoutBlanksAround(options.check + options.dump).empty(),
+          "the target directory needs --run, and --check or --dump, as in: --run './prog {data} "
+          "{life}' --check './check {data} {lines}'");
+  require(options.check.empty() || options.dump.empty(),
+          "--dump takes the place of --check, so give only one of them");
+  require(!(options.setup + options.check + options.dump).contains(kLifeMark),
+          "{life} is for --run: it counts the starts of the program on one directory");
+  require(!options.dump.contains(kLinesMark),
+          "{lines} is for --check: --dump prints what the store holds, whatever was promised");
+  require(options.sector_size >= 512 && options.sector_size <= 1 << 16 &&
+              std::has_single_bit(static_cast<unsigned>(options.sector_size)),
+          "--sector-size must be a power of two from 512 to 65536");
   require(!options.run.contains("{lines}"),
           "{lines} is for --check: it is a file with what --run has printed before the crash");
   require(options.time_limit > 0, "--time-limit must be more than 0");
@@ -88,6 +106,7 @@ Plan PlanDirectory(TestOptions options) {
   const int jobs = options.concurrency;
   FitOptionsToCommands(DirectoryTarget(), &options);
   TakeCommands(DirectoryTarget(), &options);
+  AddSecretsOfShellLine(options.dump);
   options.concurrency = jobs;
   options.command = CommandOfDirectory(options);
   Plan plan;

@@ -11,7 +11,8 @@ namespace cleave {
 /// It makes no Target, and so is not in the table of targets.
 const TargetInfo& DirectoryTarget();
 
-/// Both throw UsageError.
+/// These throw UsageError. The first is for the other targets.
+void RefuseOptionsOfDirectory(const TestRequest& request);
 TestOptions OptionsOfDirectory(const TestRequest& request);
 Plan PlanDirectory(TestOptions options);
 

@@ -18,7 +18,7 @@ constexpr char kVariablesFile[] = "variables.json";
 /// The shell lines, and the text files that they name.
 std::string TextOfCommands(const TestOptions& options) {
   constexpr uintmax_t kLargestScript = 1 << 20;
-  const std::string lines = Join({options.setup, options.run, options.check}, "\n");
+  const std::string lines = Join({options.setup, options.run, options.check, options.dump}, "\n");
   std::string text = lines;
   for (const std::filesystem::path& file : FilesNamedBy(lines, options.folder)) {
     std::error_code error;

@@ -22,6 +22,8 @@ void EachValueOfFinding(auto& finding, auto visit) {
   visit("advice", finding.advice);
   visit("where", finding.where);
   visit("on-ext4", finding.on_ext4);
+  visit("at-creation", finding.at_creation);
+  visit("difference", finding.difference);
   visit("states", finding.states);
   visit("saved", finding.saved);
 }
@@ -43,6 +45,18 @@ void EachValueOfStates(auto& record, auto visit) {
   visit("complete", record.complete);
   visit("ms", record.milliseconds);
   visit("jobs", record.jobs);
+  visit("runs-elsewhere", record.runs_elsewhere);
+  visit("piped", record.piped);
+  visit("vacuity", record.vacuity);
+  visit("has-lives", record.has_lives);
+  visit("no-second-life", record.no_second_life);
+  visit("lives", record.lives);
+  visit("kills", record.kills);
+  visit("failed-writes", record.failed_writes);
+  visit("planned-writes", record.planned_writes);
+  visit("unmet-faults", record.unmet_faults);
+  visit("stopped-starts", record.stopped_starts);
+  visit("rest-ms", record.rest_milliseconds);
 }
 
 struct StoredValueReader {
@@ -50,6 +64,10 @@ struct StoredValueReader {
   void operator()(const char* key, std::string& text) const { text = TextAt(json, key); }
   void operator()(const char* key, uint64_t& count) const { count = CountAt(json, key); }
   void operator()(const char* key, bool& flag) const { flag = At(json, key) == true; }
+  void operator()(const char* key, DirectoryRecord::Vacuity& why) const {
+    why = static_cast<DirectoryRecord::Vacuity>(
+        std::min<uint64_t>(CountAt(json, key), DirectoryRecord::kConstantDump));
+  }
 };
 
 Json JsonOfCrashFinding(const CrashFinding& finding) {
@@ -66,6 +84,11 @@ CrashFinding CrashFindingFromJson(const Json& json) {
 }
 
 }  // namespace
+
+std::string SubjectOf(const RecordedCommand& command, const TestOptions& options) {
+  if (command.role != RecordedCommand::kCheck || options.dump.empty()) return command.Subject();
+  return "--dump" + command.Subject().substr(command.Option().size());
+}
 
 Json ToJson(const std::vector<CrashStep>& steps) {
   Json json = Json::array();

@@ -77,6 +77,7 @@ struct PowerLoss {
   bool torn = false;
   uint64_t seed = 0;    // decides what a torn loss keeps
   bool strict = false;  // a name is durable only if its own directory was synced
+  bool zeros = true;    // a torn loss may keep the size of an append without its data
 };
 
 /// What a disk had lost when its power came back.

@@ -13,6 +13,8 @@ python3-psycopg2:audits PostgreSQL
 python3-pymysql:audits MariaDB
 nodejs:the official client of Table Store
 npm:installs it
+xfsprogs:a real file system in the tests
+btrfs-progs:another one
 $package_packages"
 # Ubuntu has Chromium only as a snap.
 grep -qsx ID=ubuntu /etc/os-release || slow_packages+="

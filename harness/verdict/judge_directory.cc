@@ -3,61 +3,26 @@
 
 #include <algorithm>
 
-#include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/findings/accepted.h"
 #include "harness/record/recorded_assertion.h"
 #include "harness/record/run_directory.h"
+#include "harness/verdict/crash_anomaly.h"
+#include "harness/verdict/directory_coverage.h"
 
 namespace cleave {
 namespace {
 
-std::string NameOfCrashRules(const std::string& selector) {
-  return selector == "kill"         ? "kills"
-         : selector == "power-loss" ? "the rules of ext4"
-                                    : "the strict rules";
-}
-
-/// What the check has printed, in one line. A long traceback is cut down to its last line.
-std::string AnswerOfCheck(const RecordedCommand& check) {
-  constexpr size_t kMostBytes = 300;
-  std::string said(WithoutBlanksAround(check.said));
-  if (said.size() > kMostBytes) said.erase(0, said.rfind('\n') + 1);
-  said = WithReplaced(said, '\n', ' ');
-  said.erase(std::ranges::unique(said, [](char a, char b) { return a == ' ' && b == ' '; }).begin(),
-             said.end());
-  said = Shorten(WithoutBlanksAround(said), kMostBytes);
-  if (check.code == 1 && !said.empty()) return "The check said: " + said;
-  const int signal = check.stopped ? 0 : check.Signal();
-  const char* const name = signal > 0 ? sigabbrev_np(signal) : nullptr;
-  return "The check " + (name != nullptr ? "died of SIG" + std::string(name) : check.Ending()) +
-         (said.empty() ? "." : ", and said: " + said);
-}
-
-Json DetailOfCrash(const CrashFinding& finding) {
-  return {{"cause", finding.cause},        {"headline", finding.headline},
-          {"crash", finding.crash},        {"answer", AnswerOfCheck(finding.check)},
-          {"said", finding.check.said},    {"advice", finding.advice},
-          {"where", finding.where},        {"on-ext4", finding.on_ext4},
-          {"states", finding.states},      {"saved", finding.saved},
-          {"steps", ToJson(finding.steps)}};
-}
-
-std::string KeptStateLine(const CrashFinding& finding) {
-  return finding.saved.empty() ? "" : "\nThat directory: " + finding.saved + "/data";
-}
-
-Anomaly AnomalyOfCrash(const CrashFinding& finding) {
-  Anomaly anomaly;
-  anomaly.name = finding.name;
-  anomaly.explanation = finding.headline + "\n" + finding.crash + "\n" +
-                        AnswerOfCheck(finding.check) + "\n" + finding.advice + " " + finding.where +
-                        KeptStateLine(finding);
-  anomaly.detail = DetailOfCrash(finding);
-  anomaly.log_line = finding.cause;
-  return anomaly;
-}
+/// The headline and the advice, in the order of DirectoryRecord::Vacuity.
+constexpr std::pair<const char*, const char*> kWordsOfVacuity[] = {
+    {"", ""},
+    {"--run printed no line after a write, so it made no promise that a crash could break.",
+     "print a line to standard output after each commit; standard error does not count"},
+    {"Cleave has not seen the lines of --run in time, so it cannot tell when they were promised.",
+     "flush each line, and let no pipe stand between the program and Cleave"},
+    {"--dump prints the same at every line of --run, so it cannot show a lost commit.",
+     "let --dump print all that the store holds, and let --run print a line after each commit"}};
 
 class DirectoryJudge {
  public:
@@ -71,7 +36,13 @@ class DirectoryJudge {
                    {"recoveries", record_.recoveries},
                    {"syncs", record_.syncs},
                    {"failed-syncs", record_.failed_syncs},
+                   {"failed-writes", record_.failed_writes},
+                   {"lives", record_.lives},
                    {"complete", record_.complete}};
+    if (record_.states > 0) {
+      summary_.load = CoverageOfDirectory(record_, test_.options);
+      summary_.untried = UntriedOfDirectory(record_, test_.options);
+    }
     Decide();
     check_.judged_data = record_.states > 0;
     check_.anomaly_count = check_.anomalies.size();
@@ -79,7 +50,6 @@ class DirectoryJudge {
                       CountOf(record_.lines, "line") + " of --run, " +
                       CountOf(record_.states, "state") + " in " +
                       Duration(static_cast<int64_t>(record_.milliseconds) * 1'000'000);
-    if (record_.states > 0) summary_.load = Coverage();
     Judgement judgement = {check_.verdict, {check_}};
     if (!test_.error.empty()) {
       judgement.results.push_back({"environment", Verdict::kUnknown, test_.error, {}, 0, {}});
@@ -98,129 +68,98 @@ class DirectoryJudge {
     check_.reason = std::move(reason);
   }
 
+  void JudgeFailedRun(const RecordedCommand& run) {
+    const std::string subject = SubjectOf(run, test_.options) + " " + run.Ending();
+    if (record_.runs_elsewhere) {
+      return End(Verdict::kUnknown,
+                 subject + " on Cleave's disk, but not in an ordinary directory.",
+                 "{data} is a file system of its own, so make new files there or in $TMPDIR" +
+                     run.Quote());
+    }
+    const std::string words = subject + " without any fault.";
+    const char* const name = run.assertion.empty() ? kCommandFailed : kAssertionFailed;
+    check_.anomalies.push_back({name, words + "\n" + run.said, {}, kNoKey, nullptr});
+    summary_.anomaly = 1;
+    summary_.consequence = "No crash was tried.";
+    End(Verdict::kInvalid, words, run.Option() + " failed");
+  }
+
+  /// Returns whether any is not accepted.
+  bool JudgeFindings() {
+    uint64_t failed = 0;
+    for (const CrashFinding& one : record_.findings) {
+      if (IsAccepted(one, test_.options.known)) {
+        accepted_.push_back(IdOfCrash(one));
+        check_.data["accepted"].push_back(DetailOfCrash(one));
+      } else {
+        check_.anomalies.push_back(AnomalyOfCrash(one));
+        failed += one.states;
+      }
+    }
+    if (!accepted_.empty()) summary_.caveat = "--known has accepted " + Join(accepted_) + ".";
+    if (check_.anomalies.empty()) return false;
+    const std::string reason = "the check failed on " + Grouped(failed) + " of " +
+                               CountOf(std::max(failed, record_.states), "state") + ", for " +
+                               CountOf(check_.anomalies.size(), "cause");
+    summary_.anomaly = 1;
+    summary_.consequence = "T" + reason.substr(1) + ".";
+    End(Verdict::kInvalid, WhatHappened(check_.anomalies[0].explanation), reason);
+    return true;
+  }
+
   void Decide() {
-    for (const CrashFinding& one : record_.findings)
-      check_.anomalies.push_back(AnomalyOfCrash(one));
-    if (const std::optional<RecordedCommand>& run = record_.failed_run) {
-      const std::string words = run->Subject() + " " + run->Ending() + " without any fault.";
-      const char* const name = run->assertion.empty() ? kCommandFailed : kAssertionFailed;
-      check_.anomalies.push_back({name, words + "\n" + run->said, {}, kNoKey, nullptr});
-      summary_.anomaly = 1;
-      summary_.consequence = "No crash was tried.";
-      return End(Verdict::kInvalid, words, run->Option() + " failed");
-    }
-    if (!record_.findings.empty()) {
-      uint64_t failed = 0;
-      for (const CrashFinding& one : record_.findings) failed += one.states;
-      const std::string reason = "the check failed on " + Grouped(failed) + " of " +
-                                 CountOf(std::max(failed, record_.states), "state") + ", for " +
-                                 CountOf(record_.findings.size(), "cause");
-      summary_.anomaly = 1;
-      summary_.consequence = "T" + reason.substr(1) + ".";
-      if (test_.options.keep_going && !record_.complete)
-        summary_.consequence += " The time was over before all crashes had their turn.";
-      return End(Verdict::kInvalid, record_.findings[0].headline, reason);
-    }
+    if (record_.failed_run) return JudgeFailedRun(*record_.failed_run);
+    if (JudgeFindings()) return;
     if (const std::optional<CrashFinding>& state = record_.undecided) {
       check_.data["undecided"] = DetailOfCrash(*state);
       return End(Verdict::kUnknown, state->headline,
-                 state->crash + " " + AnswerOfCheck(state->check) +
-                     WithReplaced(KeptStateLine(*state), '\n', ' '));
+                 state->crash + " " + AnswerInFinding(*state) + " " + KeptStateLine(*state));
     }
     if (!test_.error.empty() || test_.interrupted) {
       return End(Verdict::kUnknown, "The test did not come to its end.", "it did not finish");
+    }
+    if (!record_.stopped_run.empty()) {
+      return End(Verdict::kUnknown, "Cleave stopped --run when " + record_.stopped_run + ".",
+                 "the rest of --run was not tried; make it shorter, or raise --time-limit");
     }
     if (record_.changes == 0) {
       return End(Verdict::kVacuous, "--run wrote nothing into {data}, so no crash could harm it.",
                  "let --run keep its files in {data}");
     }
+    if (const auto& [headline, advice] = kWordsOfVacuity[record_.vacuity]; *headline != '\0') {
+      return End(Verdict::kVacuous, headline, advice);
+    }
     if (!record_.tried_each_kind) {
       return End(Verdict::kUnknown, "The time was over before each kind of crash had its turn.",
-                 "raise --time-limit, or make --run or --check shorter");
+                 "raise --time-limit, or make your commands shorter");
+    }
+    if (record_.unmet_faults > record_.failed_syncs + record_.failed_writes) {
+      return End(Verdict::kUnknown, "Most calls that were to fail did not come again.",
+                 "let --run make the same calls each time");
     }
     if (record_.states == 0) {
-      return End(Verdict::kVacuous, "No fault took effect.", "--run made no sync that could fail");
+      return End(Verdict::kVacuous, "No fault took effect.", "--run made no call that could fail");
     }
     Pass();
   }
 
   void Pass() {
     const std::string states = CountOf(record_.states, "state");
-    const std::string start = record_.has_setup ? "what --setup has left" : "an empty directory";
-    std::string headline = record_.complete
-                               ? "Your check passed on all " + states + " that Cleave made"
-                               : "Your check passed on the " + states + " for which there was time";
-    const auto leave_out = [&](CheckEnding ending, std::string subject, std::string cause) {
-      check_.unchecked.push_back({ending, std::move(subject), std::move(cause)});
-      summary_.unchecked.push_back(check_.unchecked.back().Words());
-    };
-    if (record_.accepts_start) {
-      headline += ", but durability was not checked";
-      leave_out(CheckEnding::kDoesNotApply, "durability",
-                "the check also accepts " + start + " after all printed lines");
-    }
-    if (!record_.stopped_run.empty()) {
-      leave_out(CheckEnding::kUnfinished, "the rest of --run",
-                "Cleave stopped it when " + record_.stopped_run);
-    }
-    if (!record_.complete) {
-      leave_out(CheckEnding::kUnfinished, "some repetitions of each kind of crash",
-                "--time-limit was over");
-    }
-    if (record_.mapped) {
-      leave_out(CheckEnding::kDoesNotApply, "mapped pages that reach the disk early",
-                "Cleave sees them only when the kernel writes them");
-    }
-    if (record_.unseen_kills > 0) {
-      leave_out(CheckEnding::kDoesNotApply, CountOf(record_.unseen_kills, "kill"),
-                "they would have kept mapped pages that Cleave had not seen");
-    }
-    if (!Tried("power-loss") && !Tried("power-loss-strict")) {
-      summary_.untried.emplace_back("power losses (crash-point)");
-    } else if (!Tried("power-loss-strict")) {
-      summary_.untried.emplace_back("other file systems than ext4 (crash-point:power-loss-strict)");
-    }
-    if (!FailsSyncs()) summary_.untried.emplace_back("failing syncs (error-point)");
+    std::string headline = test_.options.dump.empty() ? "Your check passed" : "Your dump was right";
+    headline += record_.complete ? " on all " + states + " that Cleave made"
+                                 : " on the " + states + " for which there was time";
+    if (!accepted_.empty())
+      headline += ", apart from " + CountOf(accepted_.size(), "known finding");
+    if (record_.accepts_start) headline += ", but durability was not checked";
+    check_.unchecked = UncheckedOfDirectory(record_);
+    for (const Unchecked& one : check_.unchecked) summary_.unchecked.push_back(one.Words());
     End(Verdict::kValid, headline + ".", "the check passed on " + states);
-  }
-
-  bool Tried(const std::string& selector) const {
-    return std::ranges::contains(record_.coverage, selector, &DirectoryRecord::Coverage::selector);
-  }
-
-  bool FailsSyncs() const {
-    return std::ranges::any_of(test_.options.nemesis, [](const std::string& word) {
-      return RequestedFault(word).fault == "error-point";
-    });
-  }
-
-  std::string Coverage() const {
-    const auto share = [](uint64_t done, uint64_t all, const std::string& noun) {
-      return (done == all && all > 1 ? "all " : Grouped(done) + " of ") + CountOf(all, noun);
-    };
-    std::vector<std::string> points;
-    std::string before;
-    for (const auto& [selector, all, tried] : record_.coverage) {
-      const std::string some = share(tried, all, "point");
-      points.push_back((std::exchange(before, some) == some ? "" : "at " + some + " ") + "by " +
-                       NameOfCrashRules(selector));
-    }
-    std::vector<std::string> parts;
-    if (!points.empty()) parts.push_back("Cleave crashed --run " + JoinWithAnd(points) + ".");
-    if (record_.recoveries > 0) {
-      parts.push_back("It crashed the check in " + CountOf(record_.recoveries, "kind") +
-                      " of recovery.");
-    }
-    if (FailsSyncs() && record_.syncs > 0) {
-      parts.push_back("It failed " + share(record_.failed_syncs, record_.syncs, "sync") + ".");
-    }
-    return Join(parts, " ");
   }
 
   Omissions LeftOut() const {
     Omissions omissions;
     if (record_.states > 0 && !record_.coverage.empty()) omissions.struck.insert("crash-point");
-    if (record_.failed_syncs > 0) omissions.struck.insert("error-point");
+    if (record_.failed_syncs + record_.failed_writes > 0) omissions.struck.insert("error-point");
     omissions.seconds = static_cast<double>(record_.milliseconds) / 1e3;
     omissions.cut_short = check_.verdict == Verdict::kInvalid && !record_.complete;
     return omissions;
@@ -230,6 +169,7 @@ class DirectoryJudge {
   const DirectoryRecord record_;
   CheckResult check_;
   RunSummary summary_;
+  std::vector<std::string> accepted_;  // ids
 };
 
 }  // namespace

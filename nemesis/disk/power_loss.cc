@@ -33,7 +33,12 @@ class PowerLossFault : public KillFirst {
     if (parameters.is_null()) parameters = Json::object();
     Json unsynced = TakeMember("unsynced", &parameters), seed = TakeMember("seed", &parameters);
     const bool strict = TakeStrict(&parameters);
+    const Json zeros = TakeMember("zeros", &parameters);
+    if (!zeros.is_null() && !zeros.is_boolean()) {
+      throw FaultError("\"zeros\" must be true or false, not " + DumpJson(zeros));
+    }
     parameters = co_await KillFirst::Choose(context, std::move(parameters));
+    if (zeros == false) parameters["zeros"] = false;
     if (strict) parameters["strict"] = true;
     if (unsynced.is_null()) unsynced = context.random.Chance(0.5) ? kLost : kTorn;
     if (unsynced != kLost && unsynced != kTorn) {
@@ -75,6 +80,7 @@ class PowerLossFault : public KillFirst {
     PowerLoss loss;
     loss.torn = parameters["unsynced"] == kTorn;
     loss.strict = parameters.value("strict", false);
+    loss.zeros = parameters.value("zeros", true);
     loss.seed = Random::For(parameters["seed"].get<uint64_t>(), node.name()).Next();
     const LostData lost = co_await LosePowerOn(node, loss);
     if (!lost.destroyed.contains("unused")) any_disk_used_ = true;

@@ -11,6 +11,7 @@
 #include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/calm_failure.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/responses.h"
 #include "harness/record/results.h"
 #include "harness/record/severity.h"
@@ -283,6 +284,12 @@ void AddWhatWasLeftOut(const Judgement& judgement, const RunSummary& summary, Su
     AddLines(SummaryLine::kPlain, 2, "Not tried: " + Join(summary.untried, "; ") + ".", lines);
 }
 
+/// A test of a directory goes on after a finding, so its failure must tell how far it came.
+void AddCoverageOfFailure(const Judgement& judgement, SummaryLines* lines) {
+  if (judgement.verdict != Verdict::kInvalid || judgement.DataOf(kStatesCheck).empty()) return;
+  AddLines(SummaryLine::kPlain, 2, judgement.summary->load, lines);
+}
+
 /// The test double, and how much a run without a violation has tested.
 SummaryLines LinesOfWhatWasTested(const Judgement& judgement, const RunSummary& summary) {
   SummaryLines lines;
@@ -332,6 +339,7 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
   if (failovers != judgement.results.end()) AddFailoverLines(*failovers, &lines);
   if (run) AddLines(SummaryLine::kPlain, 2, "Tested: " + run->tested + ".", &lines);
+  if (run) AddCoverageOfFailure(judgement, &lines);
   return lines;
 }
 
@@ -350,6 +358,7 @@ SummaryLines LinesOfConclusion(const Judgement& judgement) {
   SummaryLines lines;
   AddLines(SummaryLine::kPlain, 2, "Summary: " + WithShortKeys(summary.headline), &lines);
   std::ranges::move(LinesOfWhatWasTested(judgement, summary), std::back_inserter(lines));
+  AddCoverageOfFailure(judgement, &lines);
   AddWhatWasLeftOut(judgement, summary, &lines);
   return lines;
 }

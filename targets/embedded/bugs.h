@@ -25,5 +25,6 @@ inline constexpr Bug kFracturedRead = "fractured-read";               // Replica
 inline constexpr Bug kDirtyRead = "dirty-read";                       // Replica::Look
 inline constexpr Bug kHalfSnapshot = "half-snapshot";                 // Replica::ApplyCommitted
 inline constexpr Bug kChecksumNotVerified = "checksum-not-verified";  // server/frame.cc
+inline constexpr Bug kLogNotSynced = "log-not-synced";                // RaftCore::TakePersist
 
 }  // namespace cleave::embedded

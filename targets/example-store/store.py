@@ -29,7 +29,7 @@ class Cells:
         if sync:  # a power loss may also take the name of a new file
             os.fsync(os.open(os.path.dirname(path) or ".", os.O_RDONLY))
         self.file.seek(0)
-        text = self.file.read()
+        text = self.file.read().partition("\0")[0]  # a power loss may leave zeros for an append
         whole = text[: text.rfind("\n") + 1]
         self.file.truncate(len(whole))  # a crash may have torn the last line, which was never answered
         for line in whole.splitlines():

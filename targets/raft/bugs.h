@@ -12,7 +12,6 @@ inline constexpr embedded::Bug kVoteNotPersisted = "vote-not-persisted";  // Raf
 inline constexpr embedded::Bug kLogNotPersisted = "log-not-persisted";    // RaftCore::TakePersist
 inline constexpr embedded::Bug kCommitOldTerm = "commit-old-term";        // RaftCore::OwnTermRule
 inline constexpr embedded::Bug kClockLease = "clock-lease";               // RaftCore::Read
-inline constexpr embedded::Bug kLogNotSynced = "log-not-synced";          // RaftCore::TakePersist
 inline constexpr embedded::Bug kVoteCountedTwice = "vote-counted-twice";  // HandleVoteReply
 
 /// These, and those of the shared parts, in the order in which people should read them.

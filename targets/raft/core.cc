@@ -151,7 +151,7 @@ std::optional<Batch> RaftCore::TakePersist() {
   Batch batch;
   batch.sequence = ++sequence_;
   // Bug log-not-synced: what is appended to the log may stay in the operating system's cache.
-  batch.sync = rewrite_ || options_.bug != kLogNotSynced;
+  batch.sync = rewrite_ || options_.bug != embedded::kLogNotSynced;
   if (hard_dirty_) batch.hard_state = hard_;
   if (rewrite_) {
     batch.snapshot = snapshot_;

@@ -190,6 +190,15 @@ void Disk::ServerStarts() {
   OnThread([this] { served_->tree.data.ServerStarts(); });
 }
 
+std::string Disk::Restart(size_t life) {
+  std::string lines;
+  OnThread([&] {
+    recorder_->Restart(life);
+    lines = recorder_->Lines();
+  });
+  return lines;
+}
+
 LostData Disk::LosePower(const PowerLoss& loss) {
   Unmount();
   LostData lost;

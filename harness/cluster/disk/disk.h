@@ -38,6 +38,8 @@ class Disk {
   void Sync();
   /// See StoredData.
   void ServerStarts();
+  /// Tells the recorder that another command begins, and returns the lines so far.
+  std::string Restart(size_t life);
   /// No program may use the disk meanwhile. Afterwards it works again.
   LostData LosePower(const PowerLoss& loss);
   /// Calls `change` while the disk is not mounted. What it leaves in the folder is durable, and

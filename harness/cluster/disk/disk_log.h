@@ -34,16 +34,17 @@ struct NameInFolder {
 struct LoggedFile {
   NameInFolder origin;        // where it was when the log began; no folder if it was made later
   FileAttributes attributes;  // of one that was made later
+  /// Each time of its last modification, in nanoseconds, after the number of calls that gave it.
+  std::vector<std::pair<size_t, int64_t>> times = {};
 };
 
 struct CallEffect {
   enum Kind : uint8_t {
-    kSaved,        // the pages of `range` are durable, and so is `size`
-    kSavedByExt4,  // the same, but not in strict mode
-    kFailed,       // the dirty pages of `range` are clean, and were not written
-    kReverted,     // programs now read `bytes` at the begin of `range`
-    kCommitted,    // the name of `call` is durable, but not in strict mode
-    kSettled,      // it is durable
+    kSaved,      // the pages of `range` are durable, and so is `size`
+    kFailed,     // the dirty pages of `range` are clean, and were not written
+    kReverted,   // programs now read `bytes` at the begin of `range`
+    kCommitted,  // ext4's journal has all names, truncations and holes before `call`
+    kSettled,    // the name of `call` is durable
   };
   Kind kind;
   FileId file = kNoFile;
@@ -67,7 +68,9 @@ struct LoggedCall {
     kSync,
     kSyncAll,
     kFailedSync,
-    kLine,  // of the program's output
+    kRefused,  // with `error`; `bytes` has the verb, and a write has `offset` and `length`
+    kLine,     // of the program's output
+    kRestart,  // the program was killed, and its life `offset` begins; 0: the check does
   };
   Kind kind;
   FileId file = kNoFile;
@@ -75,18 +78,28 @@ struct LoggedCall {
   NameInFolder from = {}, to = {};
   std::string path = {}, new_path = {};  // at that time, for people
   off_t offset = 0;                      // of a write; or the new size
+  off_t length = 0;                      // of a write
   std::string bytes = {};                // that were written or printed
   bool mapped = false;                   // the kernel has written a page of a mapping
+  bool hole = false;                     // the write stands for a hole that was punched
+  int error = 0;
+  uint32_t number = 0;  // among the file's writes, or among its syncs: see DiskFault
   FileAttributes attributes = {};
+  std::vector<size_t> needs = {};  // the older names without which this one cannot reach the disk
   std::vector<CallEffect> effects = {};
 
   bool ChangesNames() const { return kind <= kExchange; }
   bool ChangesData() const { return kind <= kResize; }
+  bool Failed() const { return kind == kFailedSync || kind == kRefused; }
 };
 
 struct DiskLog {
   std::vector<LoggedFile> files = {{}};  // the first is the root
   std::vector<LoggedCall> calls = {};
+  bool piped = false;  // the standard output of a process that wrote was a pipe or a socket
 };
+
+/// Leaves out the calls on files that never got from this folder, or from nowhere, into the root.
+void DropUnseenFiles(FileId temporary, DiskLog* log);
 
 }  // namespace cleave

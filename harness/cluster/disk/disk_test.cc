@@ -67,13 +67,62 @@ TEST_F(DiskTest, BringsBackTheDataBetweenTheHolesOfALargeFileThatWasCut) {
   EXPECT_TRUE(Read("sparse") == whole);
 }
 
-TEST_F(DiskTest, KeepsTheContentsOfAFileThatHasReplacedAnotherOne) {
-  Write("replaced", 0, "old", fsync);
-  Write("other", 0, "new");
-  fs::rename(At("other"), At("replaced"));
-  Write("third", 0, "", fsync);
-  LosePower();
-  EXPECT_EQ(Read("replaced"), "new");
+TEST_F(DiskTest, TheSyncOfAFileThatHasNotChangedSavesNoName) {
+  for (const bool changes : {false, true}) {
+    Write("lock", 0, "1", fsync);
+    Write("new", 0, "");
+    Write("lock", 0, changes ? "2" : "", fsync);
+    LosePower();
+    EXPECT_EQ(Read("new"), changes ? "" : "none");
+  }
+}
+
+TEST_F(DiskTest, TheJournalHasTruncationsAndHolesWithTheNames) {
+  for (const bool strict : {false, true}) {
+    const std::string old(2 * kDiskPage, 'o');
+    for (const char* name : {"cut", "holed"}) Write(name, 0, old);
+    disk_->Sync();
+    fs::resize_file(At("cut"), 1);
+    constexpr int kPunch = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
+    ASSERT_EQ(fallocate(ScopedFd(open(At("holed").c_str(), O_RDWR)).get(), kPunch, 0, kDiskPage),
+              0);
+    ASSERT_EQ(fsync(ScopedFd(open(folder_.c_str(), O_RDONLY)).get()), 0);
+    disk_->LosePower({.strict = strict});
+    EXPECT_EQ(Read("cut").size(), strict ? old.size() : 1);
+    EXPECT_EQ(Read("holed").find('o'), strict ? 0 : kDiskPage);
+  }
+}
+
+TEST_F(DiskTest, ATornAppendEndsWithAWriteOrAPageAndMayHaveZeros) {
+  for (const bool zeros : {false, true}) {
+    std::set<size_t> sizes, first_zeros;
+    for (uint64_t seed = 0; seed < 150; ++seed) {
+      fs::remove(At("log"));
+      Write("log", 0, "head", fsync);
+      Write("log", 4, std::string(996, 'a'));
+      Write("log", 1000, std::string(4000, 'b'));
+      disk_->LosePower({.torn = true, .seed = seed, .zeros = zeros});
+      sizes.insert(Read("log").size());
+      first_zeros.insert(Read("log").find('\0'));
+    }
+    EXPECT_EQ(sizes, (std::set<size_t>{4, 1000, 4096, 5000}));
+    EXPECT_EQ(first_zeros.contains(4), zeros);
+    EXPECT_EQ(first_zeros.size() > 1, zeros);
+  }
+}
+
+TEST_F(DiskTest, OnlyAStrictPowerLossKeepsALaterNameWithoutAnEarlierOne) {
+  for (const bool strict : {false, true}) {
+    bool seen = false;
+    for (uint64_t seed = 0; seed < 50; ++seed) {
+      for (const char* name : {"first", "second"}) fs::remove(At(name));
+      disk_->Sync();
+      for (const char* name : {"first", "second"}) Write(name, 0, "");
+      disk_->LosePower({.torn = true, .seed = seed, .strict = strict});
+      seen = seen || (exists(At("second")) && !exists(At("first")));
+    }
+    EXPECT_EQ(seen, strict);
+  }
 }
 
 TEST_F(DiskTest, TearsWritesAtSectors) {
@@ -116,14 +165,14 @@ TEST_F(DiskTest, ListsFoldersWithMoreNamesThanOneAnswerHolds) {
   EXPECT_EQ(std::distance(fs::directory_iterator(folder_), fs::directory_iterator()), 1000);
 }
 
-TEST_F(DiskTest, OnlyExt4SavesAFileBecauseItReplacesAnother) {
+TEST_F(DiskTest, Ext4SavesOnlyTheSizeOfAFileThatReplacesAnother) {
   for (const bool strict : {false, true}) {
     Write("state", 0, "old", fsync);
     Write("next", 0, "new");
     fs::rename(At("next"), At("state"));
     ASSERT_EQ(fsync(ScopedFd(open(folder_.c_str(), O_RDONLY)).get()), 0);
     disk_->LosePower({.strict = strict});
-    EXPECT_EQ(Read("state"), strict ? "" : "new");
+    EXPECT_EQ(Read("state"), std::string(strict ? 0 : 3, '\0'));
   }
 }
 
@@ -187,7 +236,7 @@ TEST_F(DiskTest, ATornPowerLossKeepsOrLosesAnAllocatedSizeAsAWhole) {
   }
   EXPECT_EQ(std::set(sizes.begin(), sizes.upper_bound(kAllocated)),
             (std::set<size_t>{4, kAllocated}));
-  EXPECT_GT(sizes.size(), 4u) << "the append is still torn";
+  EXPECT_GT(sizes.size(), 3u) << "the append is still torn";
 }
 
 TEST_F(DiskTest, CanFailForSomeFilesOnly) {
@@ -234,42 +283,78 @@ class Model {
  public:
   struct File {
     std::string now, durable;
-    bool remapped = true;  // it is new, or its blocks have changed
-
-    void Write(size_t offset, const std::string& data) {
-      for (size_t at = offset; at < offset + data.size(); at = at / 4096 * 4096 + 4096) {
-        const size_t page = at / 4096 * 4096;
-        if (durable.find_first_not_of('\0', page) >= page + 4096) remapped = true;
-      }
-      if (now.size() < offset + data.size()) now.resize(offset + data.size());
-      now.replace(offset, data.size(), data);
-    }
-    void Resize(size_t size) {
-      remapped = remapped || size != now.size();
-      now.resize(size);
-    }
-    /// Returns whether the journal is committed.
-    bool Sync() {
-      const bool resized = now.size() != std::exchange(durable, now).size();
-      return std::exchange(remapped, false) || resized;
-    }
+    std::map<int, size_t> sizes;    // that the journal has got, by their steps
+    int changed = 0, remapped = 0;  // steps
+    std::set<size_t> unplaced;      // pages that get their blocks at a sync
   };
   using Folder = std::map<std::string, std::shared_ptr<File>>;
 
-  Folder now, durable;
+  Folder now;
 
+  void Write(const std::string& name, size_t offset, const std::string& data) {
+    Step();
+    if (!now.contains(name)) now[name] = std::make_shared<File>(File{"", "", {}, step_, step_, {}});
+    File& file = *now[name];
+    if (data.empty()) return;
+    for (size_t page = offset / 4096 * 4096; page < offset + data.size(); page += 4096) {
+      if (file.now.find_first_not_of('\0', page) >= page + 4096) file.unplaced.insert(page);
+    }
+    file.changed = step_;
+    if (file.now.size() < offset + data.size()) file.remapped = step_;
+    file.now.resize(std::max(file.now.size(), offset + data.size()));
+    file.now.replace(offset, data.size(), data);
+  }
+  void Resize(const std::string& name, size_t size) {
+    File& file = *now[name];
+    file.changed = Step();
+    if (size == file.now.size()) return;
+    file.remapped = step_;
+    file.now.resize(file.sizes[step_] = size);
+    file.unplaced.erase(file.unplaced.lower_bound(size), file.unplaced.end());
+  }
   void Sync(const std::string& name, bool only_data) {
-    if (now.at(name)->Sync() || !only_data) durable = now;
+    File& file = *now[name];
+    Step();
+    if (!std::exchange(file.unplaced, {}).empty()) file.changed = file.remapped = step_;
+    file.durable = file.now;
+    file.sizes.clear();
+    committed_ = std::max(committed_, only_data ? file.remapped : file.changed);
+  }
+  void Remove(const std::string& name) {
+    Step();
+    now.erase(name);
   }
   void Rename(const std::string& from, const std::string& to) {
-    if (now.contains(to)) now.at(from)->Sync();
-    now[to] = now.at(from);
+    File& file = *now[from];
+    Step();
+    if (now.contains(to)) {
+      if (!std::exchange(file.unplaced, {}).empty()) file.remapped = step_;
+      file.sizes[step_] = file.now.size();
+    }
+    file.changed = Step();
+    now[to] = now[from];
     now.erase(from);
   }
   void LosePower() {
-    now = durable;
-    for (auto& [name, file] : now) *file = {file->durable, file->durable, false};
+    Step();
+    now = names_[committed_];
+    for (auto& [name, file] : now) {
+      for (const auto& [step, size] : file->sizes) {
+        if (step <= committed_) file->durable.resize(size);
+      }
+      *file = {file->durable, file->durable, {}, 0, 0, {}};
+    }
+    committed_ = step_;
   }
+
+ private:
+  int Step() {
+    names_.push_back(now);
+    return ++step_;
+  }
+
+  std::vector<Folder> names_;  // after each step
+  int step_ = 0, committed_ = 0;
 };
 
 TEST_F(DiskTest, AgreesWithAModelOnRandomOperations) {
@@ -282,15 +367,14 @@ TEST_F(DiskTest, AgreesWithAModelOnRandomOperations) {
     switch (random.Below(exists ? 8 : 1)) {
       case 0:
       case 1: {
-        if (!exists) model.now[name] = std::make_shared<Model::File>();
-        const size_t offset = random.Below(model.now[name]->now.size() + 1);
+        const size_t offset = random.Below(exists ? model.now[name]->now.size() + 1 : 1);
         const std::string data(random.Below(9000), static_cast<char>('A' + random.Below(26)));
-        model.now[name]->Write(offset, data);
+        model.Write(name, offset, data);
         Write(name, static_cast<off_t>(offset), data);
         break;
       }
       case 2:
-        model.now[name]->Resize(random.Below(20'000));
+        model.Resize(name, random.Below(20'000));
         fs::resize_file(At(name), model.now[name]->now.size());
         break;
       case 3:
@@ -301,7 +385,7 @@ TEST_F(DiskTest, AgreesWithAModelOnRandomOperations) {
         break;
       }
       case 5:
-        model.now.erase(name);
+        model.Remove(name);
         fs::remove(At(name));
         break;
       case 6: {

@@ -36,17 +36,22 @@ void FileSystem::NoteReliance(fuse_req_t request, const Inode& file) {
   tree_.data.ReliedOn(file.StoredName());
 }
 
+void FileSystem::Admit(bool takes_space, const Inode& file, const DiskCall& call) {
+  const int error = failures_.Next(takes_space, file, call);
+  if (error == 0) return;
+  if (tree_.recorder) tree_.recorder->Refused(file, call.name, error);
+  ThrowErrno("", error);
+}
+
 void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t mode,
                         fuse_file_info* file) {
-  if (const int error = failures_.Next(true, *At(parent), {"create", -1, name}))
-    ThrowErrno("", error);
+  Admit(true, *At(parent), {"create", -1, name});
   const bool unnamed = (file->flags & O_TMPFILE) == O_TMPFILE;
   const InodePtr folder = unnamed ? tree_.removed() : At(parent);
   const std::string made = unnamed ? tree_.UnusedName() : name;
   close(Checked(open(folder->PathOf(made).c_str(), O_CREAT | O_EXCL | O_CLOEXEC, mode), ""));
   const InodePtr inode = tree_.Find(folder, made);
   reservations_.Remove(*inode);  // of an earlier file with this number
-  unsynced_.Of(inode).Remapped();
   if (unnamed) {
     inode->staged = At(parent)->IsWork();
     ++inode->removed_names;
@@ -56,6 +61,7 @@ void FileSystem::Create(fuse_req_t request, fuse_ino_t parent, const char* name,
     Named(folder, name, *inode, false);
     if (!inode->OfOverlay()) NoteUse(request, *inode);  // A store may keep its data in names alone.
   }
+  inode->Remapped();
   const fuse_entry_param entry = Entry(inode);
   Opened(*inode, file);
   fuse_reply_create(request, &entry, file);
@@ -94,23 +100,41 @@ void FileSystem::Read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t o
   fuse_reply_buf(request, data.data(), static_cast<size_t>(read));
 }
 
+DiskRecorder::Room FileSystem::RoomOfWrite(Inode& file, ByteRange range) {
+  if (tree_.recorder) {
+    const DiskRecorder::Room room = tree_.recorder->WillWrite(file, range);
+    if (room.error != 0) return room;
+    if (room.fills) failures_.Begin({.kind = DiskTrouble::kFull});
+  }
+  // Only full disks ask for the space, because asking costs time.
+  const off_t end = failures_.Full() ? reservations_.EndOfRoom(file, range) : range.end;
+  const int error = failures_.Next(end < range.end, file, {"write", range.begin});
+  return {error == 0 ? range.end : error == ENOSPC ? end : range.begin, error};
+}
+
 void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, size_t size,
                        off_t offset, fuse_file_info* file) {
   const InodePtr& written = At(inode);
-  ByteRange range = {offset, offset + static_cast<off_t>(size)};
-  // Only full disks ask for the space, because asking costs time.
-  const off_t room = failures_.Full() ? reservations_.EndOfRoom(*written, range) : range.end;
-  const bool grows = room < range.end;
+  const ByteRange asked = {offset, offset + static_cast<off_t>(size)};
+  // The program has changed its mapping long ago, so only its sync can still fail.
+  const DiskRecorder::Room room =
+      file->writepage ? DiskRecorder::Room{asked.end} : RoomOfWrite(*written, asked);
   if (file->writepage) {
-    // The program has changed its mapping long ago, so only its sync can still fail.
     mapped_writes_ = true;
-    if (grows) unmodelled_.Note(kMappedHole);
-  } else if (const int error = failures_.Next(grows, *written, {"write", offset})) {
-    // A full disk takes what fits. Only a write of which nothing fits gets the error.
-    if (error != ENOSPC || room == offset) ThrowErrno("", error);
-    range.end = room;
-    size = room - offset;
+    if (failures_.Full() && reservations_.NeedsSpace(*written, asked))
+      unmodelled_.Note(kMappedHole);
   }
+  const auto log_refusal = [&] {
+    if (room.error == 0 || !tree_.recorder) return;
+    tree_.recorder->Refused(*written, "write", room.error, {room.end, asked.end});
+  };
+  // A full disk takes what fits. Only a write of which nothing fits gets the error.
+  if (room.error != 0 && room.end == offset) {
+    log_refusal();
+    ThrowErrno("", room.error);
+  }
+  const ByteRange range = {offset, room.end};
+  size = room.end - offset;
   if (!written->staged && !tree_.data.certain()) {
     using enum StoredData::Change;
     const bool appends = !file->writepage && offset == written->Attributes().st_size;
@@ -125,12 +149,17 @@ void FileSystem::Write(fuse_req_t request, fuse_ino_t inode, const char* data, s
     const pid_t thread = file->writepage ? 0 : std::max(fuse_req_ctx(request)->pid, 1);
     tree_.recorder->Wrote(*written, offset, {data, static_cast<size_t>(done)}, thread);
   }
+  log_refusal();
   const bool synced = (file->flags & O_DSYNC) != 0;
   if (synced || file->writepage) written->whole_syncs = 0;
-  if (synced && tree_.recorder) synced_writers_.insert(fuse_req_ctx(request)->pid);
-  if (synced && tree_.recorder && tree_.recorder->SyncFails(*written)) {
+  auto fate = DiskRecorder::SyncFate::kDone;
+  if (synced && tree_.recorder) {
+    synced_writers_.insert(fuse_req_ctx(request)->pid);
+    fate = tree_.recorder->WillSync(*written, fuse_req_ctx(request)->pid);
+  }
+  if (fate == DiskRecorder::SyncFate::kFails) {
     FailSync(written, {range});
-  } else if (synced && !failures_.Lies(*written)) {
+  } else if (synced && fate == DiskRecorder::SyncFate::kDone && !failures_.Lies(*written)) {
     unsynced_.Sync(written, (file->flags & O_SYNC) != O_SYNC, range);
   }
   fuse_reply_write(request, static_cast<size_t>(done));
@@ -144,7 +173,7 @@ void FileSystem::Allocate(fuse_req_t request, fuse_ino_t inode, int mode, off_t 
   const ByteRange range = {offset, offset + size};
   const bool frees = (mode & FALLOC_FL_PUNCH_HOLE) != 0;
   const bool grows = !frees && failures_.Full() && reservations_.NeedsSpace(*file, range);
-  if (const int error = failures_.Next(grows, *file, {"allocate", offset})) ThrowErrno("", error);
+  Admit(grows, *file, {"allocate", offset});
   const off_t before = file->Attributes().st_size;
   UnsyncedFile& unsynced = unsynced_.Of(file);
   const bool zeroes = frees || (mode & FALLOC_FL_ZERO_RANGE);
@@ -153,12 +182,9 @@ void FileSystem::Allocate(fuse_req_t request, fuse_ino_t inode, int mode, off_t 
     file->written_until = std::min(file->written_until, offset);
   }
   Checked(fallocate(file->Contents(), mode, offset, size), "");
-  if (zeroes && tree_.recorder && offset < before) {
-    const std::string zeros(std::min(range.end, before) - offset, '\0');
-    tree_.recorder->Wrote(*file, offset, zeros, fuse_req_ctx(request)->pid);
-  }
+  if (zeroes) unsynced.Punched({offset, std::min(range.end, before)});
   if (file->Attributes().st_size != before) unsynced.Resized(before);
-  if (range.end > file->written_until) unsynced.Remapped();
+  if (range.end > file->written_until) file->Remapped();
   frees ? reservations_.Remove(*file, range) : reservations_.Add(*file, range);
   fuse_reply_err(request, 0);
 }
@@ -169,7 +195,6 @@ void FileSystem::Resize(const InodePtr& file, off_t size) {
   unsynced.WillChange({size, before});
   Checked(ftruncate(file->Contents(), size), "");
   unsynced.Resized(before);
-  if (size != before) unsynced.Remapped();
   file->written_until = std::min(file->written_until, size);
   if (size <= before) reservations_.Remove(*file, {.begin = size});
 }
@@ -185,6 +210,7 @@ struct FileSystem::Listing {
     DIR* const opened = fdopendir(Checked(open(folder.path().c_str(), O_RDONLY | O_CLOEXEC), ""));
     if (opened == nullptr) ThrowErrno("");
     while (const dirent* entry = readdir(opened)) {
+      if (folder.recorder() && std::string_view(entry->d_name) == kTemporaryFolder) continue;
       Name& name = names.emplace_back();
       name.name = entry->d_name;
       name.attributes.st_ino = entry->d_ino;

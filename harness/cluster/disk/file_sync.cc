@@ -70,9 +70,15 @@ std::vector<ByteRange> FileSystem::RangesOfSync(pid_t caller, Inode& file) {
   return {ByteRange()};
 }
 
-bool FileSystem::SyncIsChosen(pid_t caller, const Inode& file) {
-  if (tree_.recorder) return synced_writers_.erase(caller) == 0 && tree_.recorder->SyncFails(file);
-  return caller != 0 && caller == failing_caller_ && std::exchange(failing_caller_, 0) != 0;
+DiskRecorder::SyncFate FileSystem::FateOfSync(pid_t caller, const Inode& file) {
+  using enum DiskRecorder::SyncFate;
+  if (tree_.recorder) {
+    // Write has done the sync of a write with O_DSYNC.
+    return synced_writers_.erase(caller) > 0 ? kSkipped : tree_.recorder->WillSync(file, caller);
+  }
+  if (caller == 0 || caller != failing_caller_) return kDone;
+  failing_caller_ = 0;
+  return kFails;
 }
 
 void FileSystem::FailSync(const InodePtr& file, const std::vector<ByteRange>& ranges) {
@@ -85,12 +91,13 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
   NoteReliance(request, *file);
   const pid_t caller = fuse_req_ctx(request)->pid;
   const std::vector<ByteRange> ranges = RangesOfSync(caller, *file);
-  const bool chosen = SyncIsChosen(caller, *file);
-  if (chosen || failures_.Next(false, *file, {"sync"}) != 0) FailSync(file, ranges);
+  using enum DiskRecorder::SyncFate;
+  const DiskRecorder::SyncFate fate = FateOfSync(caller, *file);
+  if (fate == kFails || failures_.Next(false, *file, {"sync"}) != 0) FailSync(file, ranges);
   // Linux reports a failure once to each open file, because the lost pages may be anybody's.
   uint64_t& reported = reported_failures_[handle->fh];
   if (std::exchange(reported, file->failed_syncs) != file->failed_syncs) ThrowErrno("", EIO);
-  if (!file->OfOverlay() && !failures_.Lies(*file)) {
+  if (fate == kDone && !file->OfOverlay() && !failures_.Lies(*file)) {
     for (const ByteRange& range : ranges) unsynced_.Sync(file, only_data != 0, range);
   }
   fuse_reply_err(request, 0);
@@ -99,8 +106,12 @@ void FileSystem::Sync(fuse_req_t request, fuse_ino_t inode, int only_data, fuse_
 void FileSystem::SyncFolder(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
   if (const int error = failures_.Next(false, *At(inode), {"sync"})) ThrowErrno("", error);
   const InodePtr& folder = At(inode);
-  if (SyncIsChosen(fuse_req_ctx(request)->pid, *folder)) ThrowErrno("", EIO);
-  if (!folder->OfOverlay() && !failures_.Lies(*folder)) unsynced_.names().SyncFolder(folder);
+  using enum DiskRecorder::SyncFate;
+  const DiskRecorder::SyncFate fate = FateOfSync(fuse_req_ctx(request)->pid, *folder);
+  if (fate == kFails) ThrowErrno("", EIO);
+  if (fate == kDone && !folder->OfOverlay() && !failures_.Lies(*folder)) {
+    unsynced_.names().SyncFolder(folder);
+  }
   fuse_reply_err(request, 0);
 }
 

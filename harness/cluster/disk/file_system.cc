@@ -162,7 +162,9 @@ void FileSystem::SetAttributes(fuse_req_t request, fuse_ino_t inode, struct stat
     if (which & FUSE_SET_ATTR_ATIME_NOW) times[0].tv_nsec = UTIME_NOW;
     if (which & FUSE_SET_ATTR_MTIME_NOW) times[1].tv_nsec = UTIME_NOW;
     Checked(utimensat(AT_FDCWD, path.c_str(), times, AT_SYMLINK_NOFOLLOW), "");
+    if (tree_.recorder) tree_.recorder->Touched(*file);
   }
+  file->Changed();
   GetAttributes(request, inode, nullptr);
 }
 
@@ -184,12 +186,13 @@ void FileSystem::Named(const InodePtr& folder, const char* name, const Inode& fi
 void FileSystem::Make(fuse_req_t request, fuse_ino_t parent, const char* name,
                       const std::function<int(const char*)>& make, const Inode* linked) {
   const InodePtr folder = At(parent);
-  if (const int error = failures_.Next(true, *folder, {"create", -1, name})) ThrowErrno("", error);
+  Admit(true, *folder, {"create", -1, name});
   Checked(make(folder->PathOf(name).c_str()), "");
   // The lookup of its new name makes a linked file forget the old one.
   if (linked != nullptr) Named(folder, name, *linked, true);
   const InodePtr file = tree_.Find(folder, name);
   if (linked == nullptr) Named(folder, name, *file, false);
+  linked != nullptr ? file->Changed() : file->Remapped();
   const fuse_entry_param entry = Entry(file);
   fuse_reply_entry(request, &entry);
 }
@@ -201,7 +204,6 @@ void FileSystem::MakeNode(fuse_req_t request, fuse_ino_t parent, const char* nam
     if (result != 0 || !S_ISREG(mode)) return result;
     const InodePtr file = tree_.Find(At(parent), name);  // An overlay creates all files like this.
     reservations_.Remove(*file);
-    unsynced_.Of(file).Remapped();
     if (!file->OfOverlay()) NoteUse(request, *file);
     return 0;
   });
@@ -231,11 +233,14 @@ void FileSystem::Link(fuse_req_t request, fuse_ino_t inode, fuse_ino_t parent, c
 }
 
 void FileSystem::Remove(const InodePtr& folder, const char* name) {
-  if (tree_.recorder == nullptr) return unsynced_.names().Remove(folder, name);
-  LoggedCall call = tree_.recorder->CallOnName(LoggedCall::kRemove, *tree_.Find(folder, name),
-                                               folder.get(), name, nullptr, "");
+  const InodePtr file = tree_.Find(folder, name);
+  std::optional<LoggedCall> call;
+  if (DiskRecorder* const recorder = tree_.recorder) {
+    call = recorder->CallOnName(LoggedCall::kRemove, *file, folder.get(), name, nullptr, "");
+  }
   unsynced_.names().Remove(folder, name);
-  unsynced_.names().Log(std::move(call));
+  if (call) unsynced_.names().Log(std::move(*call));
+  file->Changed();
 }
 
 void FileSystem::Unlink(fuse_req_t request, fuse_ino_t parent, const char* name) {
@@ -270,9 +275,12 @@ void FileSystem::Rename(fuse_req_t request, fuse_ino_t parent, const char* name,
     const InodePtr other = tree_.Lookup(At(new_parent), new_name);
     if (other) call->other = recorder->IdOf(*other);
   }
+  if (replaces && unsynced_.Has(*file)) unsynced_.Of(file).WillReplace();
   unsynced_.names().Rename(At(parent), name, At(new_parent), new_name, flags, replaced != nullptr);
   if (call) unsynced_.names().Log(std::move(*call));
-  if (replaces && unsynced_.Has(*file)) unsynced_.Of(file).SaveReplacement();
+  file->Changed();
+  if (replaced) replaced->Changed();
+  if ((flags & RENAME_EXCHANGE) != 0) tree_.Find(At(parent), name)->Changed();
   fuse_reply_err(request, 0);
 }
 

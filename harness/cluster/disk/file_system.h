@@ -84,8 +84,12 @@ class FileSystem {
   /// The file has got this name. It is new, unless it was `linked`.
   void Named(const InodePtr& folder, const char* name, const Inode& file, bool linked);
   void Remove(const InodePtr& folder, const char* name);
-  /// Counts a sync, and returns whether a fault has chosen it to fail.
-  bool SyncIsChosen(pid_t caller, const Inode& file);
+  /// Throws the error with which the disk refuses this call, if there is one.
+  void Admit(bool takes_space, const Inode& file, const DiskCall& call);
+  /// The part of a program's write that the disk takes.
+  DiskRecorder::Room RoomOfWrite(Inode& file, ByteRange range);
+  /// Counts a sync, and returns what a fault has chosen for it.
+  DiskRecorder::SyncFate FateOfSync(pid_t caller, const Inode& file);
   /// Marks the pages of the ranges clean. Each open file hears of it at its next sync.
   void FailSync(const InodePtr& file, const std::vector<ByteRange>& ranges);
   void NoteUse(fuse_req_t request, const Inode& file,

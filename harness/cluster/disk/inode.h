@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -71,6 +72,12 @@ class Inode {
   /// Whether it has no name, and no power loss can bring one back.
   bool Gone() const { return discarded_ && removed_names == 1 && Attributes().st_nlink == 0; }
 
+  /// ext4 has put the inode into its journal. To be called after the name is logged.
+  void Changed() { changed = std::chrono::steady_clock::now(); }
+  /// The same for a new size or other blocks, without which its data cannot be read.
+  void Remapped() { changed = remapped = std::chrono::steady_clock::now(); }
+
+  std::chrono::steady_clock::time_point changed, remapped;  // ext4's i_sync_tid and i_datasync_tid
   uint64_t lookups = 0;       // the kernel's references
   int opened = 0;             // by programs
   nlink_t removed_names = 0;  // in the folder of removed files

@@ -22,6 +22,7 @@ std::filesystem::path FileSystem::LowerFile(const Inode& folder, const char* nam
 
 void FileSystem::FinishCopyUp(const InodePtr& copy, const Inode& folder, const char* name) {
   copy->staged = false;
+  copy->changed = copy->remapped = {};
   if (!S_ISREG(copy->Attributes().st_mode)) return;
   // For O_TRUNC the overlay copies no bytes. It truncates afterwards, which a power loss may undo.
   const std::filesystem::path lower = LowerFile(folder, name);
@@ -36,10 +37,9 @@ void FileSystem::RenameFromWork(const InodePtr& work, const char* name, const In
   const InodePtr file = tree_.Find(work, name);
   if (folder->IsWork()) return tree_.Move(work, name, folder, new_name, flags);
   if (file->IsWhiteout() || tree_.Lookup(folder, new_name)) {
-    std::error_code none;
-    const bool hides_folder = file->IsWhiteout() && !tree_.Lookup(folder, new_name) &&
-                              is_directory(LowerFile(*folder, new_name), none);
-    return unsynced_.names().Publish(work, name, folder, new_name, flags, hides_folder);
+    unsynced_.names().Publish(work, name, folder, new_name, flags);
+    // A further name of an old file changes only its count of links.
+    return file->Attributes().st_nlink > 1 ? file->Changed() : file->Remapped();
   }
   FinishCopyUp(file, *folder, new_name);
   tree_.Move(work, name, folder, new_name, flags);

@@ -26,11 +26,12 @@ void Reservations::Remove(const Inode& file, ByteRange range) {
 
 off_t Reservations::EndOfRoom(Inode& file, ByteRange range) const {
   // The smallest block of ext4, so that a short fault also meets a store that writes little.
-  constexpr off_t kBlock = 1024;
+  // A recording must have only what the usual ext4 can leave.
+  const off_t block = file.recorder() != nullptr ? kDiskPage : 1024;
   const auto found = files_.find(file.number());
   for (off_t at = range.begin; at < range.end;) {
-    const off_t hole = lseek(file.Contents(), at - at % kBlock, SEEK_HOLE);  // -1 beyond the end
-    off_t room = (hole + kBlock - 1) / kBlock * kBlock;
+    const off_t hole = lseek(file.Contents(), at - at % block, SEEK_HOLE);  // -1 beyond the end
+    off_t room = (hole + block - 1) / block * block;
     if (found != files_.end()) {
       const auto reserved = found->second.upper_bound(at);
       if (reserved != found->second.end() && reserved->second <= at) room = reserved->first;

@@ -13,12 +13,12 @@ UnsyncedFile& Unsynced::Of(const InodePtr& file) {
 }
 
 void Unsynced::Sync(const InodePtr& file, bool only_data, ByteRange range) {
-  if (!only_data) names_.Commit();
-  const auto found = files_.find(file->number());
-  if (found == files_.end()) return;
-  keys_.Synced(*file, range);
-  if (found->second.Sync(range)) names_.Commit();
-  if (found->second.Durable()) files_.erase(found);
+  if (const auto found = files_.find(file->number()); found != files_.end()) {
+    keys_.Synced(*file, range);
+    found->second.Sync(range);
+    if (found->second.Durable()) files_.erase(found);
+  }
+  names_.Commit(only_data ? file->remapped : file->changed);
 }
 
 void Unsynced::SyncFiles(const std::function<bool(const UnsyncedFile&)>& chosen) {
@@ -44,18 +44,38 @@ void Unsynced::SyncOld(Clock::time_point now) {
   });
 }
 
+/// The journal is ordered, so a change survives only with all that were made before it.
+void Unsynced::EndJournal(bool torn, const std::set<ino_t>& resized, Random& random) {
+  Clock::time_point end = names_.committed();
+  std::vector<Clock::time_point> ends = names_.Uncommitted();
+  ends.push_back(end);
+  for (const auto& [number, file] : files_) {
+    std::ranges::copy(file.JournalTimes(), std::back_inserter(ends));
+    if (resized.contains(number)) end = std::max(end, file.last_change());
+  }
+  std::ranges::sort(ends);
+  if (torn) end = std::max(end, ends[random.Below(ends.size())]);
+  names_.Settle(end);
+  for (auto& [number, file] : files_) file.KeepJournal(end);
+}
+
 LostData Unsynced::LosePower(const PowerLoss& loss) {
   Random random(loss.seed);
-  if (!loss.strict) names_.SettleCommitted();
+  std::set<ino_t> resized;
+  for (const auto& [number, file] : files_) {
+    if (loss.torn && !file.Gone() && file.HasNewSize() && random.Chance(0.75)) {
+      resized.insert(number);
+    }
+  }
+  if (!loss.strict) EndJournal(loss.torn, resized, random);
+  if (loss.strict && loss.torn) names_.SettleSome(random);
   LostData lost;
   std::vector<Json> files, names;
   std::map<size_t, std::shared_ptr<const Inode>> removed;  // by their place in `files`
   for (auto& [number, file] : files_) {
     Json shown;
-    if (loss.strict) file.UnsaveReplacement();
-    const uint64_t bytes = file.Gone() ? 0 : file.LosePower(loss.torn, random, &shown);
-    // The journal of ext4 is ordered, so a new size survives only with all names made before it.
-    if (!loss.strict && !file.Gone() && file.KeptNewSize()) names_.Settle(*file.KeptNewSize());
+    const uint64_t bytes =
+        file.Gone() ? 0 : file.LosePower(loss, resized.contains(number), random, &shown);
     lost.bytes += bytes;
     lost.files += bytes > 0;
     if (bytes == 0) continue;
@@ -65,7 +85,7 @@ LostData Unsynced::LosePower(const PowerLoss& loss) {
   }
   keys_.LostPower();
   files_.clear();
-  lost.names = names_.LosePower(loss.torn, random, &names);
+  lost.names = names_.LosePower(&names);
   for (const auto& [place, file] : removed) files[place]["file"] = file->NameOnDisk();
   std::ranges::stable_sort(
       files, {}, [](const Json& file) { return file.at("written-ms-ago").back().get<int64_t>(); });

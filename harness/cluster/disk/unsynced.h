@@ -31,7 +31,8 @@ class Unsynced {
   /// The file is durable as it is.
   void Forget(const Inode& file) { files_.erase(file.number()); }
 
-  /// Commits all names, too, unless `only_data` is set and the file has kept its size and blocks.
+  /// Also commits the journal up to the file's last change, after which its transaction may have
+  /// ended. With `only_data`, only a change of its size or its blocks counts.
   void Sync(const InodePtr& file, bool only_data, ByteRange range = {});
   /// Syncs the contents of the chosen files, and no name.
   void SyncFiles(const std::function<bool(const UnsyncedFile&)>& chosen);
@@ -42,6 +43,9 @@ class Unsynced {
   LostData LosePower(const PowerLoss& loss);
 
  private:
+  /// Decides how far ext4's journal has got. `resized` has the files that keep a new size.
+  void EndJournal(bool torn, const std::set<ino_t>& resized, Random& random);
+
   UnsyncedNames names_;
   KeyFollower keys_;
   std::map<ino_t, UnsyncedFile> files_;

@@ -30,25 +30,14 @@ std::vector<ByteRange> FilledParts(int file, ByteRange range) {
   return parts;
 }
 
-/// A few bytes between two lost ranges may have been equal by chance, so such ranges are joined.
-Json JoinedRanges(std::vector<ByteRange> ranges) {
-  constexpr off_t kEqualByChance = 64;
-  std::ranges::sort(ranges, {}, &ByteRange::begin);
-  Json joined = Json::array();
-  for (const ByteRange& range : ranges) {
-    if (joined.empty() || range.begin > joined.back()[1].get<off_t>() + kEqualByChance) {
-      joined.push_back({range.begin, range.end});
-    } else {
-      joined.back()[1] = range.end;
-    }
-  }
-  return joined;
-}
-
 }  // namespace
 
 UnsyncedFile::UnsyncedFile(InodePtr file)
-    : file_(std::move(file)), size_(SizeNow()), set_size_(size_), lowest_size_(size_) {}
+    : file_(std::move(file)),
+      size_(SizeNow()),
+      set_size_(size_),
+      end_(size_),
+      written_size_(size_) {}
 
 void UnsyncedFile::Tell(CallEffect effect) const {
   DiskRecorder* const recorder = file_->recorder();
@@ -59,7 +48,8 @@ void UnsyncedFile::Tell(CallEffect effect) const {
 
 void UnsyncedFile::WillChange(ByteRange range) {
   if (range.begin >= range.end) return;
-  last_change_ = std::chrono::steady_clock::now();
+  last_change_ = Clock::now();
+  file_->Changed();
   if (dirty_.empty() && failed_.empty()) first_change_ = last_change_;
   // All are found before the first is read, because reading ahead fills the holes of the cache.
   const std::vector<ByteRange> parts = FilledParts(file_->Contents(), range.Pages());
@@ -81,62 +71,73 @@ void UnsyncedFile::WillWrite(ByteRange range) {
   WillChange(range);
   off_t& written = file_->written_until;
   for (off_t page = range.Pages().begin; page < range.end; page += kDiskPage) {
-    if (page >= written && dirty_[page].empty()) Remapped();
+    if (page >= written && dirty_[page].empty()) unplaced_.insert(page);
   }
   if (range.begin <= written) written = std::max(written, range.end);
+  if (range.end <= end_) return;
+  append_ends_.push_back(end_ = range.end);
+  file_->Remapped();
 }
 
 void UnsyncedFile::Resized(off_t before) {
-  last_change_ = std::chrono::steady_clock::now();
-  set_size_ = SizeNow();
-  lowest_size_ = std::min(lowest_size_, set_size_);
-  if (file_->recorder() && set_size_ != before) file_->recorder()->Resized(*file_);
-  std::erase_if(leaps_, [this](const ByteRange& leap) { return leap.begin >= set_size_; });
-  if (!leaps_.empty()) leaps_.back().end = std::min(leaps_.back().end, set_size_);
-  if (set_size_ > before) leaps_.push_back({before, set_size_});
+  set_size_ = end_ = SizeNow();
+  if (end_ == before) return;
+  if (file_->recorder()) file_->recorder()->Resized(*file_);
+  file_->Remapped();
+  journal_.push_back({JournalEntry::kResize, {before, end_}});
+  last_change_ = Clock::now();
+  append_ends_.erase(std::ranges::upper_bound(append_ends_, end_), append_ends_.end());
+  unplaced_.erase(unplaced_.lower_bound(end_), unplaced_.end());
 }
 
-bool UnsyncedFile::Sync(ByteRange range) {
+void UnsyncedFile::Punched(ByteRange range) {
+  if (range.begin >= range.end) return;
+  if (file_->recorder()) file_->recorder()->Punched(*file_, range);
+  file_->Remapped();
+  journal_.push_back({JournalEntry::kHole, range});
+  last_change_ = Clock::now();
+  for (auto page = unplaced_.lower_bound(range.begin);
+       page != unplaced_.end() && *page + kDiskPage <= range.end;) {
+    page = unplaced_.erase(page);
+  }
+}
+
+void UnsyncedFile::WillReplace() {
+  if (!unplaced_.empty()) file_->Remapped();
+  unplaced_.clear();
+  if (!HasNewSize()) return;
+  journal_.push_back({JournalEntry::kReplacement, {end_, end_}});
+  last_change_ = Clock::now();
+}
+
+void UnsyncedFile::ZeroOldBytes(ByteRange range) {
+  for (Pages* const pages : {&dirty_, &failed_}) {
+    const auto end = pages->lower_bound(range.end);
+    for (auto page = pages->lower_bound(range.Pages().begin); page != end; ++page) {
+      std::string& old = page->second;
+      const off_t from = std::clamp<off_t>(range.begin - page->first, 0, std::ssize(old));
+      const off_t to = std::min<off_t>(range.end - page->first, std::ssize(old));
+      std::fill(old.begin() + from, old.begin() + to, '\0');
+    }
+  }
+}
+
+void UnsyncedFile::Sync(ByteRange range) {
   range = range.Pages();
-  const bool commits = Save(range, CallEffect::kSaved);
-  if (!strict_) return commits;
-  Pages& pages = strict_->dirty;
-  pages.erase(pages.lower_bound(range.begin), pages.lower_bound(range.end));
-  pages.erase(pages.lower_bound(SizeNow()), pages.end());
-  *strict_ = {size_, size_, std::move(pages)};
-  if (strict_->dirty.empty()) strict_.reset();
-  return commits;
-}
-
-void UnsyncedFile::SaveReplacement() {
-  if (!strict_) strict_ = {size_, lowest_size_};
-  strict_->lowest_size = std::min(strict_->lowest_size, lowest_size_);
-  strict_->dirty.merge(dirty_);
-  strict_->leaps.insert(strict_->leaps.end(), leaps_.begin(), leaps_.end());
-  Save({}, CallEffect::kSavedByExt4);
-}
-
-void UnsyncedFile::UnsaveReplacement() {
-  if (!strict_) return;
-  size_ = strict_->size;
-  lowest_size_ = std::min(lowest_size_, strict_->lowest_size);
-  strict_->dirty.merge(dirty_);  // If both have a page, the older content wins.
-  dirty_ = std::move(strict_->dirty);
-  leaps_.insert(leaps_.begin(), strict_->leaps.begin(), strict_->leaps.end());
-  remapped_ = true;
-  strict_.reset();
-}
-
-bool UnsyncedFile::Save(ByteRange range, CallEffect::Kind effect) {
-  const off_t before = size_, now = SizeNow();
+  const off_t now = end_ = SizeNow();
   dirty_.erase(dirty_.lower_bound(range.begin), dirty_.lower_bound(range.end));
   dirty_.erase(dirty_.lower_bound(now), dirty_.end());
-  size_ = lowest_size_ = set_size_ = std::max(set_size_, std::min(range.end, now));
-  Tell({.kind = effect, .range = range, .size = size_});
-  leaps_.clear();
+  const size_t unplaced = unplaced_.size();
+  unplaced_.erase(unplaced_.lower_bound(range.begin), unplaced_.lower_bound(range.end));
+  if (unplaced_.size() != unplaced) file_->Remapped();
+  for (const JournalEntry& entry : std::exchange(journal_, {})) {
+    if (entry.kind == JournalEntry::kHole && !dirty_.empty()) ZeroOldBytes(entry.range);
+  }
+  size_ = written_size_ = set_size_ = std::max(set_size_, std::min(range.end, now));
+  append_ends_.erase(append_ends_.begin(), std::ranges::upper_bound(append_ends_, size_));
+  Tell({.kind = CallEffect::kSaved, .range = range, .size = size_});
   last_sync_failed_ = false;
-  if (dirty_.empty() && effect == CallEffect::kSaved) since_ = std::chrono::steady_clock::now();
-  return std::exchange(remapped_, false) || size_ != before;
+  if (dirty_.empty()) since_ = Clock::now();
 }
 
 void UnsyncedFile::FailSync(ByteRange range) {
@@ -153,6 +154,8 @@ bool UnsyncedFile::EvictFailed() {
   const off_t size = appended_since ? SizeNow() : set_size_;
   RestoreFailed(size);
   Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");
+  if (size != end_) journal_.push_back({JournalEntry::kResize, {std::exchange(end_, size), size}});
+  append_ends_.erase(std::ranges::upper_bound(append_ends_, size), append_ends_.end());
   if (DiskRecorder* const recorder = file_->recorder()) {
     recorder->Resized(*file_, LoggedCall::kEvict);
     for (const auto& [page, old] : failed_) {
@@ -190,55 +193,6 @@ uint64_t UnsyncedFile::RestoreFailed(off_t size) {
   for (const auto& page : failed_) {
     lost += Restore(page, {page.first, std::min(page.first + kDiskPage, size)});
   }
-  return lost;
-}
-
-/// The kernel writes the end of a growing file in order.
-off_t UnsyncedFile::TornSize(off_t from, Random& random) const {
-  const off_t now = SizeNow();
-  if (now <= from) return from;
-  off_t size = from + static_cast<off_t>(random.Below(now - from + 1));
-  // ftruncate and fallocate set the size in one commit of the journal, so no size between is left.
-  for (const ByteRange& leap : leaps_) {
-    if (size <= std::max(leap.begin, from) || size >= leap.end) continue;
-    size = size - leap.begin < leap.end - size ? std::max(leap.begin, from) : leap.end;
-  }
-  return size;
-}
-
-uint64_t UnsyncedFile::LosePower(bool torn, Random& random, Json* shown) {
-  const off_t now = SizeNow(), step = torn ? kDiskSector : kDiskPage;
-  if (remapped_) file_->written_until = 0;
-  // A file is cut at once, or not at all. What is written beyond the cut gets new blocks, so it
-  // never mixes with the old bytes.
-  const bool undoes_cut = lowest_size_ < size_ && (!torn || random.Below(2) == 0);
-  const off_t old_end = undoes_cut ? size_ : lowest_size_;
-  const off_t size = torn && !undoes_cut ? TornSize(old_end, random) : size_;
-  kept_new_size_ = size != size_ || old_end != size_;
-  uint64_t lost = static_cast<uint64_t>(std::max<off_t>(0, now - size)) + RestoreFailed(size);
-  for (const auto& page : dirty_) {
-    const off_t end = std::min(page.first + kDiskPage, old_end);
-    for (off_t begin = page.first; begin < end; begin += step) {
-      if (kept_new_size_ && begin + step > old_end) continue;  // The new size has saved it.
-      const bool beyond_cut = undoes_cut && begin + step > lowest_size_;
-      if (torn && !beyond_cut && random.Below(2) == 0) continue;
-      lost += Restore(page, {begin, std::min(begin + step, end)});
-    }
-  }
-  Checked(ftruncate(file_->Contents(), size), "restoring the size of a file");
-  if (shown == nullptr) return lost;
-  if (now > size) restored_.push_back({size, now});
-  const auto ago = [at = std::chrono::steady_clock::now()](auto then) {
-    return (at - then) / std::chrono::milliseconds(1);
-  };
-  constexpr size_t kMostRanges = 8;
-  Json ranges = JoinedRanges(std::exchange(restored_, {}));
-  *shown = {{"bytes", lost}, {"size-before", now}, {"size-after", size}};
-  if (ranges.size() > kMostRanges) (*shown)["more-ranges"] = ranges.size() - kMostRanges;
-  if (ranges.size() > kMostRanges) ranges.erase(ranges.begin() + kMostRanges, ranges.end());
-  (*shown)["ranges"] = ranges;
-  (*shown)["written-ms-ago"] = {ago(first_change_), ago(last_change_)};
-  if (!failed_.empty()) (*shown)["sync-failed"] = true;
   return lost;
 }
 

@@ -2,21 +2,54 @@
 #include "harness/cluster/disk/unsynced_names.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace cleave {
 
+std::vector<UnsyncedNames::Name> UnsyncedNames::NamesOf(const Entry& entry) const {
+  std::vector<Name> names;
+  if (entry.from) names.emplace_back(entry.from->number(), entry.old_name);
+  if (entry.to != inodes_.removed() && !entry.to->IsWork()) {
+    names.emplace_back(entry.to->number(), entry.new_name);
+  }
+  return names;
+}
+
+/// An entry builds on the last change of each of its names. A move into another folder also needs
+/// the way to that folder, and the removal of a folder needs all changes in it.
+UnsyncedNames::Entry& UnsyncedNames::Add(Entry entry, const Inode* emptied) {
+  entry.number = ++numbers_;
+  for (const Name& name : NamesOf(entry)) {
+    entry.needs.push_back(std::exchange(last_[name], entry.number));
+  }
+  const bool moves = entry.from && entry.from != entry.to && entry.to != inodes_.removed();
+  for (const Inode* above : {entry.to.get(), entry.flags != 0 ? entry.from.get() : nullptr}) {
+    for (; moves && above != nullptr && above->folder() != nullptr; above = above->folder()) {
+      const auto last = last_.find({above->folder()->number(), above->name()});
+      if (last != last_.end()) entry.needs.push_back(last->second);
+    }
+  }
+  if (emptied != nullptr) {
+    const auto end = last_.lower_bound({emptied->number() + 1, ""});
+    for (auto last = last_.lower_bound({emptied->number(), ""}); last != end; ++last) {
+      entry.needs.push_back(last->second);
+    }
+  }
+  return entries_.emplace_back(std::move(entry));
+}
+
 void UnsyncedNames::Made(const InodePtr& folder, const std::string& name) {
-  if (!folder->IsWork()) entries_.push_back({nullptr, "", folder, name});
+  if (!folder->IsWork()) Add({nullptr, "", folder, name});
 }
 
 void UnsyncedNames::Remove(const InodePtr& folder, const std::string& name) {
   if (folder->IsWork()) return RemoveFromWork(folder, name);
   Entry entry = {folder, name, inodes_.removed(), inodes_.UnusedName()};
   entry.removed = inodes_.Find(folder, name);
-  entry.joins_folders = S_ISDIR(entry.removed->Attributes().st_mode);
   entry.whiteout = entry.removed->IsWhiteout();
   inodes_.Move(folder, name, entry.to, entry.new_name, 0);
-  entries_.push_back(std::move(entry));
+  const Inode* const emptied = entry.removed.get();
+  Add(std::move(entry), emptied);
 }
 
 void UnsyncedNames::Rename(const InodePtr& from, const std::string& old_name, const InodePtr& to,
@@ -25,30 +58,27 @@ void UnsyncedNames::Rename(const InodePtr& from, const std::string& old_name, co
   try {
     inodes_.Move(from, old_name, to, new_name, flags);
   } catch (const std::system_error&) {
-    if (replaces) UndoNewest();
+    if (!replaces) throw;
+    last_[{to->number(), new_name}] = entries_.back().needs.front();
+    UndoNewest();
     throw;
   }
   const unsigned way_back = flags & ~RENAME_WHITEOUT;
-  entries_.push_back({from, old_name, to, new_name, way_back, nullptr, replaces, from != to});
+  Add({from, old_name, to, new_name, way_back, nullptr, replaces});
   if (flags == way_back) return;
   Made(from, old_name);
   entries_.back().replaces = entries_.back().whiteout = true;
 }
 
 void UnsyncedNames::Publish(const InodePtr& work, const std::string& name, const InodePtr& folder,
-                            const std::string& new_name, unsigned flags, bool hides_folder) {
+                            const std::string& new_name, unsigned flags) {
   const InodePtr old = inodes_.Lookup(folder, new_name);
   const bool exchanges = (flags & RENAME_EXCHANGE) != 0;
   if (old && !exchanges) Remove(folder, new_name);
   inodes_.Move(work, name, folder, new_name, flags);
-  if (exchanges) {
-    entries_.push_back({folder, new_name, work, name});
-    entries_.back().joins_folders = S_ISDIR(old->Attributes().st_mode);
-    entries_.back().whiteout = old->IsWhiteout();
-  }
+  if (exchanges) Add({folder, new_name, work, name}, old.get()).whiteout = old->IsWhiteout();
   Made(folder, new_name);
   entries_.back().replaces = old != nullptr;
-  entries_.back().joins_folders = hides_folder;
   entries_.back().whiteout = inodes_.Find(folder, new_name)->IsWhiteout();
 }
 
@@ -67,14 +97,27 @@ void UnsyncedNames::RemoveFromWork(const InodePtr& work, const std::string& name
 }
 
 void UnsyncedNames::Log(LoggedCall call) {
+  for (auto entry = entries_.rbegin(); entry != entries_.rend() && !entry->call; ++entry) {
+    for (const uint64_t need : entry->needs) {
+      const auto older = std::ranges::lower_bound(entries_, need, {}, &Entry::number);
+      if (older->number == need && older->call) call.needs.push_back(*older->call);
+    }
+  }
   const size_t place = inodes_.recorder->Add(std::move(call));
   for (auto entry = entries_.rbegin(); entry != entries_.rend() && !entry->call; ++entry) {
     entry->call = place;
+    if (entry->from) inodes_.recorder->Touched(*entry->from);
+    if (entry->to != inodes_.removed()) inodes_.recorder->Touched(*entry->to);
   }
 }
 
-void UnsyncedNames::Tell(CallEffect::Kind kind, const Entry& entry) const {
-  if (entry.call) inodes_.recorder->Add(CallEffect{.kind = kind, .call = *entry.call});
+void UnsyncedNames::Retire(const Entry& entry) {
+  if (entry.call) inodes_.recorder->Add({.kind = CallEffect::kSettled, .call = *entry.call});
+  if (entry.removed) entry.removed->Discard(entry.new_name);
+  for (const Name& name : NamesOf(entry)) {
+    const auto last = last_.find(name);
+    if (last != last_.end() && last->second == entry.number) last_.erase(last);
+  }
 }
 
 size_t UnsyncedNames::CountUntil(Clock::time_point until) const {
@@ -83,39 +126,53 @@ size_t UnsyncedNames::CountUntil(Clock::time_point until) const {
 }
 
 void UnsyncedNames::Commit(Clock::time_point until) {
-  for (const size_t count = CountUntil(until); committed_ < count; ++committed_) {
-    Tell(CallEffect::kCommitted, entries_[committed_]);
-  }
+  committed_ = std::max(committed_, std::min(until, Clock::now()));
+  if (inodes_.recorder) inodes_.recorder->Committed(committed_);
 }
 
-void UnsyncedNames::Settle(Clock::time_point until) { SettleOldest(CountUntil(until)); }
+void UnsyncedNames::Settle(Clock::time_point until) {
+  Commit(until);
+  SettleOldest(CountUntil(until));
+}
+
+std::vector<UnsyncedNames::Clock::time_point> UnsyncedNames::Uncommitted() const {
+  std::vector<Clock::time_point> times;
+  for (const Entry& entry : entries_ | std::views::drop(CountUntil(committed_))) {
+    if (entry.replaces && !times.empty()) times.pop_back();
+    times.push_back(entry.since);
+  }
+  return times;
+}
 
 void UnsyncedNames::SettleOldest(size_t count) {
   while (count > 0 && count < entries_.size() && entries_[count].replaces) ++count;
-  committed_ -= std::min(committed_, count);
-  for (; count > 0; --count, entries_.pop_front()) {
-    const Entry& entry = entries_.front();
-    Tell(CallEffect::kSettled, entry);
-    if (entry.removed) entry.removed->Discard(entry.new_name);
-  }
+  for (; count > 0; --count, entries_.pop_front()) Retire(entries_.front());
 }
 
-/// A change that joins two folders takes all older ones with it. So the unsettled changes of each
-/// folder are always its newest, and they can be undone.
-void UnsyncedNames::SyncFolder(const InodePtr& folder) {
-  const auto inside = [&](const Entry& entry) {
-    return entry.from == folder || entry.to == folder;
-  };
-  const auto joins = [&](const Entry& entry) { return entry.joins_folders && inside(entry); };
-  Commit();
-  SettleOldest(entries_.rend() - std::find_if(entries_.rbegin(), entries_.rend(), joins));
-  for (const Entry& entry : entries_) {
-    if (!inside(entry)) continue;
-    Tell(CallEffect::kSettled, entry);
-    if (entry.removed) entry.removed->Discard(entry.new_name);
+void UnsyncedNames::SettleChosen(const std::function<bool(const Entry&)>& chosen) {
+  std::set<uint64_t> settled;
+  const auto wanted = [&](const Entry& one) { return settled.contains(one.number) || chosen(one); };
+  for (auto end = entries_.end(), begin = end; end != entries_.begin(); end = begin) {
+    while (--begin != entries_.begin() && begin->replaces) continue;
+    if (std::none_of(begin, end, wanted)) continue;
+    for (const Entry& entry : std::ranges::subrange(begin, end)) {
+      settled.insert(entry.number);
+      settled.insert(entry.needs.begin(), entry.needs.end());
+    }
   }
-  std::erase_if(entries_, inside);
-  committed_ = entries_.size();
+  const auto is_settled = [&](const Entry& entry) { return settled.contains(entry.number); };
+  for (const Entry& entry : entries_ | std::views::filter(is_settled)) Retire(entry);
+  std::erase_if(entries_, is_settled);
+}
+
+void UnsyncedNames::SyncFolder(const InodePtr& folder) {
+  Commit();
+  SettleChosen([&](const Entry& entry) { return entry.from == folder || entry.to == folder; });
+}
+
+void UnsyncedNames::SettleSome(Random& random) {
+  if (random.Chance(0.5)) return SettleOldest(random.Below(entries_.size() + 1));
+  SettleChosen([&](const Entry&) { return random.Chance(0.3); });
 }
 
 void UnsyncedNames::UndoNewest() {
@@ -128,8 +185,7 @@ void UnsyncedNames::UndoNewest() {
   entries_.pop_back();
 }
 
-uint64_t UnsyncedNames::LosePower(bool torn, Random& random, std::vector<Json>* undone) {
-  if (torn) SettleOldest(random.Below(entries_.size() + 1));
+uint64_t UnsyncedNames::LosePower(std::vector<Json>* undone) {
   uint64_t lost = 0;
   for (const auto now = Clock::now(); !entries_.empty(); UndoNewest()) {
     const Entry& entry = entries_.back();
@@ -143,7 +199,8 @@ uint64_t UnsyncedNames::LosePower(bool torn, Random& random, std::vector<Json>* 
     if (entry.from && !entry.removed) shown["to"] = name;
     shown["ms-ago"] = (now - entry.since) / std::chrono::milliseconds(1);
   }
-  committed_ = 0;
+  last_.clear();
+  committed_ = Clock::now();
   return lost;
 }
 

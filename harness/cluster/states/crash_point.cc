@@ -3,111 +3,66 @@
 
 #include <sys/stat.h>
 
-#include <algorithm>
-#include <span>
+#include <ranges>
+
+#include "harness/cluster/states/damaged_file.h"
 
 namespace cleave {
-namespace {
-
-using PartsOfCall = std::span<const LostPart>;
-
-template <class T>
-const T& VersionAt(const Recording::Versions<T>& versions, size_t point) {
-  const auto later = std::ranges::upper_bound(versions, point, {}, &std::pair<size_t, T>::first);
-  return std::prev(later)->second;
-}
-
-PartsOfCall PartsOf(const Loss& loss, size_t call) {
-  const auto parts = std::ranges::equal_range(loss, call, {}, &LostPart::call);
-  return {parts.begin(), parts.end()};
-}
-
-/// The first lost byte of the range, or its end.
-off_t FirstLost(PartsOfCall parts, ByteRange range) {
-  for (const LostPart& part : parts) {
-    if (part.bytes.end <= range.begin) continue;
-    range.end = std::min(range.end, std::max(range.begin, part.bytes.begin));
-  }
-  return range.end;
-}
-
-/// Gives a file the changes that a crash has kept, in their order.
-class DamagedFile {
- public:
-  explicit DamagedFile(FileBytes* bytes) : bytes_(*bytes) {}
-
-  /// Whether a size was lost, and with it all later ones.
-  bool stuck() const { return stuck_; }
-  void LoseLaterSizes() { stuck_ = true; }
-
-  void Resize(const Recording::Change& change, bool lost) {
-    stuck_ = stuck_ || lost;
-    if (!stuck_) return bytes_.Resize(change.range.end);
-    if (change.range.end < change.size_before) lost_cut_ = std::min(lost_cut_, change.range.end);
-  }
-
-  void Write(const Recording::Change& change, PartsOfCall lost, bool failed) {
-    const off_t old_size = bytes_.size(), page = change.page();
-    if (!stuck_ && change.range.end > std::max(old_size, change.size_before)) {
-      bytes_.Resize(FirstLost(lost, {old_size, change.range.end}));
-      stuck_ = bytes_.size() < change.range.end;
-    }
-    if (failed) return;
-    const off_t end = std::min(bytes_.size(), lost_cut_);
-    if (lost.empty() && bytes_.PageAt(page) == change.before &&
-        end >= std::max(change.range.end, std::min(change.size_before, page + kDiskPage))) {
-      return bytes_.SetPage(page, change.after);
-    }
-    const off_t first = change.range.begin - change.range.begin % kDiskSector;
-    off_t kept_from = first, sector = first;
-    for (; sector < change.range.end; sector += kDiskSector) {
-      const bool appended = bytes_.size() > old_size && sector + kDiskSector > old_size;
-      const ByteRange overwritten = {std::max(sector, change.range.begin),
-                                     std::min({sector + kDiskSector, change.range.end, old_size})};
-      if (appended || FirstLost(lost, overwritten) == overwritten.end) continue;
-      Keep(change, {kept_from, std::min(sector, end)});
-      kept_from = sector + kDiskSector;
-    }
-    Keep(change, {kept_from, std::min(sector, end)});
-  }
-
- private:
-  void Keep(const Recording::Change& change, ByteRange range) {
-    if (range.begin >= range.end) return;
-    const std::string_view page = FileBytes::View(change.after);
-    bytes_.Write(range.begin, page.substr(range.begin - change.page(), range.end - range.begin));
-  }
-
-  FileBytes& bytes_;
-  bool stuck_ = false;
-  off_t lost_cut_ = ByteRange().end;  // later writes beyond it went to blocks that the file lacks
-};
-
-}  // namespace
 
 CrashPoint::CrashPoint(const Recording& recording, CrashRules rules, size_t point)
-    : recording_(recording), rules_(rules), point_(point), durable_names_(recording.first_names()) {
+    : recording_(recording),
+      rules_(rules),
+      point_(point),
+      committed_(rules == CrashRules::kKill   ? point
+                 : rules == CrashRules::kExt4 ? recording.CommittedAt(point)
+                                              : 0),
+      durable_names_(recording.first_names()) {
   for (size_t place = 0; place < point; ++place) {
     const LoggedCall& call = recording.calls()[place];
     if (!call.ChangesNames()) continue;
-    if (recording.NameDurableAt(place, rules) > point) {
+    if (MayKeepOldName(place) && recording.NameSettledAt(place) <= point) pending_.push_back(place);
+    if (place >= committed_ && recording.NameSettledAt(place) > point) {
       pending_names_.push_back(place);
     } else {
       Rename(call, &durable_names_);
     }
   }
-  pending_ = pending_names_;
-  for (FileId id = 0; id < recording.files().size(); ++id) {
+  pending_.append_range(pending_names_);
+  for (FileId id = 0; rules != CrashRules::kKill && id < recording.files().size(); ++id) {
     for (const Recording::Change& change : recording.files()[id].changes) {
       if (change.call >= point) break;
-      if (change.durable_at(rules) <= point) continue;
+      if (change.durable_at <= point) continue;
       changes_[id].push_back(&change);
+      if (change.call < committed_ && InJournal(change.call)) continue;
       if (sizes_before_.emplace(change.call, change.size_before).second) {
         pending_.push_back(change.call);
       }
     }
   }
   std::ranges::sort(pending_);
+}
+
+bool CrashPoint::Appends(size_t place) const {
+  const LoggedCall& call = recording_.calls()[place];
+  return call.kind == LoggedCall::kWrite && call.offset + call.length > SizeBefore(place);
+}
+
+bool CrashPoint::CutsWithinPage(size_t place) const {
+  const LoggedCall& call = recording_.calls()[place];
+  return call.kind == LoggedCall::kResize && call.offset < SizeBefore(place) &&
+         call.offset % kDiskPage != 0;
+}
+
+bool CrashPoint::MayKeepOldName(size_t call) const {
+  const Recording::OldName* const old = recording_.OldNameOf(call);
+  return rules_ == CrashRules::kStrict && old != nullptr && old->gone_at > point_ &&
+         (old->reused_by >= point_ || recording_.NameSettledAt(old->reused_by) > point_);
+}
+
+bool CrashPoint::InJournal(size_t place) const {
+  const LoggedCall& call = recording_.calls()[place];
+  return rules_ == CrashRules::kExt4 &&
+         (call.ChangesNames() || call.kind == LoggedCall::kResize || call.hole);
 }
 
 void CrashPoint::Rename(const LoggedCall& call, Names* names) const {
@@ -125,40 +80,54 @@ TreeNode CrashPoint::DurableNode(FileId id) const {
   const Recording::File& file = recording_.files()[id];
   TreeNode node = file.original ? *file.original : TreeNode();
   node.attributes = VersionAt(file.attributes, point_);
-  node.bytes = VersionAt(file.durable(rules_), point_);
+  node.modified = VersionAt(file.times, point_);
+  node.bytes = VersionAt(rules_ == CrashRules::kKill ? file.cached : file.durable, point_);
   node.link_group = file.link_group;
   return node;
 }
 
-size_t CrashPoint::EndOfJournal(const Loss& loss) const {
-  const auto is_lost = [&loss](size_t call) { return !PartsOf(loss, call).empty(); };
-  const auto first = std::ranges::find_if(pending_names_, is_lost);
-  return rules_ == CrashRules::kExt4 && first != pending_names_.end() ? *first : Recording::kNever;
+size_t CrashPoint::SizedUntil(FileId id, size_t end) const {
+  if (rules_ != CrashRules::kExt4) return 0;
+  const std::vector<size_t>& replacements = recording_.files()[id].replacements;
+  const auto later = std::ranges::lower_bound(replacements, std::min(end, point_));
+  size_t until = later == replacements.begin() ? 0 : *std::prev(later);
+  for (const Recording::Change* change : changes_.at(id)) {
+    if (change->resizes && change->call < end && InJournal(change->call)) {
+      until = std::max(until, change->call);
+    }
+  }
+  return until;
 }
 
-FileTree CrashPoint::FileAfter(FileId id, const Loss& loss, Loss* all) const {
+FileTree CrashPoint::FileAfter(FileId id, const Loss& loss, size_t end, Loss* all) const {
   const auto node = std::make_shared<TreeNode>(DurableNode(id));
   const auto changes = changes_.find(id);
   if (changes == changes_.end()) return node;
-  DamagedFile file(&node->bytes);
-  size_t last_call = Recording::kNever;
-  const size_t end_of_journal = EndOfJournal(loss);
+  DamagedFile file(&node->bytes, rules_, recording_.sector());
+  const size_t sized_until = SizedUntil(id, end);
+  size_t last_call = Recording::kNever, kept_until = point_;
   for (const Recording::Change* change : changes->second) {
-    if (change->call > end_of_journal) file.LoseLaterSizes();
-    const PartsOfCall lost = PartsOf(loss, change->call);
+    const size_t call = change->call;
+    if (call >= end) file.LoseLaterSizes();
+    const LostPart whole[] = {{call}};
+    std::span<const LostPart> lost = PartsOf(loss, call);
     const bool sets_size = change->resizes || change->range.end > change->size_before;
-    if (all != nullptr && file.stuck() && sets_size && lost.empty() &&
-        std::exchange(last_call, change->call) != change->call) {
-      const bool overwrites =
-          !change->resizes && SizeBefore(change->call) > recording_.calls()[change->call].offset;
-      all->push_back({change->call, {.begin = overwrites ? change->size_before : 0}});
+    const bool follows = InJournal(call) ? call >= end : file.stuck() && sets_size;
+    if (all != nullptr && follows && lost.empty() && std::exchange(last_call, call) != call) {
+      const bool overwrites = !InJournal(call) && !change->resizes &&
+                              SizeBefore(call) > recording_.calls()[call].offset;
+      all->push_back({call, {.begin = overwrites ? change->size_before : 0}});
     }
+    if (InJournal(call)) lost = std::span(whole).first(call >= end ? 1 : 0);
+    kept_until = !lost.empty() && lost[0].IsWhole() ? std::min(kept_until, call) : point_;
     if (change->resizes) {
-      file.Resize(*change, !lost.empty());
+      const bool zeros = std::ranges::any_of(PartsOf(loss, call), &LostPart::zeros);
+      file.Resize(*change, !lost.empty() && call >= sized_until, zeros);
     } else {
-      file.Write(*change, lost, change->failed_at <= point_);
+      file.Write(*change, lost, call < sized_until, change->failed_at <= point_);
     }
   }
+  node->modified = VersionAt(recording_.files()[id].times, kept_until);
   return node;
 }
 
@@ -167,7 +136,7 @@ FileTree CrashPoint::Build(FileId id, const Names& names, const Nodes& damaged) 
   if (const auto file = damaged.find(id); file != damaged.end()) return file->second;
   if (!S_ISDIR(recording_.files()[id].attributes.front().second.mode)) {
     FileTree& file = unharmed_[id];
-    return file ? file : file = FileAfter(id, {}, nullptr);
+    return file ? file : file = FileAfter(id, {}, Recording::kNever, nullptr);
   }
   const auto folder = std::make_shared<TreeNode>(DurableNode(id));
   for (auto at = names.lower_bound({id}); at != names.end() && at->first.folder == id; ++at) {
@@ -176,39 +145,64 @@ FileTree CrashPoint::Build(FileId id, const Names& names, const Nodes& damaged) 
   return folder;
 }
 
-FileTree CrashPoint::WithLaterBytes(FileId file, size_t later) const {
+FileTree CrashPoint::WithBytes(FileId file, const FileBytes& bytes) const {
   const auto node = std::make_shared<TreeNode>(DurableNode(file));
-  node->bytes = VersionAt(recording_.files()[file].durable(CrashRules::kKill), later);
-  return Build(kRootFolder, NamesAfter({}, nullptr), {{file, node}});
+  node->bytes = bytes;
+  return Build(kRootFolder, NamesAfter({}, Recording::kNever, nullptr), {{file, node}});
 }
 
-CrashPoint::Names CrashPoint::NamesAfter(const Loss& loss, Loss* all) const {
+CrashPoint::Names CrashPoint::NamesAfter(const Loss& loss, size_t end, Loss* all) const {
   Names names = durable_names_;
-  bool names_end = false;
-  for (const size_t call : pending_names_) {
-    const bool lost = !PartsOf(loss, call).empty();
-    if (names_end && !lost && all != nullptr) all->push_back({call});
-    names_end = names_end || lost;
-    if (!names_end) Rename(recording_.calls()[call], &names);
+  std::vector<size_t> lost;
+  const auto is_lost = [&lost](size_t call) { return std::ranges::binary_search(lost, call); };
+  for (const size_t place : pending_names_) {
+    const LoggedCall& call = recording_.calls()[place];
+    const std::span<const LostPart> parts = PartsOf(loss, place);
+    const bool chosen = !parts.empty() && (parts[0].IsWhole() || !MayKeepOldName(place));
+    if (!chosen && place < end && std::ranges::none_of(call.needs, is_lost)) {
+      Rename(call, &names);
+      continue;
+    }
+    lost.push_back(place);
+    if (parts.empty() && all != nullptr) all->push_back({place});
+  }
+  for (const LostPart& part : loss) {
+    if (!MayKeepOldName(part.call) || is_lost(part.call)) continue;
+    const LoggedCall& call = recording_.calls()[part.call];
+    const size_t reuse = recording_.OldNameOf(part.call)->reused_by;
+    if (reuse >= point_ || is_lost(reuse)) names[call.from] = call.file;
   }
   return names;
 }
 
 FileTree CrashPoint::Leave(const Loss& loss, Loss* all) const {
+  const auto ends_journal = [this](const LostPart& part) {
+    return InJournal(part.call) && std::ranges::binary_search(pending_, part.call);
+  };
+  const auto first = std::ranges::find_if(loss, ends_journal);
+  const size_t end = first == loss.end() ? Recording::kNever : first->call;
   if (all != nullptr) *all = loss;
-  const Names names = NamesAfter(loss, all);
+  const Names names = NamesAfter(loss, end, all);
   Nodes damaged;
   for (const LostPart& part : loss) {
     const FileId id = recording_.calls()[part.call].file;
     if (!sizes_before_.contains(part.call) || damaged.contains(id)) continue;
-    damaged[id] = FileAfter(id, loss, all);
+    damaged[id] = FileAfter(id, loss, end, all);
   }
-  const size_t end_of_journal = EndOfJournal(loss);
   for (const auto& [id, changes] : changes_) {
-    if (changes.back()->call > end_of_journal && !damaged.contains(id))
-      damaged[id] = FileAfter(id, loss, all);
+    if (changes.back()->call > end && !damaged.contains(id)) {
+      damaged[id] = FileAfter(id, loss, end, all);
+    }
   }
-  if (all != nullptr) std::ranges::stable_sort(*all, {}, &LostPart::call);
+  if (all != nullptr) {
+    std::ranges::stable_sort(*all, {}, &LostPart::call);
+    std::map<FileId, size_t> sized_until;
+    for (const auto& [id, file] : damaged) sized_until[id] = SizedUntil(id, end);
+    for (LostPart& part : *all) {
+      if (!sizes_before_.contains(part.call) || !Appends(part.call)) continue;
+      part.zeros = part.zeros || part.call < sized_until[recording_.calls()[part.call].file];
+    }
+  }
   return Build(kRootFolder, names, damaged);
 }
 

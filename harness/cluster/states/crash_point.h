@@ -1,24 +1,15 @@
 // The directories that a crash at one point of a recording can leave.
 //
-// The disk has decided what is durable. Of the rest, a power loss keeps what UnsyncedFile and
-// UnsyncedNames may keep: the older names, the older sizes of each file, and any sectors. A sector
-// may also have a content that it had in between.
+// The disk has decided what is durable. Of the rest, a power loss keeps any sectors, and the older
+// sizes of each file. A sector may also have a content that it had in between. ext4 keeps the older
+// part of its journal, which has names, truncations and holes. The strict rules keep any names that
+// do not build on a lost one.
 #pragma once
 
+#include "harness/cluster/states/loss.h"
 #include "harness/cluster/states/recording.h"
 
 namespace cleave {
-
-/// A call, or the sectors of a write that these bytes touch. If they were appended, the file ends
-/// before them.
-struct LostPart {
-  size_t call;
-  ByteRange bytes = {};
-
-  bool IsWhole() const { return bytes.begin == 0 && bytes.end == ByteRange().end; }
-};
-/// Sorted by the calls.
-using Loss = std::vector<LostPart>;
 
 class CrashPoint {
  public:
@@ -31,32 +22,40 @@ class CrashPoint {
   const std::vector<size_t>& pending() const { return pending_; }
   /// The size of the file before a pending write.
   off_t SizeBefore(size_t call) const { return sizes_before_.at(call); }
+  /// The loss of these calls can leave zeros.
+  bool Appends(size_t call) const;
+  bool CutsWithinPage(size_t call) const;
+  /// Whether a file that this call has moved can have both of its names.
+  bool MayKeepOldName(size_t call) const;
+  /// Whether the call is lost or kept as a whole, and takes all later ones of the journal along.
+  bool InJournal(size_t call) const;
 
-  /// A lost name takes all later names along, and on ext4 all later sizes. A lost size takes the
-  /// later sizes of its file.
+  /// A lost size takes the later sizes of its file along, and a lost name those that build on it.
   /// `all` gets the loss together with those. Calls that are not pending are not lost.
   FileTree Leave(const Loss& loss, Loss* all = nullptr) const;
-  /// Nothing is lost, and the file has the bytes that programs see at a later point.
-  FileTree WithLaterBytes(FileId file, size_t later) const;
+  /// Nothing is lost, and the file has these bytes.
+  FileTree WithBytes(FileId file, const FileBytes& bytes) const;
 
  private:
   using Names = std::map<NameInFolder, FileId>;  // kNoFile: removed
   using Nodes = std::map<FileId, FileTree>;
 
   void Rename(const LoggedCall& call, Names* names) const;
-  Names NamesAfter(const Loss& loss, Loss* all) const;
-  /// The first lost name, if the rules have a journal; otherwise Recording::kNever.
-  size_t EndOfJournal(const Loss& loss) const;
+  /// `end` is the first lost call of the journal, or Recording::kNever.
+  Names NamesAfter(const Loss& loss, size_t end, Loss* all) const;
   TreeNode DurableNode(FileId id) const;
-  FileTree FileAfter(FileId id, const Loss& loss, Loss* all) const;
+  /// On ext4, the sizes of the file before this call are on the disk.
+  size_t SizedUntil(FileId id, size_t end) const;
+  FileTree FileAfter(FileId id, const Loss& loss, size_t end, Loss* all) const;
   FileTree Build(FileId id, const Names& names, const Nodes& damaged) const;
 
   const Recording& recording_;
   const CrashRules rules_;
   const size_t point_;
+  const size_t committed_;  // calls
   std::vector<size_t> pending_, pending_names_;
   std::map<size_t, off_t> sizes_before_;
-  std::map<FileId, std::vector<const Recording::Change*>> changes_;  // that are pending
+  std::map<FileId, std::vector<const Recording::Change*>> changes_;  // that no sync has saved
   Names durable_names_;
   mutable Nodes unharmed_;  // files that lose nothing
 };

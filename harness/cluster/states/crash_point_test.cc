@@ -3,52 +3,40 @@
 
 #include "harness/cluster/disk/disk_test_fixture.h"
 #include "harness/cluster/states/losses.h"
+#include "harness/cluster/states/testing/can_leave.h"
+#include "harness/cluster/states/testing/random_program.h"
 
 namespace cleave {
 namespace {
 
 class CrashStates : public DiskTest {
  protected:
-  /// The directory begins with two files, of which one has two names.
-  void Begin() {
+  void Begin(DiskFault fault = {}) {
     disk_.reset();
     std::filesystem::remove_all(folder_);
-    std::filesystem::create_directories(At("d"));
-    Write("a", 0, std::string(5000, 'A'));
-    Write("d/b", 0, std::string(700, 'B'));
-    std::filesystem::create_hard_link(At("d/b"), At("other"));
+    PlantFiles(folder_);
     start_ = ReadTree(folder_);
-    recorder_.emplace();
-    disk_.emplace(folder_, temporary_.path() / "removed", &*recorder_);
+    disk_.emplace(folder_, temporary_.path() / "removed", &recorder_.emplace(-1, fault));
   }
 
-  /// Many of the calls fail, as those on names that do not exist.
-  void PlayProgram(Random& random) {
-    const std::vector<std::string> names = {"a", "c", "d/b", "d/e", "f/g"};
-    const auto any = [&] { return At(names[random.Below(names.size())]); };
-    for (int left = 1 + static_cast<int>(random.Below(14)); left > 0; --left) {
-      const std::filesystem::path path = any(), other = any();
-      const uint64_t what = random.Below(16);
-      if (what == 0) unlink(path.c_str());
-      if (what == 1) std::ignore = link(path.c_str(), other.c_str());
-      if (what == 2 || what == 3) rename(path.c_str(), other.c_str());
-      if (what == 4) renameat2(AT_FDCWD, path.c_str(), AT_FDCWD, other.c_str(), RENAME_EXCHANGE);
-      if (what == 5) mkdir(At("f").c_str(), 0755);
-      if (what == 6) fsync(ScopedFd(open(path.parent_path().c_str(), O_RDONLY)).get());
-      if (what <= 6) continue;
-      const ScopedFd file(open(path.c_str(), O_WRONLY | O_CREAT, 0644));
-      const off_t at = what % 2 == 0 ? lseek(file.get(), 0, SEEK_END) : random.Between(0, 9000);
-      const std::string bytes(random.Between(1, 5000), static_cast<char>('a' + left));
-      if (what == 7) std::ignore = ftruncate(file.get(), at);
-      if (what == 8) fsync(file.get());
-      if (what == 9) fdatasync(file.get());
-      if (what > 9) std::ignore = pwrite(file.get(), bytes.data(), bytes.size(), at);
-    }
-  }
-
-  Recording Finish() {
+  Recording Finish(off_t sector = kDiskSector) {
     disk_->ServerStarts();  // The disk's thread has then finished its last request.
-    return {start_, recorder_->Finish()};
+    return {start_, recorder_->Finish(), "", sector};
+  }
+
+  /// The contents of a file in the states that Cleave tries at the end of the recording.
+  static std::set<std::string> Tried(const Recording& recording, CrashRules rules,
+                                     const std::string& name) {
+    const CrashPoint point(recording, rules, recording.calls().size());
+    std::set<std::string> contents;
+    const LossVisitor note = [&](const Loss& loss) {
+      const FileTree file = point.Leave(loss)->Find(name);
+      contents.insert(file ? TreeInWords(file, "") : "none");
+      return true;
+    };
+    EachWholeLoss(point, note);
+    EachNearLoss(point, note);
+    return contents;
   }
 
   void TearDown() override { disk_.reset(); }
@@ -57,78 +45,13 @@ class CrashStates : public DiskTest {
   std::optional<DiskRecorder> recorder_;
 };
 
-void AddFilesOfTree(const FileTree& tree, const std::string& path, TreeNode::Entries* files) {
-  (*files)[path] = tree;
-  for (const auto& [name, node] : tree->All()) AddFilesOfTree(node, path + "/" + name, files);
-}
-
-/// The losses of one file's calls that may give `wanted`: for each call at which its size can have
-/// stuck, every sector is lost unless it has the newest bytes.
-std::vector<Loss> LossesTowards(const CrashPoint& point, FileId id, const FileBytes& wanted) {
-  const FileBytes& newest = point.recording().files()[id].durable(CrashRules::kKill).back().second;
-  const auto sector = [&](const FileBytes& bytes, off_t at) {
-    return FileBytes::View(bytes.PageAt(at - at % kDiskPage))
-        .substr(at % kDiskPage, std::min(kDiskSector, wanted.size() - at));
-  };
-  std::vector<size_t> stops = point.pending();
-  stops.push_back(SIZE_MAX);
-  std::vector<Loss> losses;
-  for (const size_t stop : stops) {
-    Loss& loss = losses.emplace_back();
-    for (const size_t place : point.pending()) {
-      const LoggedCall& call = point.recording().calls()[place];
-      if (call.ChangesNames() || call.file != id) continue;
-      const off_t before = point.SizeBefore(place);
-      if (place == stop) loss.push_back({place, {.begin = std::max(before, wanted.size())}});
-      if (call.kind != LoggedCall::kWrite) continue;
-      for (off_t at = 0; at < std::min(before, wanted.size()); at += kDiskSector) {
-        if (sector(wanted, at) == sector(newest, at)) continue;
-        loss.push_back({place, {at, std::min(before, at + kDiskSector)}});
-      }
-    }
-  }
-  return losses;
-}
-
-/// Names and files are lost independently, so each is looked for alone.
-bool CanLeave(const CrashPoint& point, const FileTree& wanted) {
-  TreeNode::Entries wanted_files;
-  AddFilesOfTree(wanted, "", &wanted_files);
-  std::vector<Loss> of_names = {{}};
-  for (const size_t call : point.pending()) {
-    if (point.recording().calls()[call].ChangesNames()) of_names.push_back({{call}});
-  }
-  const auto with = [](Loss loss, const Loss& more) {
-    loss.insert(loss.end(), more.begin(), more.end());
-    std::ranges::stable_sort(loss, {}, &LostPart::call);
-    return loss;
-  };
-  for (Loss loss : of_names) {
-    for (const auto& [path, file] : wanted_files) {
-      const auto fits = [&, &path = path, &file = file](const Loss& more) {
-        TreeNode::Entries files;
-        AddFilesOfTree(point.Leave(with(loss, more)), "", &files);
-        return files.contains(path) && files[path]->Hash() == file->Hash();
-      };
-      for (FileId id = 0; id < point.recording().files().size(); ++id) {
-        if (file->IsFolder() || fits({})) break;
-        const std::vector<Loss> losses = LossesTowards(point, id, file->bytes);
-        const auto found = std::ranges::find_if(losses, fits);
-        if (found != losses.end()) loss = with(loss, *found);
-      }
-    }
-    if (point.Leave(loss)->Hash() == wanted->Hash()) return true;
-  }
-  return false;
-}
-
 TEST_F(CrashStates, EachRandomPowerLossIsAmongThem) {
   size_t changed = 0;
-  for (uint64_t seed = 0; seed < 200; ++seed) {
+  for (uint64_t seed = 0; seed < 400; ++seed) {
     SCOPED_TRACE(seed);
     Random random(seed);
     Begin();
-    PlayProgram(random);
+    const std::string story = PlayRandomProgram(folder_, random);
     const Recording recording = Finish();
     ASSERT_EQ(FirstDifference(recording.End(), ReadTree(folder_)), "");
     const PowerLoss loss = {.torn = seed % 4 != 0, .seed = seed, .strict = seed % 3 == 0};
@@ -137,10 +60,15 @@ TEST_F(CrashStates, EachRandomPowerLossIsAmongThem) {
     const CrashPoint point(recording, loss.strict ? CrashRules::kStrict : CrashRules::kExt4,
                            recording.calls().size());
     const auto differs = [&](const Loss& one) { return point.Leave(one)->Hash() != left->Hash(); };
-    EXPECT_TRUE(loss.torn ? CanLeave(point, left) : !EachNearLoss(point, differs));
+    Loss total = TotalLoss(point);
+    // A node's disk moves a file as a whole.
+    std::erase_if(total, [&](const LostPart& part) {
+      return recording.NameSettledAt(part.call) != Recording::kNever;
+    });
+    EXPECT_TRUE(loss.torn ? CanLeave(point, left) : !differs(total)) << story << TreeInWords(left);
     changed += differs({});
   }
-  EXPECT_GT(changed, 120);
+  EXPECT_GT(changed, 240);
 }
 
 TEST_F(CrashStates, OneStateIsLaidOverAnother) {
@@ -149,7 +77,7 @@ TEST_F(CrashStates, OneStateIsLaidOverAnother) {
   for (uint64_t seed = 0; seed < 30; ++seed) {
     Random random(seed);
     Begin();
-    PlayProgram(random);
+    PlayRandomProgram(folder_, random);
     const Recording recording = Finish();
     const CrashPoint point(recording, CrashRules::kStrict, recording.calls().size());
     EachNearLoss(point, [&](const Loss& loss) {
@@ -157,19 +85,18 @@ TEST_F(CrashStates, OneStateIsLaidOverAnother) {
       const FileTree state = point.Leave(loss, &all);
       EXPECT_EQ(point.Leave(all)->Hash(), state->Hash()) << seed;
       if (!random.Chance(0.2)) return true;
-      LayTree(laid, std::exchange(present, state), state, {});
+      LayTree(laid, std::exchange(present, state), state);
       EXPECT_EQ(FirstDifference(ReadTree(laid), state), "") << seed;
+      EXPECT_EQ(ReadTree(laid)->HashOfTimes(), state->HashOfTimes()) << seed;
       return true;
     });
   }
-  LayTree(laid, present, start_, {});
+  LayTree(laid, present, start_);
   EXPECT_TRUE(equivalent(laid / "other", laid / "d/b"));
 }
 
 TEST_F(CrashStates, ASyncAfterAFailedOneSavesOnlyPagesThatWereWrittenAgain) {
-  Begin();
-  disk_.reset();
-  disk_.emplace(folder_, temporary_.path() / "removed", &recorder_.emplace(-1, 1));
+  Begin({DiskFault::kFailedSync, 1, 1});
   {
     const ScopedFd file(open(At("a").c_str(), O_WRONLY));
     Write("a", 4095, "xy");
@@ -183,6 +110,120 @@ TEST_F(CrashStates, ASyncAfterAFailedOneSavesOnlyPagesThatWereWrittenAgain) {
   LosePower();
   EXPECT_EQ(Read("a"), "z" + std::string(4094, 'A') + "x" + std::string(904, 'A'));
   EXPECT_EQ(FirstDifference(point.Leave({}), ReadTree(folder_)), "");
+}
+
+using Contents = std::set<std::string>;
+
+TEST_F(CrashStates, AnAppendWithinASectorIsAbsentOrZerosOrWhole) {
+  Begin();
+  Write("new", 0, std::string(168, 'h'));
+  const Recording recording = Finish();
+  for (const CrashRules rules : {CrashRules::kExt4, CrashRules::kStrict}) {
+    EXPECT_EQ(Tried(recording, rules, "new"),
+              (Contents{"none", ":\n", ": 0 until 168\n", ": h until 168\n"}));
+  }
+}
+
+TEST_F(CrashStates, Ext4AppendsWholePages) {
+  Begin();
+  Write("new", 0, "", fsync);
+  Write("new", 0, std::string(5000, 'x'));
+  const Recording recording = Finish();
+  EXPECT_EQ(Tried(recording, CrashRules::kExt4, "new"),
+            (Contents{":\n", ": x until 4096\n", ": x until 5000\n", ": 0 until 5000\n",
+                      ": x until 4096 0 until 5000\n", ": 0 until 4096 x until 5000\n"}));
+  EXPECT_TRUE(Tried(recording, CrashRules::kStrict, "new").contains(": x until 512\n"));
+}
+
+TEST_F(CrashStates, NoWriteIsTornWithinTheStatedSector) {
+  Begin();
+  Write("a", 0, std::string(1024, 'x'));
+  Write("a", 1024, std::string(3072, 'y'));
+  EXPECT_EQ(Tried(Finish(kDiskPage), CrashRules::kStrict, "a"),
+            (Contents{": A until 5000\n", ": x until 1024 A until 5000\n",
+                      ": x until 1024 y until 4096 A until 5000\n"}));
+}
+
+TEST_F(CrashStates, AReplacementOnExt4HasItsSizeButMayLackItsData) {
+  Begin();
+  Write("next", 0, "nnn");
+  std::filesystem::rename(At("next"), At("a"));
+  ASSERT_EQ(fsync(ScopedFd(open(folder_.c_str(), O_RDONLY)).get()), 0);
+  const Recording recording = Finish();
+  EXPECT_EQ(Tried(recording, CrashRules::kExt4, "a"), (Contents{": 0 until 3\n", ": n until 3\n"}));
+  EXPECT_TRUE(Tried(recording, CrashRules::kStrict, "a").contains(":\n"));
+}
+
+TEST_F(CrashStates, OnlyTheStrictRulesKeepALaterNameWithoutAnEarlierOne) {
+  Begin();
+  Write("first", 0, "");
+  Write("second", 0, "");
+  const Recording recording = Finish();
+  for (const CrashRules rules : {CrashRules::kExt4, CrashRules::kStrict}) {
+    const FileTree state = CrashPoint(recording, rules, 2).Leave({{0}});
+    EXPECT_EQ(state->Find("second") != nullptr, rules == CrashRules::kStrict);
+  }
+}
+
+TEST_F(CrashStates, ALostTruncationMayHaveZeroedTheRestOfItsPage) {
+  Begin();
+  std::filesystem::resize_file(At("a"), 100);
+  EXPECT_EQ(Tried(Finish(), CrashRules::kExt4, "a"),
+            (Contents{": A until 100\n", ": A until 5000\n",
+                      ": A until 100 0 until 4096 A until 5000\n"}));
+}
+
+TEST_F(CrashStates, AMovedFileMayKeepItsOldNameUntilThatFolderIsSynced) {
+  for (const bool both : {false, true}) {
+    Begin();
+    std::filesystem::rename(At("a"), At("h/a"));
+    for (const char* name : {"h", both ? "." : "d"})
+      fsync(ScopedFd(open(At(name).c_str(), 0)).get());
+    const Recording recording = Finish();
+    EXPECT_EQ(Tried(recording, CrashRules::kExt4, "a"), Contents{"none"});
+    EXPECT_EQ(Tried(recording, CrashRules::kStrict, "a").size(), both ? 1 : 2);
+  }
+}
+
+TEST_F(CrashStates, TheLogLacksTemporaryFilesThatStayOutside) {
+  Begin();
+  disk_.reset();
+  const std::string temporary = std::string(kTemporaryFolder) + "/";
+  create_directory(At(temporary));
+  disk_.emplace(folder_, temporary_.path() / "removed", &recorder_.emplace());
+  Write(temporary + "scratch", 0, "s", fsync);
+  Write(temporary + "new", 0, "n", fsync);
+  std::filesystem::rename(At(temporary + "new"), At("a"));
+  const Recording recording = Finish();
+  EXPECT_EQ(recording.calls().size(), 4U);
+  EXPECT_EQ(FirstDifference(recording.End(), ReadTree(folder_)), "");
+  EXPECT_EQ(Tried(recording, CrashRules::kStrict, "a"),
+            (Contents{": A until 5000\n", ": n until 1\n"}));
+}
+
+TEST(FileBytes, AgreesWithAStringAndLeavesItsCopiesAlone) {
+  Random random(1);
+  std::vector<std::pair<FileBytes, std::string>> versions(1);
+  for (int step = 0; step < 400; ++step) {
+    auto [bytes, text] = versions[random.Chance(0.9) ? step : random.Below(versions.size())];
+    const size_t at = random.Chance(0.5) ? text.size() : random.Below(300'000);
+    const std::string part(random.Below(random.Chance(0.7) ? 100 : 9000) + 1, "\0ab"[step % 3]);
+    const bool cuts = random.Chance(0.1);
+    text.resize(cuts ? at : std::max(text.size(), at + part.size()));
+    if (!cuts) text.replace(at, part.size(), part);
+    cuts ? bytes.Resize(at) : bytes.Write(at, part);
+    versions.emplace_back(bytes, text);
+  }
+  for (const auto& [bytes, text] : versions) {
+    auto [other, patched] = versions[random.Below(versions.size())];
+    patched.resize(text.size());
+    bytes.EachPageUnlike(
+        other, [&](off_t at, std::string_view page) { patched.replace(at, page.size(), page); });
+    ASSERT_TRUE(patched == text);
+    FileBytes anew;
+    anew.Write(0, text);
+    ASSERT_EQ(anew.Hash(), bytes.Hash());
+  }
 }
 
 }  // namespace

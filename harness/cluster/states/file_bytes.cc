@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <vector>
 
 namespace cleave {
 namespace {
@@ -38,85 +39,109 @@ uint64_t MixedHash(uint64_t first, uint64_t second) {
   return spread(spread(first + 0x9e3779b97f4a7c15) + second);
 }
 
-std::string_view FileBytes::View(const PagePtr& page) {
-  return {page ? page->bytes.data() : kZeroPage.data(), kDiskPage};
+std::string_view FileBytes::View(const PagePtr& page, Block* spare) {
+  if (!page) return {kZeroPage.data(), kDiskPage};
+  if (page->bytes.size() == kDiskPage) return page->bytes;
+  View(page->base, nullptr).copy(spare->data(), kDiskPage);
+  page->bytes.copy(spare->data() + page->begin, page->bytes.size());
+  return {spare->data(), kDiskPage};
 }
 
-const FileBytes::Chunk* FileBytes::ChunkAt(off_t offset) const {
-  const off_t begin = offset - offset % kChunkBytes;
-  const auto found = std::ranges::lower_bound(chunks_, begin, {}, &Chunks::value_type::first);
-  return found != chunks_.end() && found->first == begin ? found->second.get() : nullptr;
+const FileBytes::Link& FileBytes::Below(const Link& link, size_t place) {
+  return link ? (*static_cast<const Branch*>(link.get()))[place] : link;
 }
 
-const FileBytes::PagePtr& FileBytes::PageAt(off_t offset) const {
-  static const PagePtr kZeros;
-  const Chunk* const chunk = ChunkAt(offset);
-  return chunk == nullptr ? kZeros : (*chunk)[offset % kChunkBytes / kDiskPage];
-}
-
-void FileBytes::SetPage(off_t offset, PagePtr page) {
-  if (PageAt(offset) == page) return;
-  const off_t begin = offset - offset % kChunkBytes;
-  auto chunk = std::ranges::lower_bound(chunks_, begin, {}, &Chunks::value_type::first);
-  if (chunk == chunks_.end() || chunk->first != begin) {
-    chunk = chunks_.emplace(chunk, begin, std::make_shared<Chunk>());
-  } else if (chunk->second.use_count() > 1) {
-    chunk->second = std::make_shared<Chunk>(*chunk->second);
+FileBytes::PagePtr FileBytes::PageAt(off_t offset) const {
+  if (offset >= BytesBelow(height_)) return nullptr;
+  const Link* link = &root_;
+  for (int height = height_; height-- > 0;) {
+    link = &Below(*link, offset / BytesBelow(height) % Branch().size());
   }
-  PagePtr& place = (*chunk->second)[offset % kChunkBytes / kDiskPage];
-  if (place) sum_ -= MixedHash(place->hash, offset), --pages_;
-  place = std::move(page);
-  if (place) sum_ += MixedHash(place->hash, offset), ++pages_;
+  return std::static_pointer_cast<const Page>(*link);
+}
+
+void FileBytes::RaiseTo(int height) {
+  for (; height_ < height; ++height_) {
+    if (root_) root_ = std::make_shared<Branch>(Branch{std::move(root_)});
+  }
+}
+
+void FileBytes::Put(Link& link, int height, off_t offset, const PagePtr& page) {
+  if (height == 0) return void(link = page);
+  if (link.use_count() != 1) {
+    link = std::make_shared<Branch>(link ? *static_cast<const Branch*>(link.get()) : Branch());
+  }
+  Branch& branch = *const_cast<Branch*>(static_cast<const Branch*>(link.get()));
+  Put(branch[offset / BytesBelow(height - 1) % branch.size()], height - 1, offset, page);
+  if (!page && branch == Branch()) link = nullptr;
+}
+
+void FileBytes::SetPage(off_t offset, const PagePtr& page) {
+  const PagePtr old = PageAt(offset);
+  if (old == page) return;
+  while (offset >= BytesBelow(height_)) RaiseTo(height_ + 1);
+  if (old) sum_ -= MixedHash(old->hash, offset), --pages_;
+  if (page) sum_ += MixedHash(page->hash, offset), ++pages_;
+  Put(root_, height_, offset, page);
 }
 
 void FileBytes::Write(off_t offset, std::string_view bytes) {
+  constexpr off_t kLargestDifference = 512;
   if (!bytes.empty()) size_ = std::max(size_, offset + std::ssize(bytes));
-  while (!bytes.empty()) {
+  for (Block block; !bytes.empty();) {
     const off_t within = offset % kDiskPage, begin = offset - within;
-    const std::string_view part = bytes.substr(0, kDiskPage - within), old = View(PageAt(begin));
+    const PagePtr before = PageAt(begin);
+    const std::string_view part = bytes.substr(0, kDiskPage - within), old = View(before, &block);
     bytes.remove_prefix(part.size());
     offset += std::ssize(part);
     if (old.substr(within, part.size()) == part) continue;
-    const auto page = std::make_shared_for_overwrite<Page>();
-    if (part.size() < kDiskPage) old.copy(page->bytes.data(), kDiskPage);
-    part.copy(page->bytes.data() + within, part.size());
-    page->hash = HashOfPage(page->bytes);
-    SetPage(begin, View(page) == View(nullptr) ? nullptr : page);
+    if (part.size() < kDiskPage && old.data() != block.data()) old.copy(block.data(), kDiskPage);
+    part.copy(block.data() + within, part.size());
+    PagePtr base = before;
+    ByteRange own = {within, within + std::ssize(part)};
+    if (before && before->bytes.size() < kDiskPage) {
+      base = before->base;
+      own = {std::min(own.begin, before->begin),
+             std::max(own.end, before->begin + std::ssize(before->bytes))};
+    }
+    if (own.end - own.begin > kLargestDifference) base = nullptr, own = {0, kDiskPage};
+    Page page = {base, own.begin, {&block[own.begin], block.data() + own.end}, HashOfPage(block)};
+    SetPage(begin, block == kZeroPage ? nullptr : std::make_shared<const Page>(std::move(page)));
+  }
+}
+
+void FileBytes::Compare(const Link& mine, const Link& theirs, int height, off_t at, ByteRange range,
+                        const std::function<void(off_t)>& visit) {
+  if (mine == theirs || at >= range.end || at + BytesBelow(height) <= range.begin) return;
+  if (height == 0) {
+    const auto hash = [](const Link& page) { return static_cast<const Page*>(page.get())->hash; };
+    if (!mine || !theirs || hash(mine) != hash(theirs)) visit(at);
+    return;
+  }
+  for (size_t place = 0; place < Branch().size(); ++place, at += BytesBelow(height - 1)) {
+    Compare(Below(mine, place), Below(theirs, place), height - 1, at, range, visit);
   }
 }
 
 void FileBytes::Resize(off_t size) {
   if (size < size_) {
     const off_t kept = ByteRange{size, size}.Pages().end;
-    Write(size, View(nullptr).substr(0, kept - size));
-    for (; !chunks_.empty(); chunks_.pop_back()) {
-      const off_t begin = chunks_.back().first;
-      for (off_t page = std::max(begin, kept); page < begin + kChunkBytes; page += kDiskPage) {
-        SetPage(page, nullptr);
-      }
-      if (begin < kept) break;
-    }
+    Write(size, View(nullptr, nullptr).substr(0, kept - size));
+    std::vector<off_t> cut;
+    Compare(root_, nullptr, height_, 0, {.begin = kept}, [&](off_t page) { cut.push_back(page); });
+    for (const off_t page : cut) SetPage(page, nullptr);
   }
   size_ = size;
 }
 
 void FileBytes::EachPageUnlike(const FileBytes& other,
                                const std::function<void(off_t, std::string_view)>& visit) const {
-  std::vector<off_t> begins;
-  for (const auto& [begin, chunk] : chunks_) {
-    if (other.ChunkAt(begin) != chunk.get()) begins.push_back(begin);
-  }
-  for (const auto& [begin, chunk] : other.chunks_) {
-    if (ChunkAt(begin) == nullptr) begins.push_back(begin);
-  }
-  std::ranges::sort(begins);
-  for (const off_t begin : begins) {
-    for (off_t at = begin; at < std::min(begin + kChunkBytes, size_); at += kDiskPage) {
-      const PagePtr &mine = PageAt(at), &theirs = other.PageAt(at);
-      if (mine == theirs || (mine && theirs && mine->hash == theirs->hash)) continue;
-      visit(at, View(mine).substr(0, size_ - at));
-    }
-  }
+  FileBytes mine = *this, theirs = other;
+  mine.RaiseTo(theirs.height_);
+  theirs.RaiseTo(mine.height_);
+  Block spare;
+  Compare(mine.root_, theirs.root_, mine.height_, 0, {0, size_},
+          [&](off_t at) { visit(at, View(PageAt(at), &spare).substr(0, size_ - at)); });
 }
 
 }  // namespace cleave

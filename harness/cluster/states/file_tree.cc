@@ -3,15 +3,17 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <sys/uio.h>
 #include <sys/xattr.h>
 
+#include <chrono>
 #include <set>
 
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
 namespace {
+
+constexpr int64_t kNanosecondsOfSecond = 1'000'000'000;
 
 uint64_t HashOfText(const std::string& text) { return std::hash<std::string>()(text); }
 
@@ -22,6 +24,9 @@ class TreeReader {
   FileTree Read(const std::string& path, const FileTree& like) {
     const auto node = std::make_shared<TreeNode>();
     node->attributes = FileAttributes::Of(path);
+    struct stat status = {};
+    Checked(lstat(path.c_str(), &status), path);
+    node->modified = status.st_mtim.tv_sec * kNanosecondsOfSecond + status.st_mtim.tv_nsec;
     if (node->IsFolder()) {
       for (const auto& entry : std::filesystem::directory_iterator(path)) {
         const std::string name = entry.path().filename();
@@ -29,16 +34,15 @@ class TreeReader {
       }
       node->Share();
     } else if (S_ISREG(node->attributes.mode)) {
-      ReadFile(path, like ? like->bytes : FileBytes(), node.get());
+      ReadFile(path, status, like ? like->bytes : FileBytes(), node.get());
     }
     return node;
   }
 
  private:
-  void ReadFile(const std::string& path, const FileBytes& like, TreeNode* node) {
+  void ReadFile(const std::string& path, const struct stat& status, const FileBytes& like,
+                TreeNode* node) {
     const ScopedFd file(Checked(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC), path));
-    struct stat status = {};
-    Checked(fstat(file.get(), &status), path);
     if (status.st_nlink > 1) node->link_group = status.st_ino;
     for (off_t at = 0; (at = lseek(file.get(), at, SEEK_DATA)) >= 0;) {
       const ssize_t size = Checked(pread(file.get(), block_.data(), block_.size(), at), path);
@@ -62,20 +66,30 @@ class TreeReader {
 
 class TreeWriter {
  public:
-  explicit TreeWriter(timespec modified) : times_{modified, modified} {}
-
   void Lay(const std::string& path, const TreeNode* present, const TreeNode* wanted) {
     if (present != nullptr && wanted != nullptr && present->attributes == wanted->attributes) {
       const bool links = present->HasLinks() || wanted->HasLinks();
-      if (!links && present->Hash() == wanted->Hash()) return;
-      if (wanted->IsFolder()) return Fill(path, *present, *wanted);
-      if (!links) return Write(path, O_WRONLY, present->bytes, wanted->bytes);
+      const bool equal = !links && present->Hash() == wanted->Hash();
+      if (equal && present->HashOfTimes() == wanted->HashOfTimes()) return;
+      if (wanted->IsFolder()) Fill(path, *present, *wanted);
+      if (!wanted->IsFolder() && !links && !equal) {
+        Write(path, O_WRONLY, present->bytes, wanted->bytes);
+      }
+      if (wanted->IsFolder() || !links) return SetTime(path, *wanted);
     }
     if (present != nullptr) std::filesystem::remove_all(path);
     if (wanted != nullptr) Make(path, *wanted);
   }
 
  private:
+  static void SetTime(const std::string& path, const TreeNode& node) {
+    const auto seconds =
+        std::chrono::floor<std::chrono::seconds>(std::chrono::nanoseconds(node.modified)).count();
+    const timespec time = {seconds, node.modified - seconds * kNanosecondsOfSecond};
+    const timespec times[] = {time, time};
+    Checked(utimensat(AT_FDCWD, path.c_str(), times, AT_SYMLINK_NOFOLLOW), path);
+  }
+
   void Make(const std::string& path, const TreeNode& node) {
     const FileAttributes& attributes = node.attributes;
     if (node.link_group != 0) {
@@ -88,7 +102,8 @@ class TreeWriter {
     } else if (S_ISREG(attributes.mode)) {
       Write(path, O_WRONLY | O_CREAT | O_EXCL, {}, node.bytes);
     } else if (S_ISLNK(attributes.mode)) {
-      return void(Checked(symlink(attributes.target.c_str(), path.c_str()), path));
+      Checked(symlink(attributes.target.c_str(), path.c_str()), path);
+      return SetTime(path, node);
     } else {
       Checked(mknod(path.c_str(), attributes.mode, 0), path);
     }
@@ -96,6 +111,7 @@ class TreeWriter {
       Checked(lsetxattr(path.c_str(), name.c_str(), value.data(), value.size(), 0), path);
     }
     Checked(chmod(path.c_str(), attributes.mode & ALLPERMS), path);
+    SetTime(path, node);
   }
 
   void Fill(const std::string& path, const TreeNode& present, const TreeNode& wanted) {
@@ -107,30 +123,29 @@ class TreeWriter {
 
   void Write(const std::string& path, int flags, const FileBytes& present,
              const FileBytes& wanted) {
-    constexpr size_t kMostPagesAtOnce = 256;
+    constexpr size_t kMostBytesAtOnce = 1 << 16;
     const ScopedFd file(Checked(open(path.c_str(), flags | O_NOFOLLOW | O_CLOEXEC, 0600), path));
-    std::vector<iovec> pages;
-    ByteRange range = {0, 0};
+    off_t end = 0;
     const auto flush = [&] {
-      if (pages.empty()) return;
-      const ssize_t done =
-          Checked(pwritev(file.get(), pages.data(), std::ssize(pages), range.begin), path);
-      if (done != range.end - range.begin) ThrowErrno(path, ENOSPC);
-      pages.clear();
+      if (run_.empty()) return;
+      const ssize_t size = std::ssize(run_);
+      if (Checked(pwrite(file.get(), run_.data(), size, end - size), path) != size) {
+        ThrowErrno(path, ENOSPC);
+      }
+      run_.clear();
     };
     wanted.EachPageUnlike(present, [&](off_t offset, std::string_view bytes) {
-      if (offset != range.end || pages.size() == kMostPagesAtOnce) flush();
-      range = {pages.empty() ? offset : range.begin, offset + std::ssize(bytes)};
-      pages.push_back({const_cast<char*>(bytes.data()), bytes.size()});
+      if (offset != end || run_.size() >= kMostBytesAtOnce) flush();
+      run_ += bytes;
+      end = offset + std::ssize(bytes);
     });
     flush();
-    if (std::max(range.end, present.size()) != wanted.size()) {
+    if (std::max(end, present.size()) != wanted.size()) {
       Checked(ftruncate(file.get(), wanted.size()), path);
     }
-    Checked(futimens(file.get(), times_), path);
   }
 
-  const timespec times_[2];
+  std::string run_;                         // of adjacent pages
   std::map<uint64_t, std::string> linked_;  // the first name of each group
 };
 
@@ -166,6 +181,7 @@ void TreeNode::Put(const std::string& name, FileTree node) {
   const auto count = [&](const FileTree& entry, int64_t sign) {
     if (!entry) return;
     sum_ += sign * MixedHash(HashOfText(name), entry->Hash());
+    sum_of_times_ += sign * MixedHash(HashOfText(name), entry->HashOfTimes());
     weight_ += sign * entry->Weight();
     linked_ += entry->HasLinks() ? sign : 0;
   };
@@ -201,9 +217,8 @@ FileTree ReadTree(const std::filesystem::path& path, uint64_t most, const FileTr
   return TreeReader(most).Read(path, like);
 }
 
-void LayTree(const std::filesystem::path& path, const FileTree& present, const FileTree& wanted,
-             timespec modified) {
-  TreeWriter(modified).Lay(path, present.get(), wanted.get());
+void LayTree(const std::filesystem::path& path, const FileTree& present, const FileTree& wanted) {
+  TreeWriter().Lay(path, present.get(), wanted.get());
 }
 
 std::string FirstDifference(const FileTree& one, const FileTree& other, const std::string& path) {

@@ -13,18 +13,20 @@ namespace cleave {
 class TreeNode;
 using FileTree = std::shared_ptr<const TreeNode>;
 
-/// A file, a folder or a link. It has no owner and no times.
+/// A file, a folder or a link. It has no owner, and of its times only that of its last change.
 class TreeNode {
  public:
   using Entries = std::map<std::string, FileTree>;
 
   FileAttributes attributes;
   FileBytes bytes;
+  int64_t modified = 0;     // in nanoseconds since 1970
   uint64_t link_group = 0;  // files with the same one are hard links; 0: it has one name
 
   bool IsFolder() const;
-  /// Equal for equal contents.
+  /// Equal for equal contents, whatever their times are.
   uint64_t Hash() const;
+  uint64_t HashOfTimes() const { return MixedHash(modified, sum_of_times_); }
   /// About the bytes that it takes to write the tree. Each name counts as some pages.
   uint64_t Weight() const;
   bool HasLinks() const { return link_group != 0 || linked_ > 0; }
@@ -42,7 +44,7 @@ class TreeNode {
  private:
   std::shared_ptr<const Entries> shared_;
   Entries changed_;  // null: removed
-  uint64_t sum_ = 0, weight_ = 0;
+  uint64_t sum_ = 0, sum_of_times_ = 0, weight_ = 0;
   int64_t linked_ = 0;
 };
 
@@ -51,10 +53,9 @@ class TreeNode {
 FileTree ReadTree(const std::filesystem::path& path, uint64_t most = UINT64_MAX,
                   const FileTree& like = nullptr);
 
-/// Makes `path` hold `wanted`. It must hold `present` now, or nothing if that is null. The files
-/// that it writes get the time `modified`. Throws std::system_error.
-void LayTree(const std::filesystem::path& path, const FileTree& present, const FileTree& wanted,
-             timespec modified);
+/// Makes `path` hold `wanted`. It must hold `present` now, or nothing if that is null. Throws
+/// std::system_error.
+void LayTree(const std::filesystem::path& path, const FileTree& present, const FileTree& wanted);
 
 /// The first path under which the trees differ; "" if they are equal.
 std::string FirstDifference(const FileTree& one, const FileTree& other,

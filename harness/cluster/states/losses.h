@@ -10,12 +10,18 @@ namespace cleave {
 /// Returns whether it wants more.
 using LossVisitor = std::function<bool(const Loss&)>;
 
-/// Nothing, everything, the names, the data, and each file. For each of the newest calls: that
-/// call, all from it on, all data but its own, and tears of it. Every subset, if there are few
-/// calls. Both functions return whether they came to their end.
+/// Loses all that is pending.
+Loss TotalLoss(const CrashPoint& point);
+
+/// Nothing, everything, the names, the data, and the data without the sizes. All these functions
+/// return whether they came to their end.
+bool EachWholeLoss(const CrashPoint& point, const LossVisitor& visit);
+
+/// Each of the newest files. For each of the newest calls: that call, all from it on, all data but
+/// its own, and tears of it. Every subset, if there are few calls.
 bool EachNearLoss(const CrashPoint& point, const LossVisitor& visit);
 
-/// For each older call: that call, and all from it on.
+/// For each older call: that call, all from it on, and its file.
 bool EachFarLoss(const CrashPoint& point, const LossVisitor& visit);
 bool HasFarLosses(const CrashPoint& point);
 

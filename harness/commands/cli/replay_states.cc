@@ -10,6 +10,7 @@
 #include "harness/commands/cli/test_arguments.h"
 #include "harness/controller/directory/private_place.h"
 #include "harness/controller/run_on_directory.h"
+#include "harness/record/findings/accepted.h"
 #include "harness/verdict/judge_directory.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -20,15 +21,16 @@ namespace {
 /// The run's options, with the changes after `--`.
 Plan PlanOfStates(const RerunArguments& arguments, const TestOptions& recorded) {
   const TestRequest changes = ParseTestChanges(arguments.changes);
+  const auto judging = recorded.dump.empty() ? &TestOptions::check : &TestOptions::dump;
   for (const auto& [option, text] : changes.given()) {
-    if (option->Sets(&TestOptions::check) || option->Sets(&TestOptions::folder)) continue;
+    if (option->Sets(judging) || option->Sets(&TestOptions::folder)) continue;
     RefuseRunWithStates(arguments.run, "a replay only checks the kept states, so --" +
                                            option->name + " would change nothing");
   }
   if (recorded.command.size() < 3) throw UsageError(arguments.run + " has no recorded command");
   const TestRequest stored = ParseTestWords({recorded.command.begin() + 2, recorded.command.end()});
   const auto executed = [&](const GivenOption& given) {
-    return given.option->Sets(&TestOptions::check) && !changes.Mentions(given);
+    return given.option->Sets(judging) && !changes.Mentions(given);
   };
   const Plan plan = MakePlan(ToTestOptions(stored.With(changes)));
   TakeCommandsOfRun(arguments.run, stored.Edited(executed), arguments.yes);
@@ -55,14 +57,19 @@ int ReplayStates(const RerunArguments& arguments) {
   if (arguments.compare || arguments.on_failure == "hold") {
     RefuseRunWithStates(run.directory, "a kept state has neither a build to compare nor a server");
   }
-  const std::vector<CrashFinding> findings =
-      DirectoryRecordFromJson(ReadJson(run.directory / kStatesFile)).findings;
+  std::vector<std::string> headlines;
   std::vector<std::filesystem::path> folders;
-  while (folders.size() < findings.size() &&
-         exists(SavedState(run.directory, folders.size() + 1) / "lines")) {
-    folders.push_back(SavedState(run.directory, folders.size() + 1));
+  size_t place = 0;
+  for (const CrashFinding& finding :
+       DirectoryRecordFromJson(ReadJson(run.directory / kStatesFile)).findings) {
+    const std::filesystem::path folder = SavedState(run.directory, ++place);
+    if (!exists(folder / "lines") || IsAccepted(finding, run.test->options.known)) continue;
+    folders.push_back(folder);
+    headlines.push_back(finding.headline);
   }
-  if (folders.empty()) RefuseRunWithStates(run.directory, "this run has kept no failed state");
+  if (folders.empty())
+    RefuseRunWithStates(run.directory,
+                        "this run has kept no failed state that the check can judge");
   const Plan plan = PlanOfStates(arguments, run.test->options);
   const size_t kept = folders.size(), runs = arguments.runs_given ? arguments.runs : 1;
   for (size_t i = kept; i < kept * runs; ++i) folders.push_back(folders[i % kept]);
@@ -72,12 +79,12 @@ int ReplayStates(const RerunArguments& arguments) {
   const auto check_all = [&] {
     size_t number = 0, failed = 0, passed = 0;
     std::string text;
-    for (const RecordedCommand& check : CheckStatesAgain(plan.options, mount_point, folders)) {
-      const bool fails = check.Refutes(/*asks_store=*/false);
-      failed += fails;
-      passed += check.Succeeded();
-      text += "  " + findings[number++ % kept].headline + "\n    The check " +
-              (check.Succeeded() ? "passed." : check.Ending() + check.Quote()) + "\n";
+    for (const auto& [check, difference] : CheckStatesAgain(plan.options, mount_point, folders)) {
+      failed += check.Refutes(/*asks_store=*/false) || !difference.empty();
+      passed += check.Succeeded() && difference.empty();
+      const std::string ending = check.Succeeded() ? "passed." : check.Ending() + check.Quote();
+      text += "  " + headlines[number++ % kept] + "\n    " +
+              (difference.empty() ? "The check " + ending : difference) + "\n";
     }
     if (arguments.quiet) text.clear();
     std::cout << Printable(text) << "The check failed on " << failed << " of "

@@ -134,7 +134,8 @@ void TakeCommandsOfRun(const fs::path& run, const TestRequest& executed, bool ye
   constexpr size_t kMostNamed = 12;
   const MissingVariables missing = VariablesMissingHere(run);
   std::vector<std::string> actions, names;
-  for (const auto line : {&TestOptions::setup, &TestOptions::run, &TestOptions::check}) {
+  for (const auto line :
+       {&TestOptions::setup, &TestOptions::run, &TestOptions::check, &TestOptions::dump}) {
     if (!executed.Has(line)) continue;
     actions.push_back("execute the run's --" + TestOptionOf(line).name + ", " +
                       Printable(executed.Text(line)));

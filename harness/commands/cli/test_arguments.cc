@@ -127,6 +127,7 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
 TestOptions ToTestOptions(const TestRequest& typed) {
   if (!typed.Has(&TestOptions::target)) throw UsageError("target is required");
   if (TestsDirectory(typed.options())) return OptionsOfDirectory(typed);
+  RefuseOptionsOfDirectory(typed);
   const auto target = RequireTarget(typed.options());
   const TestRequest request = WithoutJepsenNames(typed, *target);
   TestOptions options = WithAbsoluteFolders(request, request).options();

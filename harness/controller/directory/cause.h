@@ -1,44 +1,35 @@
 // Finds out why the check fails on a state. It gives lost calls back while the check still fails,
 // and then moves the crash back in time. What stays lost had to be synced before the last call or
-// line. If nothing stays lost, no sync would have helped.
+// line. If nothing stays lost, no sync would have helped. A failed call or an earlier crash is
+// blamed only if the first run passes at like points.
 #pragma once
 
-#include "harness/cluster/states/crash_point.h"
+#include "harness/controller/directory/crash.h"
 
 namespace cleave {
 
-struct Crash {
-  std::shared_ptr<const Recording> recording;
-  CrashRules rules;
-  size_t point = 0;
-  Loss loss = {};
-  /// If the recording is that of a check: the crash from which it was recovering.
-  std::shared_ptr<const Crash> earlier = nullptr;
-
-  FileTree State() const { return CrashPoint(*recording, rules, point).Leave(loss); }
-  std::string_view Lines() const { return earlier ? earlier->Lines() : recording->LinesAt(point); }
-  /// Whether the rules of ext4 allow its state.
-  bool OnExt4() const;
-  /// Whether a file ends within an append, at another place than the end of a page.
-  bool EndsWithinPage() const;
-};
-
 struct Cause {
   enum Kind : uint8_t {
-    kMissingSync,   // of the lost calls, before the last one
-    kMissingMsync,  // of `mapped`, whose pages the kernel had not even written
-    kTornWrite,     // only a part of the last call is lost
-    kNotAtomic,     // nothing is lost, so a kill is enough
-    kIgnoredError,  // the program went on after its failed sync
+    kMissingSync,      // of the lost calls, before the last one
+    kMissingMsync,     // of `mapped`, whose pages the kernel had not even written
+    kTornWrite,        // only a part of the last call is lost
+    kShortWrite,       // the disk has taken only a part of the last call
+    kNotAtomic,        // nothing is lost, so a kill is enough
+    kIgnoredError,     // the program went on, as if its failed sync had saved the data
+    kMishandledError,  // what the program did after an error has harmed the data
+    kBadRecovery,      // a further life has harmed the data, although nothing of it is lost
   };
   Kind kind;
   Crash crash;
   FileId mapped = kNoFile;
 };
 
-using StateFails = std::function<bool(const FileTree& state, std::string_view lines)>;
+/// Gives no answer when the time is over. The state may be another one than that of the crash.
+using StateFails = std::function<std::optional<bool>(const Crash& crash, const FileTree& state)>;
 
-/// The state of the crash must fail, and so does that of the result.
-Cause FindCause(Crash crash, const StateFails& fails);
+/// The state of the crash must fail, and so does that of the result. `first_run` is the recording
+/// without faults.
+Cause FindCause(Crash crash, const std::shared_ptr<const Recording>& first_run,
+                const StateFails& fails);
 
 }  // namespace cleave

@@ -8,12 +8,13 @@
 
 #include <algorithm>
 #include <csignal>
+#include <format>
 #include <future>
 
 #include "harness/base/read_file.h"
 #include "harness/base/write_file.h"
-#include "harness/controller/directory/explorer.h"
-#include "harness/history/verdict_words.h"
+#include "harness/controller/directory/dumps.h"
+#include "harness/controller/directory/first_run.h"
 
 namespace cleave {
 namespace {
@@ -33,11 +34,15 @@ void PrepareForCommands() {
   ioctl(ScopedFd(open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC)).get(), TIOCNOTTY);
 }
 
-/// The default time limit of a command is --recovery-time.
-Workspace::Enough AfterRecoveryTime(const TestOptions& options) {
-  return [&options](nanoseconds age) {
-    return search_was_interrupted || age.count() > TimeForCommand(options);
-  };
+std::filesystem::path RightDump(const std::filesystem::path& saved, size_t place) {
+  return saved / std::format("right-dump-{}", place + 1);
+}
+
+/// Each job has a recording of its own at times, and always a copy of the directory.
+uint64_t JobsThatFit(const Recording& run, uint64_t wanted) {
+  constexpr uint64_t kRoomForRecordings = 128 << 20, kRoomForStates = 2 * kLargestDirectory;
+  return std::clamp<uint64_t>(
+      std::min(kRoomForRecordings / run.Weight(), kRoomForStates / run.End()->Weight()), 1, wanted);
 }
 
 class CrashSearcher {
@@ -56,7 +61,7 @@ class CrashSearcher {
     std::promise<void> prepared;
     workers.push_back(std::async(std::launch::async, [&] { Work(&prepared); }));
     wait(prepared.get_future());
-    for (int more = 1; explorer_ && more < test_.concurrency; ++more) {
+    for (uint64_t more = 1; explorer_ && more < result_.record.jobs; ++more) {
       workers.push_back(std::async(std::launch::async, [this] { Work(nullptr); }));
     }
     for (const std::future<void>& worker : workers) wait(worker);
@@ -73,7 +78,6 @@ class CrashSearcher {
     DirectoryRecord record = result_.record;
     if (explorer_) explorer_->Count(&record);
     record.milliseconds = (StateJudge::Clock::now() - began_) / std::chrono::milliseconds(1);
-    record.jobs = test_.concurrency;
     return record;
   }
 
@@ -95,80 +99,19 @@ class CrashSearcher {
     }
   }
 
-  void Require(const RecordedCommand& command, const std::string& when) {
-    if (command.Succeeded()) return;
-    if (!command.assertion.empty()) result_.record.failed_run = command;
-    const std::string ending = command.stopped ? "did not end in time" : command.Ending();
-    throw std::runtime_error(command.Subject() + " " + ending + when + command.Quote());
-  }
-
-  /// Returns null if there is nothing to crash.
-  std::shared_ptr<const Recording> RecordRun(Workspace& workspace, const FileTree& start) {
-    // --run gets half of the time limit, so that the crashes have the other half.
-    const auto enough = [this](nanoseconds age) {
-      return search_was_interrupted || age.count() > test_.time_limit / 2;
-    };
-    const Workspace::Outcome run = workspace.Record(RecordedCommand::kRun, start, "", enough, {});
-    if (run.command.IsMissing() || run.command.HowItEnded() == RecordedCommand::kUnclear) {
-      Require(run.command, "");
-    }
-    DirectoryRecord& record = result_.record;
-    for (const LoggedCall& call : run.recording->calls()) {
-      ++(call.kind == LoggedCall::kLine ? record.lines : record.calls);
-      record.changes += call.ChangesData();
-      record.syncs += call.kind == LoggedCall::kSync;
-      record.mapped = record.mapped || call.mapped;
-    }
-    if (run.command.Failed()) record.failed_run = run.command;
-    if (run.command.stopped) {
-      record.stopped_run = run.too_long ? "its record was full" : "half of --time-limit was over";
-    }
-    if (run.left_processes && !run.command.stopped) {
-      result_.warnings.emplace_back(
-          "--run left processes in the background, which Cleave has killed; let it wait for its "
-          "children");
-    }
-    run_took_ = run.took;
-    const std::string differs = FirstDifference(run.recording->End(), workspace.Read());
-    if (!differs.empty()) {
-      throw std::runtime_error("the recorded calls of --run do not add up to what it has left in " +
-                               differs + ", so Cleave cannot tell what a crash would leave");
-    }
-    return record.failed_run || record.changes == 0 ? nullptr : run.recording;
-  }
-
   void Prepare(Workspace& workspace) {
-    const Workspace::Enough waits = AfterRecoveryTime(test_);
-    Require(workspace.SetUp(waits).command, "");
-    const FileTree start = workspace.Read();
+    FirstRunRecorder recorder(&workspace, test_, search_was_interrupted, &result_.record);
+    const FileTree start = recorder.SetUp();
     began_ = StateJudge::Clock::now();
     const auto deadline = began_ + nanoseconds(test_.time_limit);
-    const std::shared_ptr<const Recording> run = RecordRun(workspace, start);
-    if (!run) return;
-
-    const Workspace::Enough enough = [&](nanoseconds age) {
-      return waits(age) || StateJudge::Clock::now() > deadline;
-    };
-    const std::string_view lines = run->LinesAt(run->calls().size());
-    const Workspace::Outcome at_end = workspace.Check(run->End(), lines, enough);
-    // Stopping --run was a crash. So if the check refuses the result, that is a finding.
-    if (result_.record.stopped_run.empty() || !at_end.command.Refutes(/*asks_store=*/false)) {
-      Require(at_end.command, " without any crash, on what --run has left");
-    }
-    const std::string first = test_.setup.empty() ? "an empty directory" : "what --setup has left";
-    Require(workspace.Check(start, "", enough).command,
-            " on " + first + ", without any lines. It must accept that, because a crash can come " +
-                "before the first write");
-    nanoseconds longest = std::max<nanoseconds>(20 * at_end.took, std::chrono::seconds(10));
-    if (test_.recovery_time > 0) longest = std::min(longest, nanoseconds(test_.recovery_time));
-    const auto hangs = [&](nanoseconds age) { return age > longest || enough(age); };
-    result_.record.has_setup = !test_.setup.empty();
-    result_.record.accepts_start = workspace.Check(start, lines, hangs).command.Succeeded();
-
-    judge_.emplace(StateJudge::Limits{at_end.took, longest, deadline, search_was_interrupted,
-                                      static_cast<size_t>(test_.concurrency)});
-    judge_->Passed(start, "");
-    explorer_.emplace(run, run_took_, test_, &*judge_);
+    const std::optional<PreparedSearch> search = recorder.Prepare(start, deadline);
+    result_.warnings = recorder.warnings();
+    if (!search) return;
+    result_.record.has_lives = search->run.lives;
+    result_.record.jobs = JobsThatFit(*search->run.recording, test_.concurrency);
+    check_.emplace(search->check);
+    judge_.emplace(&*check_, test_, deadline);
+    explorer_.emplace(search->run, test_, &*judge_);
   }
 
   void TakeFindings(const std::filesystem::path& run) {
@@ -181,8 +124,11 @@ class CrashSearcher {
       room -= failed.state->Weight();
       try {
         create_directories(folder);
-        LayTree(folder / "data", nullptr, failed.state, options_.began);
-        WriteFile(folder / "lines", failed.lines);
+        LayTree(folder / "data", nullptr, failed.state);
+        if (failed.lines) WriteFile(folder / "lines", *failed.lines);
+        for (size_t i = 0; i < failed.right.size(); ++i) {
+          WriteFile(RightDump(folder, i), failed.right[i]);
+        }
         failed.finding.saved = folder;
       } catch (const std::system_error& error) {
         result_.warnings.push_back(std::string("a failed state was not kept: ") + error.what());
@@ -192,7 +138,7 @@ class CrashSearcher {
     for (FailedState& failed : results.failed) record.findings.push_back(keep(failed));
     if (results.undecided) record.undecided = keep(*results.undecided);
     record.unseen_kills = results.unseen_kills;
-    if (!results.ran_alone) return;
+    if (!check_->alone()) return;
     result_.warnings.emplace_back(
         "a check failed beside another one and passed alone, so the others ran one at a time; keep "
         "the files of your commands in {data}, or make them with mktemp");
@@ -201,8 +147,8 @@ class CrashSearcher {
   const WorkspaceOptions& options_;
   const TestOptions& test_;
   StateJudge::Clock::time_point began_ = StateJudge::Clock::now();
-  nanoseconds run_took_ = {};
   CrashSearch result_;
+  std::optional<StateCheck> check_;
   std::optional<StateJudge> judge_;
   std::optional<Explorer> explorer_;
   std::atomic<bool> exploring_ = false;  // Prepare has ended, and with it the changes of `record`
@@ -217,16 +163,25 @@ CrashSearch SearchCrashes(const WorkspaceOptions& options, const std::filesystem
   return CrashSearcher(options).Search(run, progress);
 }
 
-std::vector<RecordedCommand> CheckSavedStates(const WorkspaceOptions& options,
-                                              const std::vector<std::filesystem::path>& folders) {
+std::vector<CheckedState> CheckSavedStates(const WorkspaceOptions& options,
+                                           const std::vector<std::filesystem::path>& folders) {
   PrepareForCommands();
   const auto check_all = [&] {
     Workspace workspace(options);
-    std::vector<RecordedCommand> checks;
+    std::vector<CheckedState> checks;
     for (const std::filesystem::path& folder : folders) {
       const FileTree state = ReadTree(folder / "data");
       const std::string lines = ContentOfFile(folder / "lines");
-      checks.push_back(workspace.Check(state, lines, AfterRecoveryTime(options.test)).command);
+      Workspace::Outcome outcome = workspace.Check(state, lines, [&](nanoseconds age) {
+        return search_was_interrupted || age.count() > TimeForCommand(options.test);
+      });
+      std::vector<std::string> right;
+      while (!options.test.dump.empty() && exists(RightDump(folder, right.size()))) {
+        right.push_back(ContentOfFile(RightDump(folder, right.size())));
+      }
+      const bool wrong = outcome.command.Succeeded() && !right.empty() &&
+                         !std::ranges::contains(right, outcome.dump);
+      checks.push_back({outcome.command, wrong ? DifferenceOfDumps(outcome.dump, right) : ""});
     }
     return checks;
   };

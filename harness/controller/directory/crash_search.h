@@ -2,7 +2,8 @@
 // namespaces, and must be called by the first thread of the process.
 #pragma once
 
-#include "harness/controller/directory/state_judge.h"
+#include "harness/controller/directory/workspace.h"
+#include "harness/record/directory_record.h"
 
 namespace cleave {
 
@@ -17,8 +18,8 @@ struct CrashSearch {
 CrashSearch SearchCrashes(const WorkspaceOptions& options, const std::filesystem::path& run,
                           const std::function<void(const DirectoryRecord&)>& progress);
 
-/// Runs the check on a copy of each folder that a search has kept.
-std::vector<RecordedCommand> CheckSavedStates(const WorkspaceOptions& options,
-                                              const std::vector<std::filesystem::path>& folders);
+/// Runs the check or the dump on a copy of each folder that a search has kept.
+std::vector<CheckedState> CheckSavedStates(const WorkspaceOptions& options,
+                                           const std::vector<std::filesystem::path>& folders);
 
 }  // namespace cleave

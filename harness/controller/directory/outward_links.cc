@@ -12,6 +12,7 @@
 
 #include "harness/base/folders.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/cluster/disk/disk_recorder.h"
 #include "harness/cluster/view/read_only.h"
 
 namespace cleave {
@@ -83,8 +84,10 @@ bool GuardNewLink(const HeldCall& call, const fs::path& data) {
     const fs::path link = PlaceOfNewLink(call);
     std::error_code loop;
     const fs::path target = weakly_canonical(link.parent_path() / TextOfCall(call, 0), loop);
-    if (LiesIn(link, data.native()) && !loop && !LiesIn(target, data.native()))
-      ProtectTargetOfLink(link, target, data);
+    const fs::path real = weakly_canonical(data);
+    const bool stored =
+        LiesIn(link, real.native()) && !LiesIn(link, (real / kTemporaryFolder).native());
+    if (stored && !loop && !LiesIn(target, real.native())) ProtectTargetOfLink(link, target, real);
     call.Continue();
   } catch (const std::system_error&) {
     call.Return(-EPERM);

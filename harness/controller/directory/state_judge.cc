@@ -1,10 +1,9 @@
 // See state_judge.h.
 #include "harness/controller/directory/state_judge.h"
 
-#include <algorithm>
-
 #include "harness/controller/directory/cause_words.h"
-#include "harness/history/verdict_words.h"
+#include "harness/controller/directory/dumps.h"
+#include "harness/record/findings/accepted.h"
 
 namespace cleave {
 namespace {
@@ -13,103 +12,65 @@ namespace {
 constexpr std::chrono::seconds kTimeToExplain(10);
 constexpr size_t kMostCrashFindings = 10;
 
-uint64_t KeyOfState(const FileTree& state, std::string_view lines) {
-  return MixedHash(state->Hash(), std::hash<std::string_view>()(lines));
-}
-
-/// A reader follows the earliest example best.
-auto RankOfExample(const FailedState& failed) {
-  return std::tuple(!failed.finding.on_ext4, failed.ends_within_page, failed.lines.size(),
-                    failed.point);
-}
-
 }  // namespace
 
-Workspace::Outcome StateJudge::InTurn(const std::function<Workspace::Outcome()>& command,
-                                      bool alone) {
-  std::unique_lock waiting(turnstile_);
-  if (alone || alone_) {
-    const std::unique_lock turn(turn_);
-    return command();
-  }
-  const std::shared_lock turn(turn_);
-  waiting.unlock();
-  return command();
-}
-
-void StateJudge::Passed(const FileTree& state, std::string_view lines) {
-  const std::lock_guard lock(mutex_);
-  known_[KeyOfState(state, lines)].fails = false;
-}
-
-StateJudge::Asked StateJudge::Ask(Workspace& workspace, const FileTree& state,
-                                  std::string_view lines, Clock::time_point until, bool alone) {
-  const auto enough = [&](std::chrono::nanoseconds age) {
-    return age > limits_.longest_check || limits_.interrupted || Clock::now() > until;
-  };
-  const Workspace::Outcome outcome =
-      InTurn([&] { return workspace.Check(state, lines, enough); }, alone);
-  const RecordedCommand& command = outcome.command;
-  // The time limit must not hide a check that hangs.
-  const auto suspicious =
-      std::max<std::chrono::nanoseconds>(10 * limits_.usual_check, std::chrono::seconds(1));
-  const bool hangs = outcome.took > std::min(suspicious, limits_.longest_check) || outcome.too_long;
-  Answer::Kind kind = Answer::kUndecided;
-  if (command.stopped && (!hangs || limits_.interrupted)) kind = Answer::kCut;
-  if (command.Succeeded()) kind = Answer::kPassed;
-  if (command.Refutes(/*asks_store=*/false)) kind = Answer::kFailed;
-  if (kind == Answer::kPassed || kind == Answer::kFailed) {
-    const std::lock_guard lock(mutex_);
-    known_[KeyOfState(state, lines)].fails = kind == Answer::kFailed;
-  }
-  return {{kind, outcome.traces}, command};
-}
-
-StateJudge::Answer StateJudge::Judge(Workspace& workspace, const Crash& crash,
+StateJudge::Judged StateJudge::Judge(Workspace& workspace, const Crash& crash,
                                      const FileTree& state) {
+  const uint64_t key = MixedHash(state->Hash(), std::hash<std::string_view>()(crash.Lines()));
+  const bool strict = crash.rules == CrashRules::kStrict;
+  bool first = false;
   {
-    const uint64_t key = KeyOfState(state, crash.Lines());
     const std::lock_guard lock(mutex_);
-    if (std::exchange(known_[key].judged, true)) return {Answer::kKnown};
+    const auto place = judged_.try_emplace(key, false);
+    first = place.second;
+    if (!first && (strict || !std::exchange(place.first->second, false))) return {Judged::kKnown};
   }
-  const Answer answer = Decide(workspace, crash, state, false);
-  states_ += answer.kind != Answer::kCut;
-  return answer;
+  const Judged judged = Decide(workspace, crash, state, false);
+  states_ += first && judged.kind != Judged::kCut;
+  if (strict && (judged.kind == Judged::kFailed || judged.kind == Judged::kFailedAgain)) {
+    const std::lock_guard lock(mutex_);
+    judged_[key] = true;
+  }
+  return judged;
 }
 
-StateJudge::Answer StateJudge::Decide(Workspace& workspace, const Crash& crash,
+StateJudge::Judged StateJudge::Decide(Workspace& workspace, const Crash& crash,
                                       const FileTree& state, bool alone) {
-  const bool was_alone = alone || alone_ || limits_.jobs == 1;
-  const auto until = limits_.deadline + (alone ? kTimeToExplain : std::chrono::seconds(0));
-  const auto [answer, check] = Ask(workspace, state, crash.Lines(), until, alone);
-  if (answer.kind == Answer::kUndecided && check.stopped) {
-    hung_ = true;
-    NoteUndecided(crash, check, "The check hangs on a state that a crash can leave.");
+  using Answer = StateCheck::Answer;
+  const bool was_alone = alone || check_.alone() || options_.concurrency == 1;
+  const auto until = deadline_ + (alone ? kTimeToExplain : std::chrono::seconds(0));
+  const Answer answer = check_.Ask(workspace, crash, state, until, alone);
+  const RecordedCommand& command = answer.command;
+  if (answer.kind == Answer::kPassed) return {Judged::kPassed, answer.traces};
+  if (answer.kind == Answer::kCut) return {Judged::kCut};
+  if (answer.unfit) {
+    const Judged::Kind kind = Decide(workspace, *answer.unfit, answer.unfit->State(), alone).kind;
+    return kind != Judged::kPassed ? Judged{kind} : Decide(workspace, crash, state, true);
+  }
+  if (answer.kind == Answer::kUndecided && command.stopped) {
+    NoteUndecided(crash, command, "The check hangs on a state that a crash can leave.", true);
   } else if (answer.kind == Answer::kUndecided) {
     if (!alone) return Decide(workspace, crash, state, true);
-    NoteUndecided(crash, check,
-                  "The check " + check.Ending() + " on a state that a crash can leave. It must " +
+    NoteUndecided(crash, command,
+                  "The check " + command.Ending() + " on a state that a crash can leave. It must " +
                       "exit with 0 if the data is right, and with 1 if it is not.");
-  } else if (answer.kind == Answer::kFailed && !Explain(workspace, crash)) {
-    if (was_alone) {
-      NoteUndecided(crash, check, "The check both fails and passes on the same state.");
-      return {Answer::kUndecided};
-    }
-    alone_ = true;
-    {
-      const std::lock_guard lock(mutex_);
-      for (auto& [key, known] : known_) known.fails.reset();
-    }
+  } else if (const std::optional<Judged::Kind> kind = Explain(workspace, crash)) {
+    return {*kind};
+  } else if (was_alone) {
+    NoteUndecided(crash, command, "The check both fails and passes on the same state.");
+  } else {
+    check_.DistrustCompany();
     return Decide(workspace, crash, state, true);
   }
-  return answer;
+  return {Judged::kUndecided};
 }
 
-void StateJudge::NoteUndecided(const Crash& crash, const RecordedCommand& check,
-                               std::string headline) {
-  FailedState failed = {DescribeCrash(crash), crash.State(), std::string(crash.Lines())};
+void StateJudge::NoteUndecided(const Crash& crash, const RecordedCommand& command,
+                               std::string headline, bool hangs) {
+  if (hangs) hung_ = true;
+  FailedState failed = ExampleOf(DescribeCrash(crash), crash);
   failed.finding.headline = std::move(headline);
-  failed.finding.check = check;
+  failed.finding.check = command;
   const std::lock_guard lock(mutex_);
   if (results_.undecided) {
     ++results_.undecided->finding.states;
@@ -118,65 +79,110 @@ void StateJudge::NoteUndecided(const Crash& crash, const RecordedCommand& check,
   }
 }
 
-bool StateJudge::Explain(Workspace& workspace, const Crash& crash) {
+FailedState StateJudge::ExampleOf(CrashFinding finding, const Crash& crash) const {
+  size_t troubles = 0;
+  for (const Crash* one = &crash; one != nullptr; one = one->earlier.get()) {
+    troubles += one->recording->failure() || one->Restart() ? 2 : 1;
+  }
+  finding.at_creation = options_.setup.empty() && crash.BeforeFirstLine();
+  const std::array<size_t, 5> rank = {!finding.on_ext4, crash.EndsWithinSector(), troubles,
+                                      crash.Lines().size(), crash.point};
+  return {std::move(finding), crash.State(), std::string(crash.Lines()), {}, rank};
+}
+
+std::optional<StateJudge::Judged::Kind> StateJudge::Explain(Workspace& workspace,
+                                                            const Crash& crash) {
   bool cut = false;
-  const Cause cause = FindCause(crash, [&](const FileTree& state, std::string_view lines) {
-    {
-      const std::lock_guard lock(mutex_);
-      if (const std::optional<bool> fails = known_[KeyOfState(state, lines)].fails) return *fails;
-    }
-    if (cut) return false;
-    const Asked asked = Ask(workspace, state, lines, limits_.deadline + kTimeToExplain, false);
-    cut = asked.command.stopped;
-    return asked.answer.kind == Answer::kFailed;
-  });
-  FailedState failed = {DescribeCause(cause), cause.crash.State(), std::string(cause.crash.Lines()),
-                        cause.crash.point, cause.crash.EndsWithinPage()};
+  const auto fails = [&](const Crash& other, const FileTree& state) -> std::optional<bool> {
+    if (cut) return std::nullopt;
+    const std::optional<bool> failed =
+        check_.Fails(workspace, other, state, deadline_ + kTimeToExplain);
+    cut = !failed;
+    return failed;
+  };
+  const Cause cause = FindCause(crash, check_.setup().first_run, fails);
+  FailedState failed =
+      ExampleOf(cut ? DescribeCrash(cause.crash) : DescribeCause(cause), cause.crash);
   if (cut) {
-    failed.finding = DescribeCrash(cause.crash);
     failed.finding.name = kCheckFailed;
     failed.finding.headline = "The check fails on a state that a crash can leave.";
     failed.finding.advice = "The search for the cause was cut short. Raise --time-limit.";
   }
-  std::vector<FailedState>& all = results_.failed;
-  const auto same_cause = [&](const FailedState& one) {
-    return one.finding.cause == failed.finding.cause;
-  };
+  Judged::Kind kind = Judged::kFailed;
   {
     const std::lock_guard lock(mutex_);
     if (crash.rules == CrashRules::kKill && cause.kind == Cause::kMissingMsync) {
       ++results_.unseen_kills;
-      return true;
+      return kind;
     }
-    const auto same = std::ranges::find_if(all, same_cause);
-    if (same != all.end()) ++same->finding.states;
-    if (same != all.end() ? RankOfExample(*same) <= RankOfExample(failed) : cut && !all.empty()) {
-      return true;
+    if (by_cause_.contains(failed.finding.cause) && !IsAccepted(failed.finding, options_.known)) {
+      kind = Judged::kFailedAgain;
     }
+    if (cut && !by_cause_.empty()) return Judged::kCut;
+    if (!Count(failed)) return kind;
   }
   workspace.Clear();
-  const Asked again = Ask(workspace, failed.state, failed.lines, Clock::time_point::max(), true);
-  if (again.answer.kind != Answer::kFailed) return again.answer.kind == Answer::kCut;
+  StateCheck::Answer again =
+      check_.Ask(workspace, cause.crash, failed.state, Clock::time_point::max(), true);
+  if (again.kind == StateCheck::Answer::kCut) return Judged::kCut;
+  if (again.kind != StateCheck::Answer::kFailed) return std::nullopt;
   failed.finding.check = again.command;
+  if (!again.right.empty()) failed.finding.difference = DifferenceOfDumps(again.dump, again.right);
+  failed.right = std::move(again.right);
+  Keep(std::move(failed));
+  return kind;
+}
+
+void StateJudge::Report(CrashFinding finding, const Crash& crash) {
+  FailedState failed = ExampleOf(std::move(finding), crash);
+  failed.lines.reset();
+  if (const std::lock_guard lock(mutex_); !Count(failed)) return;
+  Keep(std::move(failed));
+}
+
+bool StateJudge::Count(const FailedState& failed) {
+  const auto same = by_cause_.find(failed.finding.cause);
+  if (same == by_cause_.end()) return true;
+  CrashFinding& finding = same->second.finding;
+  ++finding.states;
+  finding.at_creation = finding.at_creation && failed.finding.at_creation;
+  UpdateFound();
+  return failed.rank < same->second.rank;
+}
+
+void StateJudge::Keep(FailedState failed) {
   const std::lock_guard lock(mutex_);
-  if (failed.finding.on_ext4) found_on_ext4_ = true;
-  if (const auto same = std::ranges::find_if(all, same_cause); same == all.end()) {
-    all.push_back(std::move(failed));
-  } else if (RankOfExample(failed) < RankOfExample(*same)) {
-    failed.finding.states = same->finding.states;
-    *same = std::move(failed);
+  FailedState& best = by_cause_.try_emplace(failed.finding.cause, failed).first->second;
+  if (failed.rank < best.rank) {
+    failed.finding.states = best.finding.states;
+    failed.finding.at_creation = failed.finding.at_creation && best.finding.at_creation;
+    best = std::move(failed);
   }
-  findings_ = all.size();
-  return true;
+  UpdateFound();
+}
+
+void StateJudge::UpdateFound() {
+  Found found;
+  for (const auto& [cause, failed] : by_cause_) {
+    found.at_creation = found.at_creation || failed.finding.at_creation;
+    if (failed.finding.at_creation || IsAccepted(failed.finding, options_.known)) continue;
+    found.any = true;
+    found.on_ext4 = found.on_ext4 || failed.finding.on_ext4;
+  }
+  found_ = found;
 }
 
 StateJudge::Results StateJudge::Finish() {
   std::vector<FailedState>& all = results_.failed;
-  std::ranges::sort(all, {}, [](const FailedState& one) {
-    return std::pair(RankOfExample(one), one.finding.cause);
+  for (auto& [cause, failed] : by_cause_) all.push_back(std::move(failed));
+  const auto accepted = [this](const FailedState& one) {
+    return IsAccepted(one.finding, options_.known);
+  };
+  std::ranges::stable_sort(all, {}, [&](const FailedState& one) {
+    return std::tuple(accepted(one), one.finding.at_creation, one.rank);
   });
-  if (all.size() > kMostCrashFindings) all.resize(kMostCrashFindings);
-  results_.ran_alone = alone_;
+  const auto news = std::ranges::find_if(all, accepted);
+  all.erase(std::ranges::next(all.begin(), kMostCrashFindings, news), news);
   return std::move(results_);
 }
 

@@ -1,16 +1,10 @@
-// Asks the user's check about states, and turns its refusals into findings. Any thread may use it.
+// Judges each state once, and turns the failed ones into findings. Any thread may use it.
 //
 // Checks run side by side, and one that writes outside of {data} can disturb another. So a state
 // counts as failed only if it also fails alone. After one that does not, all commands run alone.
 #pragma once
 
-#include <atomic>
-#include <mutex>
-#include <shared_mutex>
-#include <unordered_map>
-
-#include "harness/controller/directory/cause.h"
-#include "harness/controller/directory/workspace.h"
+#include "harness/controller/directory/state_check.h"
 #include "harness/record/directory_record.h"
 
 namespace cleave {
@@ -18,75 +12,75 @@ namespace cleave {
 struct FailedState {
   CrashFinding finding;
   FileTree state;
-  std::string lines;
-  size_t point = 0;
-  bool ends_within_page = false;
+  std::optional<std::string> lines;     // none: the check alone does not show the failure
+  std::vector<std::string> right = {};  // dumps
+  /// Of the examples of a cause, that with the lowest rank is the easiest to follow.
+  std::array<size_t, 5> rank = {};
 };
 
 class StateJudge {
  public:
-  using Clock = std::chrono::steady_clock;
+  using Clock = StateCheck::Clock;
 
-  struct Limits {
-    std::chrono::nanoseconds usual_check, longest_check;  // after the latter, a check hangs
-    Clock::time_point deadline;
-    const std::atomic<bool>& interrupted;
-    size_t jobs;
-  };
-  struct Answer {
-    enum Kind : uint8_t { kPassed, kFailed, kUndecided, kCut, kKnown };
-    Kind kind;            // kCut: the time is over. kKnown: an equal state had its turn.
+  struct Judged {
+    /// kKnown: an equal state had its turn. kCut: the time is over.
+    enum Kind : uint8_t { kPassed, kFailed, kFailedAgain, kUndecided, kCut, kKnown };
+    Kind kind;            // kFailedAgain: for a cause that is no news, and not accepted
     uint64_t traces = 0;  // see Workspace::Outcome
+  };
+  /// What the findings so far are.
+  struct alignas(4) Found {
+    bool at_creation = false;
+    bool any = false, on_ext4 = false;  // that are neither accepted nor only at the creation
   };
   struct Results {
     std::vector<FailedState> failed;  // one for each cause, those of ext4 first
     std::optional<FailedState> undecided;
     uint64_t unseen_kills = 0;
-    bool ran_alone = false;
   };
 
-  explicit StateJudge(const Limits& limits) : limits_(limits) {}
+  StateJudge(StateCheck* check, const TestOptions& options, Clock::time_point deadline)
+      : check_(*check), options_(options), deadline_(deadline) {}
+
+  StateCheck& check() { return check_; }
+  Clock::time_point deadline() const { return deadline_; }
 
   /// `state` is that of the crash.
-  Answer Judge(Workspace& workspace, const Crash& crash, const FileTree& state);
-  /// For a state that has passed before the first crash.
-  void Passed(const FileTree& state, std::string_view lines);
-  /// Runs a command beside the others, or alone if that is needed.
-  Workspace::Outcome InTurn(const std::function<Workspace::Outcome()>& command, bool alone = false);
+  Judged Judge(Workspace& workspace, const Crash& crash, const FileTree& state);
+  /// Takes a finding for which the check has not failed on the state of the crash.
+  void Report(CrashFinding finding, const Crash& crash);
+  /// `hangs`: no further state is begun.
+  void NoteUndecided(const Crash& crash, const RecordedCommand& command, std::string headline,
+                     bool hangs = false);
 
   /// Whether no further state should be begun.
-  bool Over() const { return hung_ || limits_.interrupted || Clock::now() > limits_.deadline; }
+  bool Over() const { return hung_ || check_.setup().interrupted || Clock::now() > deadline_; }
   uint64_t states() const { return states_; }
-  size_t findings() const { return findings_; }
-  bool FoundOnExt4() const { return found_on_ext4_; }
+  Found found() const { return found_; }
   /// Call it when all threads have ended.
   Results Finish();
 
  private:
-  struct Asked {
-    Answer answer;
-    RecordedCommand command;
-  };
-  struct Known {
-    bool judged = false;
-    std::optional<bool> fails = {};
-  };
+  Judged Decide(Workspace& workspace, const Crash& crash, const FileTree& state, bool alone);
+  /// Has no answer if the failure does not repeat alone.
+  std::optional<Judged::Kind> Explain(Workspace& workspace, const Crash& crash);
+  FailedState ExampleOf(CrashFinding finding, const Crash& crash) const;
+  /// Counts it, and returns whether it is the best example so far. The caller has the mutex.
+  bool Count(const FailedState& failed);
+  void Keep(FailedState failed);
+  void UpdateFound();
 
-  Asked Ask(Workspace& workspace, const FileTree& state, std::string_view lines,
-            Clock::time_point until, bool alone);
-  Answer Decide(Workspace& workspace, const Crash& crash, const FileTree& state, bool alone);
-  /// Returns false if the failure does not repeat alone.
-  bool Explain(Workspace& workspace, const Crash& crash);
-  void NoteUndecided(const Crash& crash, const RecordedCommand& check, std::string headline);
-
-  const Limits limits_;
-  std::mutex turnstile_;  // keeps new commands out while one waits to be alone
-  std::shared_mutex turn_;
-  std::atomic<bool> alone_ = false, hung_ = false, found_on_ext4_ = false;
-  std::atomic<uint64_t> states_ = 0, findings_ = 0;
+  StateCheck& check_;
+  const TestOptions& options_;
+  const Clock::time_point deadline_;
+  std::atomic<bool> hung_ = false;
+  std::atomic<uint64_t> states_ = 0;
+  std::atomic<Found> found_ = Found();
 
   std::mutex mutex_;  // for all below
-  std::unordered_map<uint64_t, Known> known_;
+  /// For each state with its lines: whether it may fail by milder rules than it has so far.
+  std::unordered_map<uint64_t, bool> judged_;
+  std::map<std::string, FailedState> by_cause_;
   Results results_;
 };
 

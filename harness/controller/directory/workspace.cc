@@ -4,12 +4,16 @@
 #include <dirent.h>
 #include <poll.h>
 #include <sys/inotify.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <termios.h>
 
 #include <algorithm>
 
+#include "harness/base/read_file.h"
 #include "harness/cluster/disk/disk.h"
+#include "harness/controller/directory/call_kinds.h"
+#include "harness/record/directory_record.h"
 #include "harness/run/nodes/assertion_file.h"
 
 namespace cleave {
@@ -17,6 +21,7 @@ namespace {
 
 /// Up to this weight, writing a state anew is as fast as finding out what has changed.
 constexpr uint64_t kLargestCopiedState = 4 << 20;
+constexpr off_t kLargestDump = 256 << 20;
 
 std::string WithPath(std::string line, const std::string& mark, const std::string& path) {
   for (size_t at = 0; (at = line.find(mark, at)) != std::string::npos; at += path.size()) {
@@ -61,8 +66,6 @@ uint64_t HashOfTraces(const std::set<std::string>& traces) {
 /// Removes a state after its check, and notes how the check has changed it.
 class StateRemover {
  public:
-  explicit StateRemover(timespec laid_at) : laid_at_(laid_at) {}
-
   uint64_t Traces() const { return HashOfTraces(traces_); }
 
   void Remove(int parent, const std::string& name, const TreeNode* laid) {
@@ -73,7 +76,7 @@ class StateRemover {
     } else if (S_ISREG(now.st_mode) && now.st_size != laid->bytes.size()) {
       Note(now.st_size < laid->bytes.size() ? "shorter " : "longer ", name);
     } else if (S_ISREG(now.st_mode) &&
-               (now.st_mtim.tv_sec != laid_at_.tv_sec || now.st_mtim.tv_nsec != laid_at_.tv_nsec)) {
+               now.st_mtim.tv_sec * 1'000'000'000 + now.st_mtim.tv_nsec != laid->modified) {
       Note("written ", name);
     }
     if (S_ISDIR(now.st_mode)) Empty(parent, name, laid ? laid->All() : TreeNode::Entries());
@@ -94,45 +97,16 @@ class StateRemover {
 
   void Note(const char* how, const std::string& name) { traces_.insert(how + MaskedPath(name)); }
 
-  const timespec laid_at_;
   std::set<std::string> traces_;
 };
 
 }  // namespace
 
-std::string MaskedPath(const std::string& path) {
-  std::string masked;
-  for (auto at = path.begin(); at != path.end();) {
-    const auto end = std::find_if(at, path.end(), [](unsigned char c) { return !std::isalnum(c); });
-    const bool whole_folder = end - at == 2 && end != path.end() && *end == '/';
-    const bool has_digit = std::any_of(at, end, [](unsigned char c) { return std::isdigit(c); });
-    const bool hex = std::all_of(at, end, [](unsigned char c) { return std::isxdigit(c); });
-    if (hex && (has_digit || whole_folder)) masked += '#', at = end;
-    for (; at != end; ++at) {
-      const bool digit = std::isdigit(static_cast<unsigned char>(*at)) != 0;
-      if (!digit || !masked.ends_with('#')) masked += digit ? '#' : *at;
-    }
-    if (at != path.end()) masked += *at++;
-  }
-  return masked;
-}
-
-uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls) {
-  uint64_t shape = 0;
-  std::set<uint64_t> seen;
-  uint64_t before = 0;
-  for (const LoggedCall& call : calls) {
-    const uint64_t one = MixedHash(call.kind, std::hash<std::string>()(MaskedPath(call.path)));
-    const uint64_t pair = MixedHash(std::exchange(before, one), one);
-    if (seen.insert(pair).second) shape = MixedHash(shape, pair);
-  }
-  return std::ranges::any_of(calls, &LoggedCall::ChangesData) ? shape : 0;
-}
-
 Workspace::Workspace(const WorkspaceOptions& options)
     : options_(options),
       data_(options.mount_point / "data"),
       lines_(options.mount_point / "lines"),
+      temporary_(options.mount_point / "scratch"),
       place_(options.mount_point, data_),
       assertions_({options.mount_point / kAssertionFolder}, [] {}),
       variables_(options.variables) {
@@ -142,12 +116,31 @@ Workspace::Workspace(const WorkspaceOptions& options)
   to_workspace_ = ScopedFd(ends[1]);
   Checked(fcntl(ends[0], F_SETFL, O_NONBLOCK), "fcntl");
   variables_["STORE_DATA"] = data_;
-  using enum RecordedCommand::Role;
-  for (const auto role : {kSetup, kRun, kCheck}) {
-    const std::string line = WithPath(LineOf(role, options.test), "{data}", data_);
-    commands_.emplace_back(role, options.test, WithPath(line, "{lines}", lines_),
-                           options.mount_point / kAssertionFolder);
-  }
+  variables_["TMPDIR"] = options.mount_point / "tmp";
+  MoveTemporaryFolder(temporary_);
+  if (options.test.dump.empty()) return;
+  dumps_ = ScopedFd(Checked(memfd_create("dump", MFD_CLOEXEC), "memfd_create"));
+  Checked(fcntl(dumps_.get(), F_SETFL, O_APPEND), "fcntl");
+}
+
+OwnCommand& Workspace::CommandOf(RecordedCommand::Role role, size_t life) {
+  if (const auto made = commands_.find({role, life}); made != commands_.end()) return made->second;
+  TestOptions test = options_.test;
+  if (!test.dump.empty()) test.check = test.dump;
+  std::string line = WithPath(WithPath(LineOf(role, test), "{data}", data_), kLinesMark, lines_);
+  line = WithPath(line, kLifeMark, std::to_string(life));
+  return commands_
+      .try_emplace({role, life}, role, test, line, options_.mount_point / kAssertionFolder)
+      .first->second;
+}
+
+/// Programs make a new file there and rename it, so it must lie on the file system of {data}.
+void Workspace::MoveTemporaryFolder(const std::filesystem::path& folder) {
+  const std::filesystem::path link = variables_["TMPDIR"];
+  remove_all(link);
+  remove_all(folder);
+  create_directory(folder);
+  create_symlink(folder, link);
 }
 
 std::string Workspace::TakeOutput() {
@@ -155,9 +148,13 @@ std::string Workspace::TakeOutput() {
   return {block, block + std::max<ssize_t>(0, read(from_commands_.get(), block, sizeof block))};
 }
 
-Workspace::Outcome Workspace::Run(RecordedCommand::Role role, int output, const Enough& enough) {
+Workspace::Outcome Workspace::Run(RecordedCommand::Role role, size_t life, const Enough& enough,
+                                  int terminal, const std::function<void(pid_t)>& started) {
   constexpr int kTickMs = 20;
-  OwnCommand& command = commands_[role];
+  OwnCommand& command = CommandOf(role, role == RecordedCommand::kRun ? life : 0);
+  const bool dumps = role == RecordedCommand::kCheck && dumps_.get() >= 0;
+  if (dumps) Checked(ftruncate(dumps_.get(), 0), "emptying the dump");
+  const int output = dumps ? dumps_.get() : terminal >= 0 ? terminal : to_workspace_.get();
   Outcome outcome;
   const auto began = std::chrono::steady_clock::now();
   ForkServer* const server = role == RecordedCommand::kCheck && checks_ ? checks_->get() : nullptr;
@@ -169,12 +166,14 @@ Workspace::Outcome Workspace::Run(RecordedCommand::Role role, int output, const 
   }
   const pid_t process = child ? child->pid() : server->Fork();
   const ScopedFd exit(Checked(static_cast<int>(syscall(SYS_pidfd_open, process, 0)), "pidfd_open"));
+  if (started) started(process);
   bool stopped = false;
   for (pollfd waits[] = {{exit.get(), POLLIN, 0}, {from_commands_.get(), POLLIN, 0}};;) {
     if (poll(waits, std::size(waits), kTickMs) < 0) continue;
     if (waits[1].revents != 0) command.Take(TakeOutput());
     outcome.took = std::chrono::steady_clock::now() - began;
-    if (waits[0].revents != 0 || (stopped = enough(outcome.took))) break;
+    outcome.too_long = dumps && lseek(output, 0, SEEK_END) > kLargestDump;
+    if (waits[0].revents != 0 || (stopped = outcome.too_long || enough(outcome.took))) break;
   }
   if (child) child->End();
   const ProcessEnding ending = child ? child->ending() : server->End(process);
@@ -183,6 +182,11 @@ Workspace::Outcome Workspace::Run(RecordedCommand::Role role, int output, const 
   options_.after_command(role);
   assertions_.CatchUp(0);
   outcome.command = command.End(ending, stopped, assertions_.TakeNews().front().assertions);
+  if (dumps) outcome.dump = ContentOfFile("/proc/thread-self/fd/" + std::to_string(output));
+  if (std::error_code gone; !is_empty(temporary_, gone)) {
+    remove_all(temporary_);
+    create_directory(temporary_);
+  }
   return outcome;
 }
 
@@ -192,17 +196,21 @@ void Workspace::Clear() {
 }
 
 void Workspace::LoadCheck() {
-  OwnCommand& check = commands_[RecordedCommand::kCheck];
-  const int output = to_workspace_.get();
-  checks_ = ForkServer::For(check.line(), check.Begin(variables_, output, output),
+  OwnCommand& check = CommandOf(RecordedCommand::kCheck, 0);
+  const int error = to_workspace_.get(), output = dumps_.get() >= 0 ? dumps_.get() : error;
+  checks_ = ForkServer::For(check.line(), check.Begin(variables_, output, error),
                             options_.mount_point / "fork.so");
   if (*checks_ == nullptr) Clear();
   TakeOutput();
 }
 
 void Workspace::Lay(const FileTree& state, std::string_view lines) {
-  LayTree(data_, present_, state, options_.began);
+  LayTree(data_, present_, state);
   present_ = state;
+  LayLines(lines);
+}
+
+void Workspace::LayLines(std::string_view lines) {
   unlink(lines_.c_str());  // A command may have put a link there.
   const ScopedFd file(
       Checked(open(lines_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644), lines_));
@@ -221,9 +229,11 @@ FileTree Workspace::Read() {
 Workspace::Outcome Workspace::SetUp(const Enough& enough) {
   const auto empty = std::make_shared<TreeNode>();
   empty->attributes.mode = S_IFDIR | 0700;
+  empty->modified =
+      std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
   Lay(empty, "");
   if (options_.test.setup.empty()) return {{.code = 0}};
-  return Run(RecordedCommand::kSetup, to_workspace_.get(), enough);
+  return Run(RecordedCommand::kSetup, 0, enough);
 }
 
 uint64_t Workspace::RemoveChanges(const std::optional<StateWatch::Changes>& changes) {
@@ -262,12 +272,12 @@ Workspace::Outcome Workspace::Check(const FileTree& state, std::string_view line
     return Record(RecordedCommand::kCheck, state, lines, enough, {.most_calls = SIZE_MAX});
   }
   if (!large) Lay(state, lines);
-  Outcome outcome = Run(RecordedCommand::kCheck, to_workspace_.get(), enough);
+  Outcome outcome = Run(RecordedCommand::kCheck, 0, enough);
   if (large) {
     outcome.traces = RemoveChanges(watch_->End());
     return outcome;
   }
-  StateRemover remover(options_.began);
+  StateRemover remover;
   remover.Remove(AT_FDCWD, data_, state.get());
   present_ = nullptr;
   outcome.traces = remover.Traces();
@@ -278,23 +288,61 @@ Workspace::Outcome Workspace::Record(RecordedCommand::Role role, const FileTree&
                                      std::string_view lines, const Enough& enough,
                                      RecordOptions options) {
   Lay(state, lines);
+  MoveTemporaryFolder(data_ / kTemporaryFolder);
   std::optional<Terminal> terminal;
   if (role == RecordedCommand::kRun) terminal.emplace();
-  DiskRecorder recorder(terminal ? terminal->ours.get() : -1, options.failing_sync);
+  const int output = terminal ? terminal->theirs.get() : -1;
+  DiskRecorder recorder(terminal ? terminal->ours.get() : -1, options.fault);
   bool too_long = false;
+  std::optional<std::chrono::steady_clock::time_point> struck;
   const auto ends = [&](std::chrono::nanoseconds age) {
+    const auto now = std::chrono::steady_clock::now();
+    if (!struck && recorder.struck()) struck = now;
     too_long = recorder.calls() > options.most_calls || recorder.bytes() > kLargestDirectory;
-    return too_long || enough(age);
+    return too_long || (struck && now - *struck > options.after_fault) || enough(age);
   };
   Outcome outcome;
   {
-    const Disk disk(data_, options_.mount_point / "removed", &recorder);
-    outcome = Run(role, terminal ? terminal->theirs.get() : to_workspace_.get(), ends);
+    Disk disk(data_, options_.mount_point / "removed", &recorder);
+    outcome =
+        Run(role, options.life, ends, output, [&](pid_t group) { recorder.set_group(group); });
+    if (options.next_life && !outcome.command.stopped) {
+      recorder.set_group(0);
+      struck = std::chrono::steady_clock::now();
+      LayLines(std::string(lines) + disk.Restart(*options.next_life));
+      outcome = *options.next_life == 0 ? Run(RecordedCommand::kCheck, 0, ends)
+                                        : Run(role, *options.next_life, ends, output);
+    }
   }
-  outcome.too_long = too_long;
-  outcome.recording = std::make_shared<const Recording>(state, recorder.Finish());
+  remove_all(data_ / kTemporaryFolder);
+  MoveTemporaryFolder(temporary_);
+  outcome.too_long = outcome.too_long || too_long;
+  std::string before(lines);
+  if (terminal && !before.empty() && before.back() != '\n') before += '\n';
+  outcome.recording = std::make_shared<const Recording>(state, recorder.Finish(), before,
+                                                        options_.test.sector_size);
   outcome.traces = ShapeOfCalls(outcome.recording->calls());
   present_ = outcome.recording->End();
+  return outcome;
+}
+
+Workspace::Outcome Workspace::RunElsewhere(const FileTree& state, const Enough& enough) {
+  std::string folder = options_.mount_point.string() + "-XXXXXX";
+  if (mkdtemp(folder.data()) == nullptr) ThrowErrno("cannot make " + folder);
+  const std::unique_ptr<const char, void (*)(const char*)> removal(
+      folder.c_str(), [](const char* path) {
+        std::error_code ignored;
+        std::filesystem::remove_all(path, ignored);
+      });
+  Clear();
+  LayTree(folder + "/data", nullptr, state);
+  // Under its own name, it would count as a link out of {data}.
+  std::filesystem::create_symlink(folder + "/data", options_.mount_point / "elsewhere");
+  rename(options_.mount_point / "elsewhere", data_);
+  MoveTemporaryFolder(folder + "/tmp");
+  const Outcome outcome = Run(RecordedCommand::kRun, 1, enough);
+  Clear();
+  MoveTemporaryFolder(temporary_);
   return outcome;
 }
 

@@ -7,6 +7,7 @@
 
 #include <chrono>
 
+#include "harness/cluster/disk/disk_recorder.h"
 #include "harness/cluster/states/recording.h"
 #include "harness/controller/directory/fork_server.h"
 #include "harness/controller/directory/private_place.h"
@@ -24,15 +25,9 @@ struct WorkspaceOptions {
   const TestOptions& test;
   std::map<std::string, std::string> variables;
   std::filesystem::path mount_point;
-  timespec began;  // the time of all files in a state
   /// Any thread calls it when a command has ended.
   std::function<void(RecordedCommand::Role)> after_command = [](RecordedCommand::Role) {};
 };
-
-/// Replaces the numbers and hashes in a path, so that similar files get one name: "objects/#/#".
-std::string MaskedPath(const std::string& path);
-/// A hash of the calls and their masked paths. It ignores how often each call is repeated.
-uint64_t ShapeOfCalls(const std::vector<LoggedCall>& calls);
 
 class Workspace {
  public:
@@ -46,9 +41,14 @@ class Workspace {
     std::shared_ptr<const Recording> recording = nullptr;
     bool too_long = false;  // it was stopped, because its record was full
     bool left_processes = false;
+    std::string dump = {};  // what --dump has printed
   };
   struct RecordOptions {
-    size_t failing_sync = 0;  // see DiskRecorder
+    size_t life = 1;  // of --run
+    DiskFault fault = {};
+    std::chrono::nanoseconds after_fault = std::chrono::nanoseconds::max();  // then it is stopped
+    /// Begins on the same disk, where nothing has become durable meanwhile; 0: the check.
+    std::optional<size_t> next_life = {};
     size_t most_calls = kMostRecordedCalls;
   };
 
@@ -62,6 +62,9 @@ class Workspace {
   Outcome Record(RecordedCommand::Role role, const FileTree& state, std::string_view lines,
                  const Enough& enough, RecordOptions options);
 
+  /// Runs --run in an ordinary directory of the machine.
+  Outcome RunElsewhere(const FileTree& state, const Enough& enough);
+
   /// What the last SetUp or Record has really left. Throws std::runtime_error if it is too large.
   FileTree Read();
   /// The next state is then written from scratch.
@@ -70,18 +73,25 @@ class Workspace {
  private:
   void LoadCheck();
   void Lay(const FileTree& state, std::string_view lines);
-  Outcome Run(RecordedCommand::Role role, int output, const Enough& enough);
+  void LayLines(std::string_view lines);
+  /// Lets TMPDIR lead to an empty folder there.
+  void MoveTemporaryFolder(const std::filesystem::path& folder);
+  OwnCommand& CommandOf(RecordedCommand::Role role, size_t life);
+  /// `terminal` gets the output of --run. `started` learns the group of its processes.
+  Outcome Run(RecordedCommand::Role role, size_t life, const Enough& enough, int terminal = -1,
+              const std::function<void(pid_t)>& started = nullptr);
   std::string TakeOutput();
   /// Removes the names that a check has changed. Returns the hash for Outcome::traces.
   uint64_t RemoveChanges(const std::optional<StateWatch::Changes>& changes);
 
   const WorkspaceOptions& options_;
-  const std::filesystem::path data_, lines_;
+  const std::filesystem::path data_, lines_, temporary_;
   const PrivatePlace place_;
   AssertionFiles assertions_;
   std::map<std::string, std::string> variables_;
   ScopedFd from_commands_, to_workspace_;
-  std::vector<OwnCommand> commands_;  // by role
+  ScopedFd dumps_;  // a file in memory, if the test has --dump
+  std::map<std::pair<RecordedCommand::Role, size_t>, OwnCommand> commands_;  // with the life
   /// Set by the first check, because --setup may have built its program. Null: there is none.
   std::optional<std::unique_ptr<ForkServer>> checks_;
   std::optional<StateWatch> watch_;

@@ -19,6 +19,7 @@ namespace {
 
 constexpr size_t kLongestRecordedLine = 100, kKeptOutputBytes = 64 << 10;
 constexpr size_t kLastOutputLines = 12, kLongestQuotedLine = 300;
+constexpr int kLastFrames = 4;
 
 /// Returns the code that a pipe has hidden, or 0.
 int TakePipeNote(const std::filesystem::path& note) {
@@ -71,7 +72,12 @@ std::string OwnCommand::LastLines() const {
   if (printed_.size() >= kKeptOutputBytes) last.ignore(static_cast<int>(SizeOfLongestSecret()));
   for (std::string line; std::getline(last, line);) {
     if (WithoutBlanksAround(line).empty()) continue;
-    if (lines.size() == kLastOutputLines) lines.erase(lines.begin());
+    if (lines.size() == kLastOutputLines) {
+      // The frames of a stack go first, because its message may stand above them.
+      const auto frame =
+          std::ranges::find_if(lines, [](const auto& one) { return isblank(one[0]); });
+      lines.erase(lines.end() - frame > kLastFrames ? frame : lines.begin());
+    }
     lines.push_back(Shorten(WithoutLastBlanks(line), kLongestQuotedLine));
   }
   return Join(lines, "\n");

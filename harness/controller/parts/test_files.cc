@@ -33,7 +33,7 @@ CodeFiles FilesOfTestOption(const TestOption& option, const Plan& plan) {
   }
   if (option.Is(TestOption::kPath)) return {option.Text(plan.options)};
   const bool of_workload = option.Sets(&TestOptions::setup) || option.Sets(&TestOptions::run) ||
-                           option.Sets(&TestOptions::check);
+                           option.Sets(&TestOptions::check) || option.Sets(&TestOptions::dump);
   if (!of_workload && !option.Is(TestOption::kOfCommand)) return {};
   // A command may also name the files that it writes.
   CodeFiles files =

@@ -8,7 +8,7 @@
 #include "harness/history/checks.h"
 #include "harness/record/anomaly_context.h"
 #include "harness/record/calm_failure.h"
-#include "harness/record/crash_words.h"
+#include "harness/record/findings/accepted.h"
 
 namespace cleave {
 namespace {
@@ -130,7 +130,7 @@ std::string BroadId(const SeenAnomalies& all, const SeenAnomaly& seen) {
   size_t rank = RankOfFamily(seen);
   if (rank == std::size(kFamilyIds)) {
     const SeenAnomaly& speaker = SpeakerOf(all, seen);
-    return AsId(speaker.kind + " " + LogTemplate(speaker.log_line));
+    return AsId(speaker.kind + " " + MessageOfAnomaly(speaker));
   }
   // A lost write also makes reads stale, and transactions inconsistent.
   for (const SeenAnomaly& other : all) {

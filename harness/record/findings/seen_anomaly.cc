@@ -8,7 +8,7 @@
 #include "harness/history/verdict_words.h"
 #include "harness/record/anomaly_context.h"
 #include "harness/record/calm_failure.h"
-#include "harness/record/crash_words.h"
+#include "harness/record/findings/accepted.h"
 
 namespace cleave {
 namespace {
@@ -32,7 +32,7 @@ void AddAnomaliesOfCheck(const CheckResult& check, size_t number, SeenAnomalies*
     }
     const std::vector<std::string> key = {one.name,
                                           one.kind,
-                                          LogTemplate(one.log_line),
+                                          MessageOfAnomaly(one),
                                           DumpJson(At(one.needs, "frames")),
                                           TextAt(one.needs, "ending"),
                                           TextAt(one.needs, "fate"),

@@ -219,7 +219,7 @@ void RedactRecord(TestRecord* record) {
     }
   }
   for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove,
-                            &options.setup, &options.run, &options.check}) {
+                            &options.setup, &options.run, &options.check, &options.dump}) {
     const std::string hidden = RedactWord(*line);
     std::ranges::replace(options.command, *line, hidden);
     *line = hidden;

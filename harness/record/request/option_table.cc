@@ -54,8 +54,14 @@ const std::vector<TestOption>& TestOptionTable() {
        "restart: 0 passes, 75 asks for another try, and any other code is a failure. The target "
        "directory runs it after each crash, on {data} and the printed {lines}",
        "LINE"},
+      {"Workload", "dump", &O::dump, "", kSecret, 46,
+       "for the target directory, in place of --check: shell line that prints what the store in "
+       "{data} holds; after a crash, it must print what it does at the last line or at the next",
+       "LINE"},
+      {"Workload", "sector-size", &O::sector_size, "512", 0, 47,
+       "for the target directory: the bytes that your disk writes as a whole", "BYTES"},
       {"Workload", "folder", &O::folder, "", kPath, 43,
-       "where these three run (default: the working directory)", "DIR"},
+       "where these lines run (default: the working directory)", "DIR"},
       {"Workload", "once", &O::once, "", 0, 44,
        "start --run only once, as for a test that expects an empty store; the faults end with it"},
       {"Workload", "endless", &O::endless, "", 0, 45,
@@ -169,6 +175,10 @@ const std::vector<TestOption>& TestOptionTable() {
        "check during the run (the default if the checker can: see `cleave list checkers`)"},
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,
        "do not stop at the first violation"},
+      {"Verdict", "known", &O::known, "", 0, 48,
+       "for the target directory: findings to accept, as the output prints them, anomalies, or a "
+       ".txt file with one on each line",
+       "LIST"},
 
       {"Evidence", "on-failure", &O::on_failure, "heal", kEachRun | kUnstored, 0,
        "hold: at the first violation, keep faults and servers as they are until Enter is pressed, "

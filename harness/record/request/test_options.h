@@ -16,6 +16,9 @@ struct TestOptions {
   std::string setup, run, check;           // shell lines of a workload that is a user's commands
   std::filesystem::path folder;            // where they run
   bool once = false, endless = false;      // `run` starts only once; it may be stopped at any time
+  std::string dump;                        // of the target `directory`: replaces `check`
+  int sector_size = 512;                   // there: the bytes that the disk writes as a whole
+  std::vector<std::string> known;          // there: the findings that are accepted
   std::string beside;                      // "api" or a file: requests beside the workload
   std::filesystem::path requests;          // a list that the workload api sends
   std::vector<std::string> skip_requests;  // kinds that it never sends
@@ -34,7 +37,7 @@ struct TestOptions {
   int64_t max_rto = 0;                         // nanoseconds; 0: no limit
   int64_t max_lag = 0;                         // nanoseconds; 0: no limit
   std::string max_rpo;                         // "100" writes or "5s"; "": none may be lost
-  bool keep_asking = false;  // see spare_clients.h
+  bool keep_asking = false;                    // see spare_clients.h
   std::string bug;
   std::map<std::string, std::string> target_flags;
   std::map<std::string, std::string> upgrade_flags;  // of nodes that the fault upgrade has struck
@@ -66,8 +69,8 @@ struct TestOptions {
   bool audit = false;              // every step of the audit, also where the store promises none
   bool no_audit = false;
   bool facts = false, no_facts = false;  // watch the replicas of a running store, or of none
-  bool keep_going = false;         // do not stop at the first violation
-  bool capture = false;            // write every packet of the nodes into files
+  bool keep_going = false;               // do not stop at the first violation
+  bool capture = false;                  // write every packet of the nodes into files
   bool quiet = false;
   std::string on_failure = "heal";  // or "hold": faults and servers stay until the user has looked
   int64_t save_data = 256;          // MiB for all copies of data directories; 0: no copies

@@ -27,7 +27,8 @@ asio::awaitable<Json> DoCommandTask(Json task) {
 }
 
 Json DoPowerTask(Node& node, const Json& task) {
-  const LostData lost = node.LosePower({task.at("torn"), task.at("seed"), task.at("strict")});
+  const LostData lost =
+      node.LosePower({task.at("torn"), task.at("seed"), task.at("strict"), task.at("zeros")});
   return {{"bytes", lost.bytes},
           {"files", lost.files},
           {"names", lost.names},

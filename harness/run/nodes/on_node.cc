@@ -64,8 +64,11 @@ asio::awaitable<CommandResult> RunOn(Node& node, ChildOptions options,
 }
 
 asio::awaitable<LostData> LosePowerOn(Node& node, PowerLoss loss) {
-  const Json task = {
-      {"do", "lose-power"}, {"torn", loss.torn}, {"seed", loss.seed}, {"strict", loss.strict}};
+  const Json task = {{"do", "lose-power"},
+                     {"torn", loss.torn},
+                     {"seed", loss.seed},
+                     {"strict", loss.strict},
+                     {"zeros", loss.zeros}};
   const Json counts = co_await node.Perform(task);
   const LostData lost = {counts.at("bytes"), counts.at("files"), counts.at("names"),
                          counts.value("destroyed", Json())};

@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 import unittest
 import uuid
@@ -48,13 +49,30 @@ class Case(unittest.TestCase):
         line = f"{LEDGER} {design} {{data}}"
         return self.directory(code, line, line + " {lines}", "--time-limit", "5m", *words)
 
+    def lives(self, code, design, *words):
+        line = f"{LEDGER} {design} {{data}}"
+        return self.directory(code, "LIFE={life} " + line, line + " {lines}", "--time-limit", "5m",
+                              *words)
+
+    def dump(self, code, line, dump, *words):
+        return self.cleave(code, "test", "directory", "--run", line, "--dump", dump,
+                           "--time-limit", "5m", *words)
+
+    def script(self, name, text):
+        """Returns the command that runs it with Python."""
+        (self.folder / name).write_text(textwrap.dedent(text))
+        return f"{sys.executable} -IS {name}"
+
+    def causes(self):
+        return [(one["name"], one["cause"]) for one in self.states()["findings"]]
+
     def states(self):
         return json.loads((self.latest / "states.json").read_text())
 
 
 class Causes(Case):
     def test_each_mistake_is_one_finding_with_its_cause(self):
-        ext4, strict, kill = "This can happen on ext4", "This cannot happen", "A kill is enough"
+        ext4, kill = "This can happen on ext4", "A kill is enough"
         for design, name, words, where in [
             ("log-early", "missing-sync",
              '`ledger` was not synced before the program printed "stored 1"', ext4),
@@ -62,24 +80,27 @@ class Causes(Case):
              "The data directory was not synced after `rename next to ledger`, before", ext4),
             ("mapped-nomsync", "missing-sync", "`ledger` was not synced before the program", ext4),
             ("slots-trusts", "torn-write", "a write to `ledger` is torn", ext4),
-            ("replace-inplace", "not-atomic", "a crash follows `create ledger`", kill),
+            ("replace-inplace", "not-atomic", "a crash follows `truncate ledger`", kill),
             ("log-rewrites", "not-atomic", "The recovery does not survive a crash", ext4),
             ("log-ignores", "ignored-sync-error", "A sync of `ledger` failed, but", ext4),
             ("log-dsync-ignores", "ignored-sync-error", "A sync of `ledger` failed, but", ext4),
             ("log-retries", "ignored-sync-error", "A second sync of `ledger` saved nothing", ext4),
             ("replace-nodata", "missing-sync",
-             "`next` was not synced before `rename next to ledger`", strict),
+             "`next` was not synced before `rename next to ledger`", ext4),
+            ("replace-short", "mishandled-error",
+             "took only its first 1,024 bytes, and then the program went on to `rename", "A full"),
+            ("log-careless", "mishandled-error", "A write to `ledger` failed with E", " is enough"),
         ]:
             with self.subTest(design):
-                # ext4 saves a file only if it replaces another one.
-                first = f"{LEDGER} replace {{data}}" if design == "replace-nodata" else ""
                 self.variables["ENTRIES"] = "3"
-                self.ledger(1, design, "--setup", first)
+                # With O_DSYNC, a failed write looks like a failed sync, and is ignored too.
+                self.ledger(1, design, "--known", "mishandled-error" if "dsync" in design else "-")
                 findings = self.states()["findings"]
                 self.assertEqual(findings[0]["name"], name)
                 self.assertIn(words, findings[0]["headline"])
                 self.assertIn(where, findings[0]["where"])
-                self.assertEqual(len(findings), 2 if "inplace" in design else 1, findings)
+                self.assertEqual(len(findings),
+                                 2 if "inplace" in design or "dsync" in design else 1, findings)
 
     def test_correct_designs_pass_everything(self):
         self.variables["ENTRIES"] = "3"
@@ -109,17 +130,63 @@ class Causes(Case):
              "test -e {data}/lock || test -s {data}/f"),
             (": > {data}/f", ": > {data}/lock; echo new >> {data}/f",
              "test -e {data}/lock || test ! -s {data}/f"),
-            (": > {data}/f", "for i in 1 2; do printf %016d $i >> {data}/f; done",
-             "test $(($(wc -c < {data}/f) % 16)) = 0"),
+            (": > {data}/f", "for i in 1 2; do printf %020d $i >> {data}/f; done",
+             "test $(($(wc -c < {data}/f) % 20)) = 0"),
+            (": > {data}/f", "head -c 4096 /dev/zero >> {data}/f",
+             "test $(($(wc -c < {data}/f) % 4096)) = 0"),
+            (":", "mkdir {data}/d; : > {data}/done; sync {data}/done",
+             "test -d {data}/d || test ! -e {data}/done"),
         ]:
             self.directory(0, line, check, "--setup", setup, "--nemesis", "crash-point:power-loss")
             self.directory(1, line, check, "--setup", setup, "--nemesis", "crash-point")
+            self.assertFalse(any(one["on-ext4"] for one in self.states()["findings"]))
+
+    def test_a_kill_before_a_mapping_is_not_excused_by_it(self):
+        store = self.script("store.py", """
+            import mmap, os, sys
+            table = os.open(sys.argv[1] + "/table", os.O_RDWR | os.O_CREAT)
+            os.ftruncate(table, 8192)
+            pages = mmap.mmap(table, 8192)
+            pages[:5] = b"hello"
+            pages.flush()""")
+        for check in "test -s {data}/table", "test ! -s {data}/table || grep -q hello {data}/table":
+            self.directory(1, store + " {data}", "test ! -e {data}/table || " + check,
+                           "--nemesis", "crash-point:kill")
+            self.assertEqual(self.causes()[0][0], "not-atomic")
+
+    def test_harm_after_a_failed_sync_is_not_blamed_on_a_kill(self):
+        line = ("cd {data} && echo 2 > new && sync new && mv new state && "
+                "{ sync . || { rm state; false; }; }")
+        said = self.directory(1, line, "test -e {data}/state", "--setup", "echo 1 > {data}/state")
+        self.assertEqual(self.causes(), [("mishandled-error", "mishandle a failed sync .")])
+        self.assertNotIn("A kill is enough", said)
+
+    def test_a_full_disk_stays_full(self):
+        # The program repeats a failed write once, and then goes on.
+        line = "cd {data} && { echo 1 > f || echo 1 > f; } 2>&-; sync && echo saved"
+        self.directory(0, line, KEPT, "--nemesis", "error-point:eio")
+        self.assertIn("ENOSPC", self.directory(1, line, KEPT, "--nemesis", "error-point:enospc"))
+
+    def test_no_write_is_torn_within_the_stated_sector(self):
+        line = "dd if=/dev/zero of={data}/f bs=4096 count=1 conv=notrunc,fsync status=none"
+        check = "case $(tr -d '\\0' < {data}/f | wc -c) in 0 | 4096) ;; *) exit 1 ;; esac"
+        setup = ["--setup", "head -c 4096 /dev/zero | tr '\\0' x > {data}/f"]
+        self.assertIn("only 512 bytes", self.directory(1, line, check, *setup))
+        self.directory(0, line, check, *setup, "--sector-size", "4096")
+        self.directory(254, line, check, "--sector-size", "1000")
+
+    def test_new_files_may_come_from_tmpdir_and_keep_their_times(self):
+        line = ("set -e; cd {data}; for one in b:2 c:3 a:4; do sleep 0.02; new=$(mktemp); "
+                "echo ${one#*:} > $new; sync $new; mv $new ${one%:*}; sync .; echo saved; done")
+        check = ("cd {data}; set -- $(ls -At); test $# -le 4 && "
+                 "test $(cat $1) -gt $(wc -l < {lines})")
+        self.directory(0, line, check, "--setup", "echo 1 > {data}/z")
+        self.directory(1, line.replace("sync $new;", ""), check, "--setup", "echo 1 > {data}/z")
 
     def test_a_program_that_stops_at_a_failed_sync_has_ignored_nothing(self):
-        said = self.directory(1, "echo a >> {data}/f && sync {data}/f && echo saved",
-                              "! tr '\\0' z < {data}/f | grep -q z", "--setup", ": > {data}/f")
-        self.assertIn("torn-write: The check fails on what a failed sync of `f` leaves", said)
-        self.assertNotIn("ignored-sync-error", said)
+        self.directory(1, "echo a >> {data}/f && sync {data}/f && echo saved",
+                       "! tr '\\0' z < {data}/f | grep -q z", "--setup", ": > {data}/f")
+        self.assertEqual(self.causes(), [("torn-write", "tear write f")])
 
     def test_a_large_directory_gets_the_same_answers(self):
         self.variables["ENTRIES"] = "3"
@@ -170,7 +237,148 @@ class Causes(Case):
         self.directory(0, line, check, "--setup", setup)
 
 
+class Lives(Case):
+    def setUp(self):
+        super().setUp()
+        self.variables["ENTRIES"] = "2"
+
+    def test_only_a_further_life_shows_a_commit_behind_a_torn_record(self):
+        self.assertIn("Not tried: further lives", self.ledger(0, "log-appends"))
+        said = self.lives(1, "log-appends")
+        self.assertIn("The program then began its life 2", " ".join(said.split()))
+        self.assertEqual(self.causes(), [("bad-recovery", "commit after a recovery")])
+
+    def test_correct_designs_survive_further_lives(self):
+        for design in ["log", "slots", "replace", "mapped"]:
+            with self.subTest(design):
+                self.assertNotIn("Not tried", self.lives(0, design))
+                self.assertGreater(self.states()["lives"], 2)
+                self.assertTrue(self.states()["complete"])
+
+    def test_the_power_is_lost_after_the_recovery_from_a_kill(self):
+        line = "cd {data} && echo 1 > log && sync log && echo saved"
+        recovery = ("cd {data} && { test -s log || test ! -e applied; } && "
+                    "{ test ! -s log || { SYNC : > applied; sync .; }; }")
+        words = ["--setup", ": > {data}/log", "--nemesis", "crash-point:power-loss-strict"]
+        self.directory(1, line, recovery.replace("SYNC", ""), *words)
+        self.assertEqual(self.causes(), [
+            ("missing-sync", "sync log before create applied after a kill in the recovery")])
+        self.directory(0, line, recovery.replace("SYNC", "sync log;"), *words)
+
+    def test_a_life_that_cannot_start_is_a_finding(self):
+        line = ("LIFE={life}; cd {data} && mkdir lock && echo 1 >> f && sync && echo saved && "
+                "rmdir lock")
+        self.assertIn("in its life 2", self.directory(1, line, KEPT, "--nemesis", "crash-point"))
+        self.assertEqual(self.causes(), [("command-failed", "fail in a further life")])
+
+    def test_a_dump_finds_what_the_check_does(self):
+        for design, name in [("log", None), ("replace", None), ("log-early", "missing-sync"),
+                             ("replace-nodata", "missing-sync"), ("log-appends", "bad-recovery"),
+                             ("log-ignores", "ignored-sync-error"),
+                             ("log-careless", "mishandled-error")]:
+            with self.subTest(design):
+                line = f"{LEDGER} {design} {{data}}"
+                self.dump(1 if name else 0, line, line + " -")
+                self.assertEqual({one for one, _ in self.causes()}, {name} - {None})
+                self.assertGreater(self.states()["lives"], 0)
+
+    def test_a_wrong_dump_is_quoted_and_replayed(self):
+        line = f"{LEDGER} log-early {{data}}"
+        said = " ".join(self.dump(1, line, line + " -").split())
+        self.assertIn('has "0 entries", but "1 entries" at the program\'s last line', said)
+        self.assertIn("1 entries", self.cleave(1, "replay", self.latest, "--yes"))
+        self.cleave(0, "replay", self.latest, "--yes", "--", "--dump", "echo 1 entries")
+
+    def test_a_dump_that_cannot_judge_is_no_pass(self):
+        self.assertIn("prints the same at every line", self.dump(2, SAVES, "echo nothing"))
+        self.assertIn("something else each time", self.dump(255, SAVES, "date +%N"))
+        self.assertIn("printed no line", self.dump(2, SAVES + " >&2", "cat {data}/f; :"))
+        self.dump(254, SAVES, "cat {lines}")
+        self.dump(254, SAVES, "true", "--check", "true")
+        self.cleave(254, "test", "raft", "--dump", "true")
+
+    def test_a_dump_needs_no_program_that_can_start_twice(self):
+        said = self.dump(0, "mkdir {data}/d && sync && echo saved", "ls {data}")
+        self.assertIn("further lives (on its own results, --run exited", " ".join(said.split()))
+
+
 class Verdicts(Case):
+    def test_promises_that_come_late_or_never_are_vacuous(self):
+        log = self.script("log.py", """
+            import os, sys
+            log = os.open(sys.argv[1] + "/f", os.O_WRONLY | os.O_APPEND)
+            output = open(1, "w", buffering=8192) if sys.argv[2:] else sys.stdout
+            for n in range(3):
+                os.write(log, b"%d\\n" % n)
+                print(n, file=output)
+                os.fsync(log)
+            output.flush()""") + " {data}"
+        check = "while read n; do grep -qa $n {data}/f || exit 1; done < {lines}"
+        (self.folder / "piped.sh").write_text(log.replace("{data}", "$1") + " | cat")
+        words = ["--setup", ": > {data}/f", "--nemesis", "crash-point"]
+        self.directory(1, log, check, *words)
+        for line in log + " >&2", log + " | cat", log + " buffered", "sh piped.sh {data}":
+            self.assertIn("VACUOUS", self.directory(2, line, check, *words), line)
+
+    def test_a_start_that_crashes_at_a_failed_sync_is_a_finding(self):
+        line = "echo 1 > {data}/f && { sync {data}/f || kill -SEGV $$; } && sync && echo saved"
+        self.assertIn("died of SIGSEGV after a sync of `f` failed", self.directory(1, line, KEPT))
+        self.assertEqual(self.causes(), [("command-failed", "die at a failed sync f")])
+
+    def test_a_repetition_that_is_slow_still_gets_its_failed_sync(self):
+        line = ("test ! -e ran || sleep 3; touch ran; "
+                "echo 1 > {data}/f && { sync {data}/f; echo saved; }")
+        self.directory(1, line, KEPT, "--setup", ": > {data}/f", "--nemesis", "error-point:eio")
+        self.assertEqual(self.causes(), [("ignored-sync-error", "go on after a failed sync f")])
+
+    def test_a_start_that_was_stopped_appears_in_the_verdict(self):
+        line = "echo 1 > {data}/f && { sync {data}/f || sleep 1000; } && sync && echo saved"
+        said = " ".join(self.directory(0, line, KEPT).split())
+        self.assertIn("Not checked: the ends of 1 start of --run", said)
+
+    def test_a_failure_that_needs_the_disk_of_cleave_is_no_anomaly(self):
+        with tempfile.TemporaryDirectory(dir="/tmp") as outside:
+            line = f"echo 1 > {outside}/f && ln {outside}/f {{data}}/f && sync && echo saved"
+            self.assertIn("not in an ordinary directory", self.directory(2, line, KEPT))
+
+    def test_the_first_state_loses_everything_at_a_line(self):
+        line = "cd {data}; for f in a b c d e f; do seq 999 > $f; done; echo saved"
+        check = "echo $(ls {data}) : $(cat {lines}) >> asked; " + KEPT
+        self.directory(1, line, check, "--concurrency", "1", "--nemesis", "crash-point")
+        # Three controls come first.
+        self.assertEqual((self.folder / "asked").read_text().splitlines()[3], ": saved")
+
+    def test_a_finding_at_the_creation_does_not_end_the_test_and_can_be_accepted(self):
+        line = ("cd {data} && echo v1 > head && sync && for n in 1 2 3 4 5; do "
+                "echo 1 > f$n && sync && echo saved || exit; done")
+        check = "test ! -e {data}/head || grep -q v1 {data}/head"
+        words = ["--nemesis", "crash-point:kill"]
+        said = " ".join(self.directory(1, line, check, *words).split())
+        self.assertIn("create it in --setup", said)
+        self.assertIn("Cleave crashed --run at", said)
+        self.assertTrue(self.states()["complete"])
+        known = "id:not-atomic-crash-after-create-head"
+        self.assertIn("--known " + known, said)
+        (self.folder / "known.txt").write_text(f"# ours\n{known}\n")
+        self.assertIn("apart from 1 known finding",
+                      self.directory(0, line, check, *words, "--known", "known.txt"))
+        self.cleave(0, "check", self.latest)
+        other = check + " || exit; test ! -e {data}/f5 || test -s {data}/f5"
+        self.assertIn("create f5", self.directory(1, line, other, *words, "--known", known))
+
+    def test_a_verdict_tells_how_long_the_rest_would_take(self):
+        said = " ".join(self.ledger(1, "log-early").split())
+        self.assertRegex(said, r"at \d+ of \d+ points.*The rest would take about .*--keep-going")
+
+    def test_a_stack_is_told_by_its_message(self):
+        frames = "for n in $(seq 30); do echo \"    at org.example.store.Recovery.step$n()\"; done"
+        for stack in (f"echo 'Error: f is empty'; {frames}",
+                      f"echo a.js:5; echo 'Error: f is empty'; {frames}; echo Node.js v26",
+                      f"echo Traceback:; {frames}; echo 'Error: f is empty'"):
+            check = f"test -s {{data}}/f || test ! -e {{data}}/f || ! {{ {stack}; }}"
+            said = self.directory(1, SAVES, check, "--nemesis", "crash-point:kill")
+            self.assertIn("Error: f is empty", " ".join(said.split()))
+
     def test_a_run_that_writes_nothing_is_vacuous(self):
         self.assertIn("VACUOUS", self.directory(2, "echo 1 > elsewhere", "true"))
 
@@ -210,8 +418,8 @@ class Verdicts(Case):
 
     def test_the_time_limit_ends_a_run_that_never_does(self):
         line = SAVES + "; sleep 1000"
-        said = self.directory(0, line, KEPT, "--time-limit", "10s", "--nemesis", "crash-point")
-        self.assertIn("Not checked: the rest of --run", said)
+        said = self.directory(2, line, KEPT, "--time-limit", "6s", "--nemesis", "crash-point")
+        self.assertIn("Cleave stopped --run", said)
 
     def test_checks_that_disturb_each_other_raise_no_alarm(self):
         self.variables["ENTRIES"] = "1"
@@ -257,8 +465,15 @@ class Verdicts(Case):
         def row(name, line):
             return {"name": name, "args": ["directory", "--run", line, "--check", KEPT]}
         wrong = row("wrong", "echo 1 > {data}/f && echo saved")
+        deep = row("wrong", "cd {data} && echo 1 > d/f && sync d/f && echo saved")
+        deep["args"][-1] = KEPT.replace("/f", "/d/f")
+        deep["args"] += ["--setup", "mkdir {data}/d"]
+
+        def known(folder):
+            anomaly = f"id:missing-sync-sync-{folder}before-a-line"
+            return {"known": [{"anomaly": anomaly, "ticket": "DB-1"}]}
         for code, rows in [(0, [row("right", SAVES), wrong | {"expect": "missing-sync"}]),
-                           (1, [wrong])]:
+                           (1, [wrong]), (0, [deep | known("d-")]), (1, [deep | known("")])]:
             (self.folder / "suite.json").write_text(json.dumps({"tests": rows}))
             self.assertIn("wrong", self.cleave(code, "suite", "suite.json"))
 

@@ -31,7 +31,8 @@ class Ledger:
             with open(f"snapshot.{self.generation}") as snapshot:
                 self.elements = json.load(snapshot)
             with open(f"log.{self.generation}") as log:
-                self.elements += [int(line) for line in log if line.endswith("\n")]
+                self.elements += [int(line) for line in log
+                                  if line.endswith("\n") and "\0" not in line]
         self.log = -1
         self.save()
 

@@ -129,7 +129,8 @@ void Storage::CutOff(size_t good, const std::string& bytes, size_t synced) {
   const std::string place = "corrupt: " + path_.string() + ", the write at byte " +
                             std::to_string(good) + " fails its checksum";
   if (good < synced) throw StorageError(place + ", and it was complete once");
-  for (size_t later = good + 1; later < bytes.size(); ++later) {
+  // Without syncs, a power loss may keep a later write and leave zeros for an earlier one.
+  for (size_t later = good + 1; later < bytes.size() && bug_ != kLogNotSynced; ++later) {
     if (!ReadFrame(std::string_view(bytes).substr(later), bug_).content) continue;
     throw StorageError(place + " and a good one follows at byte " + std::to_string(later));
   }

@@ -29,7 +29,7 @@ def write(postgres, mariadb, order, version):
 def resolve(postgres, mariadb):
     """Ends what a crash has left prepared: commits what was decided, and rolls back the rest."""
     decisions.seek(0)
-    decided = decisions.read().decode().split()
+    decided = decisions.read().decode().replace("\0", " ").split()
     postgres.execute("SELECT gid FROM pg_prepared_xacts")
     for name, in postgres.fetchall():
         end = "COMMIT" if name in decided else "ROLLBACK"

@@ -13,6 +13,7 @@
 #include "harness/commands/cli/test_arguments.h"
 #include "harness/commands/cli/usage/help_format.h"
 #include "harness/commands/cli/usage/jepsen_words.h"
+#include "harness/record/findings/accepted.h"
 
 namespace cleave {
 namespace {
@@ -36,31 +37,6 @@ std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
   return words;
 }
 
-/// Replaces the name of each file with its lines.
-std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
-  std::vector<std::string> patterns;
-  for (const std::string& word : words) {
-    const bool may_be_a_file = word.contains('/') || word.ends_with(".txt");
-    const bool only_a_file = word.ends_with(".txt") && !word.contains('@');
-    std::error_code none;
-    if (!only_a_file && !(may_be_a_file && std::filesystem::exists(word, none))) {
-      patterns.push_back(word);
-      continue;
-    }
-    std::istringstream file;
-    try {
-      file.str(ReadUserText(word));
-    } catch (const std::runtime_error& error) {
-      throw UsageError(std::string("--known: ") + error.what());
-    }
-    for (std::string line; std::getline(file, line);) {
-      const std::string_view pattern = WithoutBlanksAround(line);
-      if (!pattern.empty() && !pattern.starts_with('#')) patterns.emplace_back(pattern);
-    }
-  }
-  return patterns;
-}
-
 int Explore(const ExploreArguments& arguments) {
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
@@ -73,9 +49,6 @@ int Explore(const ExploreArguments& arguments) {
   if (test.explore == 0) throw UsageError("--budget must be more than 0");
   test.first_only = arguments.first;
   for (const std::string& pattern : KnownPatterns(arguments.known)) {
-    if (pattern.empty() || pattern.starts_with('@'))
-      throw UsageError(
-          "--known needs an anomaly, as in --known crashed or --known lost@power-loss");
     test.expectation.known.push_back({{pattern}, "--known " + pattern});
   }
   suite.name = "explore-" + test.name;
@@ -128,7 +101,7 @@ void AddExplore(CLI::App& app, Action* action) {
       "explore", "Search for bugs with short runs of varied workloads and faults");
   auto a = std::make_shared<ExploreArguments>();
   AddTestOptions(command, &a->test);
-  for (const char* own : {"--seed", "--store", "--quiet", "--yes"})
+  for (const char* own : {"--seed", "--store", "--quiet", "--yes", "--known"})
     command->remove_option(command->get_option(own));
   for (CLI::Option* option : command->get_options()) {
     // `cleave test --help` has the others.

@@ -60,7 +60,7 @@ void SetTimes(const TestOptions& options, SuiteTest* test) {
 /// The plan finds the secrets in these.
 bool IsShellLine(const TestOption& option) {
   return option.Sets(&TestOptions::setup) || option.Sets(&TestOptions::run) ||
-         option.Sets(&TestOptions::check);
+         option.Sets(&TestOptions::check) || option.Sets(&TestOptions::dump);
 }
 
 void AddSecretsOfValue(const std::string& text) {

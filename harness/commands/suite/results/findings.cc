@@ -9,6 +9,7 @@
 #include "harness/history/verdict.h"
 #include "harness/record/calm_failure.h"
 #include "harness/record/crash_words.h"
+#include "harness/record/findings/accepted.h"
 #include "reports/sections/evidence.h"
 #include "reports/short_keys.h"
 
@@ -133,7 +134,7 @@ bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
   // Not the other way round, because a busy machine can keep a correct store from recovering.
   if (wanted.name == kNoRecoveryAnomaly && seen.name == kCrashAnomaly) return true;
   if (HasMessageOfCrash(wanted) && HasMessageOfCrash(seen)) {
-    return LogTemplate(wanted.log_line) == LogTemplate(seen.log_line);
+    return MessageOfAnomaly(wanted) == MessageOfAnomaly(seen);
   }
   if (wanted.kind == "lost write" && IsWriteThatStaysAway(seen)) return true;
   // The stored run of an earlier release does not say which value has differed.

@@ -15,7 +15,7 @@ if FILE.suffix == ".db":
 else:
     journal = FILE.open("a+")
     journal.seek(0)
-    data = dict(line.split()[:2] for line in journal if line.endswith(" .\n"))
+    data = dict(line.split()[:2] for line in journal if line.endswith(" .\n") and "\0" not in line)
     print(file=journal)  # ends a torn line
 
 
