@@ -105,8 +105,10 @@ void FileBytes::Write(off_t offset, std::string_view bytes) {
              std::max(own.end, before->begin + std::ssize(before->bytes))};
     }
     if (own.end - own.begin > kLargestDifference) base = nullptr, own = {0, kDiskPage};
-    Page page = {base, own.begin, {&block[own.begin], block.data() + own.end}, HashOfPage(block)};
-    SetPage(begin, block == kZeroPage ? nullptr : std::make_shared<const Page>(std::move(page)));
+    const std::string_view stored(&block[own.begin], own.end - own.begin);
+    const auto page =
+        std::make_shared<Page>(base, own.begin, std::string(stored), HashOfPage(block));
+    SetPage(begin, block == kZeroPage ? nullptr : page);
   }
 }
 

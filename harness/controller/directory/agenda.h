@@ -17,6 +17,7 @@ class Agenda {
     kFailedSyncs,
     kWholeLosses,
     kFailedWrites,
+    kTornLives,  // each follows its tear at once
     kTears,
     kLives,
     kRecoveries,

@@ -87,9 +87,10 @@ void Explorer::NotePassed(const Crash& crash, uint64_t traces, Turn turn) {
   const auto fresh =
       std::ranges::find_if(kinds, [&](auto& kind) { return !lived_.contains(kind); });
   if (fresh != kinds.end()) {
+    const bool torn = !crash.loss.empty() && !crash.loss.back().IsWhole();
     const size_t delay = !of_run || crash.Lines().empty() ? 1 : 0;
     agenda_.Add(
-        {turn.round + delay + (fresh - kinds.begin()), Agenda::kLives},
+        {turn.round + delay + (fresh - kinds.begin()), torn ? Agenda::kTornLives : Agenda::kLives},
         [crash, this](Workspace& workspace, Turn now) { return LiveOn(workspace, now, crash); });
     lived_.insert_range(kinds);
   }

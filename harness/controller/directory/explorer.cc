@@ -61,7 +61,11 @@ Explorer::Explorer(FirstRun first, const TestOptions& options, StateJudge* judge
 
 void Explorer::AddPoints() {
   constexpr size_t kRoundsOfPromises = 16;  // of the lines that come before any other state
-  const std::map<size_t, size_t> rounds = RoundsOfPoints(*run_, 1, options_.seed);
+  std::vector<std::pair<size_t, size_t>> rounds(std::from_range,
+                                                RoundsOfPoints(*run_, 1, options_.seed));
+  // A crash can break a promise only after the first line, so the points before it come last.
+  std::ranges::stable_partition(
+      rounds, [this](const auto& one) { return !run_->LinesAt(one.first).empty(); });
   std::multimap<size_t, size_t> promises;
   for (const auto [point, round] : rounds) {
     const bool line = run_->calls()[point - 1].kind == LoggedCall::kLine;
