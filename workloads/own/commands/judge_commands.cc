@@ -215,7 +215,8 @@ class CommandsJudge {
       }
       return true;
     }
-    const MarkedCommand& settled = last.stopped && tries.size() > 1 ? tries.rbegin()[1] : last;
+    const MarkedCommand& settled =
+        last.stopped && tries.size() > 1 ? tries[tries.size() - 2] : last;
     if (!settled.assertion.empty() || last.stop == RecordedCommand::kCutShort) {
       doubts_.push_back(last.Subject() + " " + last.Ending());
     } else if (refutes(settled)) {
