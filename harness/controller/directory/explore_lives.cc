@@ -12,8 +12,17 @@ namespace {
 
 constexpr size_t kMostLives = 3, kRoundsOfRecovery = 3;
 
-/// What a recovery has to cope with: a torn write, zeros, a whole loss or none.
+/// Whether a write is torn, or may be the first of several that belong together.
+bool LeavesHalfOfUpdate(const Crash& crash) {
+  if (!crash.loss.empty()) return !crash.loss.back().IsWhole();
+  return crash.point > 0 && crash.recording->calls()[crash.point - 1].kind == LoggedCall::kWrite;
+}
+
+/// What a recovery has to cope with: half an update, zeros, a whole loss or none.
 std::string KindOfLoss(const Crash& crash) {
+  if (crash.loss.empty() && LeavesHalfOfUpdate(crash)) {
+    return KindOfCall(*crash.recording, crash.point - 1);
+  }
   if (crash.loss.empty()) return crash.Failure() ? "error" : "nothing";
   const LostPart& last = crash.loss.back();
   return std::format("{} {} {}", KindOfCall(*crash.recording, last.call), last.IsWhole(),
@@ -87,7 +96,7 @@ void Explorer::NotePassed(const Crash& crash, uint64_t traces, Turn turn) {
   const auto fresh =
       std::ranges::find_if(kinds, [&](auto& kind) { return !lived_.contains(kind); });
   if (fresh != kinds.end()) {
-    const bool torn = !crash.loss.empty() && !crash.loss.back().IsWhole();
+    const bool torn = LeavesHalfOfUpdate(crash);
     const size_t delay = !of_run || crash.Lines().empty() ? 1 : 0;
     agenda_.Add(
         {turn.round + delay + (fresh - kinds.begin()), torn ? Agenda::kTornLives : Agenda::kLives},
