@@ -117,7 +117,7 @@ class Doctor(HttpCase):
         self.assertIn("the target file does not fit its reads", said)
 
     def test_data_of_an_earlier_run_is_a_problem(self):
-        self.doctor(0)
+        self.doctor(0, private_files=False)
         said = self.cleave(255, "doctor", "store.json")
         shutil.rmtree(said.split("logs are in ")[1].split()[0])
         self.assertIn("keep the data of earlier runs", " ".join(said.split()))

@@ -71,7 +71,7 @@ class Scripts(Watched):
         with mock.patch.dict(os.environ, MINE="1"):
             self.init(0, "--ports", 9001, "--procfile", "Procfile",
                       "--setup", "curl -f localhost:9001/greeted -d 1")
-        self.verdict()
+            self.verdict()
         self.assertTrue(list(self.data().glob("nodes/n1/data/root/**/greeted")))
 
     def test_a_worker_of_a_procfile_is_not_left_out(self):
@@ -173,7 +173,7 @@ class Scripts(Watched):
         self.store("assert os.environ['SHIM_HOOKS'] == 'of 3'; serve()")
         (self.folder / "shims").mkdir()
         path = f"{self.folder}/shims:{os.environ['PATH']}"
-        for first, start in [("", ["env", "RELEASE=3", "{dir}/shims/python3"]),
+        for first, start in [("", ["env", "RELEASE={RELEASE}", "{dir}/shims/python3"]),
                              ("rm -f old", None)]:
             self.write("shims/python3", f"""\
                 #!/usr/bin/env sh

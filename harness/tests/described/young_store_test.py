@@ -278,7 +278,7 @@ class Processes(ToyCase):
         start, stop = once("partition", {"groups": [["n1", "n2"], ["n3"]]})
         faults = [start | {"after": {"ok": 100}}, {"after": {"ms": 0}, "f": "start-cut"},
                   {"after": {"ms": 500}, "f": "start-healed"}, stop]
-        self.play(0, self.toy("gossips", actions=note), faults)
+        self.play(0, self.toy("gossips", actions=note, private_files=False), faults)
         cut, healed = (float((self.folder / name).read_text()) for name in note)
         lines = [line.split() for line in (self.folder / "heard").read_text().splitlines()]
         for way in ("multicast", "broadcast"):

@@ -89,6 +89,7 @@ class Scene(unittest.TestCase):
         store = json.loads((POINTS / "ledger.json").read_text()) | {
             "start": ["sh", "-c", 'python3 -S "$0" {ip} none & exec "$1/crasher" "$1/order"',
                       str(POINTS / "ledger.py"), "{dir}"],
+            "private_files": False,  # The test writes the order while the server waits for it.
             "client": ["python3", "-S", str(POINTS / "client.py"), "{ip}"]}
         (self.folder / "crasher.json").write_text(json.dumps(store))
         shutil.rmtree(self.folder / "store", ignore_errors=True)
