@@ -47,6 +47,9 @@ TestRecord Unusual() {
   o.backtraces = false;
   o.core_files = o.audit = o.no_audit = o.facts = o.no_facts = true;
   o.once = o.endless = true;
+  o.dump = "cat {data}/f";
+  o.sector_size = 4096;
+  o.known = {"missing-sync"};
   o.beside = "api";
   o.requests = "requests.jsonl";
   o.skip_requests = {"compact"};
