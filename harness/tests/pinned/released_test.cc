@@ -172,6 +172,15 @@ TEST_F(ReleasedFiles, TheRunsAndTheTargetFileOfAStartScriptStillOpen) {
   EXPECT_THAT(Cleave("list targets kv/kv.json", 0, "04b3f4d"), HasSubstr("register: read, write"));
 }
 
+TEST_F(ReleasedFiles, RunsOfStacksCommandsAndDirectoriesKeepTheirVerdicts) {
+  for (const std::string run : {"stack-invalid", "commands-invalid", "directory-invalid"}) {
+    ExpectSameFindings("ffe77ce", run);
+    Cleave("report " + run, 0, "ffe77ce");
+  }
+  ExpectSameFindings("ffe77ce", "chase-valid");
+  for (const std::string run : {"s3-invalid", "storm-invalid"}) ExpectSameFindings("059c099", run);
+}
+
 /// Each line has a run, its exit code, and the ids that accept its anomalies.
 TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeAndItsIds) {
   int runs = 0;
@@ -191,7 +200,7 @@ TEST_F(ReleasedFiles, EveryRunKeepsItsExitCodeAndItsIds) {
 }
 
 TEST_F(ReleasedFiles, TheNightsOfAllReleasesOpenInOneTrend) {
-  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("12 nights"));
+  EXPECT_THAT(Cleave("trend ../*/night ../*/explore", 0), HasSubstr("14 nights"));
 }
 
 TEST_F(ReleasedFiles, ClusterFilesArePlanned) {

@@ -151,7 +151,8 @@ def released_runs():
     folders = [str(Path(name).parent) for name in texts if name.endswith("/history.jsonl")]
     return {folder: Run.of_files({name[len(folder) + 1:]: text for name, text in texts.items()
                                   if name.startswith(folder + "/") and "results" not in name})
-            for folder in folders if f"{folder}/test.json" in texts}
+            for folder in folders  # A run of the target `directory` has neither nodes nor times.
+            if f"{folder}/test.json" in texts and f"{folder}/states.json" not in texts}
 
 
 def judge(cleave, runs):
