@@ -56,10 +56,18 @@ std::set<std::string> World() {
   return world;
 }
 
+/// The first process forks it after the test's own process, so on a busy machine it comes late.
+bool SocketGuardHasStarted() {
+  std::ifstream children("/proc/1/task/1/children");
+  pid_t test = 0, guard = 0;
+  return static_cast<bool>(children >> test >> guard);
+}
+
 class PrivateNamespacesTest : public testing::Test {
  protected:
   void SetUp() override {
     if (!WhyNoCluster().empty()) GTEST_SKIP() << WhyNoCluster();
+    while (!SocketGuardHasStarted()) std::this_thread::sleep_for(1ms);
     before_ = World();
   }
 
@@ -205,14 +213,15 @@ TEST_F(PrivateNamespacesTest, ASignalToTheTerminalsGroupReachesTheControllerOnce
 
 TEST_F(PrivateNamespacesTest, OrphansAreReaped) {
   Spawn([] {
+    while (!SocketGuardHasStarted()) std::this_thread::sleep_for(1ms);
     if (fork() == 0) {
       if (fork() == 0) _exit(0);
       _exit(0);
     }
     wait(nullptr);
-    // The orphan is pid 4, a child of pid 1 now.
+    // The orphan is pid 5, a child of pid 1 now.
     for (int i = 0; i < 30'000; ++i) {
-      if (!fs::exists("/proc/4")) return 0;
+      if (!fs::exists("/proc/5")) return 0;
       std::this_thread::sleep_for(1ms);
     }
     return 1;
