@@ -47,6 +47,10 @@ fs::path PlaceOfNewLink(const HeldCall& call) {
   return canonical(link.parent_path(), gone) / link.filename();
 }
 
+bool IsStoredLink(const fs::path& link, const fs::path& data) {
+  return LiesIn(link, data.native()) && !LiesIn(link, (data / kTemporaryFolder).native());
+}
+
 /// A write can also create the file that a link names, so then its folder is protected.
 void ProtectTargetOfLink(const fs::path& link, fs::path target, const fs::path& data) {
   std::error_code none;
@@ -56,8 +60,11 @@ void ProtectTargetOfLink(const fs::path& link, fs::path target, const fs::path& 
   {
     const std::lock_guard lock(outward_link_mutex);
     if (first_outward_link.empty()) {
-      first_outward_link = std::format("{{data}}/{} is a link out of {{data}}, to {}",
-                                       link.lexically_relative(data).string(), target.string());
+      const std::string name = IsStoredLink(link, data)
+                                   ? "{data}/" + link.lexically_relative(data).string()
+                                   : link.filename().string() + " in $TMPDIR";
+      first_outward_link =
+          std::format("{} is a link out of {{data}}, to {}", name, target.string());
     }
   }
   // The folder above {data} is Cleave's own.
@@ -85,9 +92,12 @@ bool GuardNewLink(const HeldCall& call, const fs::path& data) {
     std::error_code loop;
     const fs::path target = weakly_canonical(link.parent_path() / TextOfCall(call, 0), loop);
     const fs::path real = weakly_canonical(data);
-    const bool stored =
-        LiesIn(link, real.native()) && !LiesIn(link, (real / kTemporaryFolder).native());
-    if (stored && !loop && !LiesIn(target, real.native())) ProtectTargetOfLink(link, target, real);
+    // A link in TMPDIR counts too, because a rename can bring it into {data}. Both lie in a folder
+    // of Cleave's, which has Cleave's own links at its top.
+    const fs::path own = real.parent_path(), allowed = IsStoredLink(link, real) ? real : own;
+    const bool guarded = LiesIn(link, own.native()) && link.parent_path() != own;
+    if (guarded && !loop && !LiesIn(target, allowed.native()))
+      ProtectTargetOfLink(link, target, real);
     call.Continue();
   } catch (const std::system_error&) {
     call.Return(-EPERM);

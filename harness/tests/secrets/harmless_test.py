@@ -298,6 +298,10 @@ class Links(Project):
     def test_no_command_writes_through_a_link_out_of_the_directory(self):
         before = self.hashes()
         copy, home = "cp -a db/. {data}", self.home
+        moved = "cp -a db $TMPDIR/db && mv $TMPDIR/db {data}/db && echo x > {data}/db/wal/log"
+        for line in on_directory(setup=moved), on_directory(run=moved):
+            self.assertIn("wal in $TMPDIR is a link out of {data}", self.run_test(255, *line))
+            self.assertEqual(self.hashes(), before)
         for option, line in [("run", "echo x > {data}/wal/log"),
                              ("run", "rm {data}/wal/log"),
                              ("setup", f"{copy}; echo x > {{data}}/wal/log"),
