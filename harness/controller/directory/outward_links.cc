@@ -90,7 +90,8 @@ bool GuardNewLink(const HeldCall& call, const fs::path& data) {
   try {
     const fs::path link = PlaceOfNewLink(call);
     std::error_code loop;
-    const fs::path target = weakly_canonical(link.parent_path() / TextOfCall(call, 0), loop);
+    const fs::path text = TextOfCall(call, 0);
+    const fs::path target = weakly_canonical(link.parent_path() / text, loop);
     const fs::path real = weakly_canonical(data);
     // A link in TMPDIR counts too, because a rename can bring it into {data}. Both lie in a folder
     // of Cleave's, which has Cleave's own links at its top.
@@ -98,6 +99,12 @@ bool GuardNewLink(const HeldCall& call, const fs::path& data) {
     const bool guarded = LiesIn(link, own.native()) && link.parent_path() != own;
     if (guarded && !loop && !LiesIn(target, allowed.native()))
       ProtectTargetOfLink(link, target, real);
+    // A relative link leads elsewhere once a rename has moved it up.
+    for (fs::path up = link.parent_path().parent_path(); guarded && up != own;
+         up = up.parent_path()) {
+      const fs::path later = canonical(up / text, loop);
+      if (!loop && !LiesIn(later, own.native())) ProtectTargetOfLink(link, later, real);
+    }
     call.Continue();
   } catch (const std::system_error&) {
     call.Return(-EPERM);

@@ -307,6 +307,9 @@ class Links(Project):
                              ("setup", f"{copy}; echo x > {{data}}/wal/log"),
                              ("run", f"ln -s {home}/log {{data}}/l; echo x > {{data}}/l"),
                              ("run", f"cd {{data}}; ln -s ../../..{home}/new l; echo x > l"),
+                             ("run", f"cd {{data}}; up=$(realpath --relative-to=. {home}); "
+                                     "mkdir -p a/b/c/d; ln -s $up a/b/c/d/l; mv a/b/c/d/l l; "
+                                     "echo x > l/log"),
                              ("check", "touch {data}/wal/new")]:
             with self.subTest(line=line):
                 said = self.run_test(255, *on_directory(**{"setup": copy, option: line}))
