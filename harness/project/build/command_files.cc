@@ -102,8 +102,9 @@ void CommandFiles::AddTestFiles(const CodeFiles& files, Json* test) const {
 }
 
 void CommandFiles::RecordBuild(const Checkout& checkout, Json* test) {
+  const std::string& judge = options_.dump.empty() ? options_.check : options_.dump;
   const CodeFiles named = FilesNamedBy(options_.run, options_.folder);
-  for (const auto& file : FilesNamedBy(options_.check, options_.folder)) {
+  for (const auto& file : FilesNamedBy(judge, options_.folder)) {
     if (!named.contains(file)) during_run_.erase(file);
   }
   CodeFiles program = FilesOfLine(options_.run, options_.folder, during_run_, Owner::kProgram);
@@ -117,7 +118,7 @@ void CommandFiles::RecordBuild(const Checkout& checkout, Json* test) {
   build["fingerprint"] = Sha256OfText(hashes).substr(0, 2 * kDigitsOfCommandFile);
   build["files"] = files;
   if (!checkout.commit.empty()) build["git"] = ToJson(checkout);
-  CodeFiles judges = FilesOfLine(options_.check, options_.folder, opened_, Owner::kTest);
+  CodeFiles judges = FilesOfLine(judge, options_.folder, opened_, Owner::kTest);
   std::erase_if(judges, [&program](const auto& file) { return program.contains(file); });
   AddTestFiles(judges, test);
 }

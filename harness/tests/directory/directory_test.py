@@ -282,6 +282,14 @@ class Lives(Case):
                 self.assertEqual({one for one, _ in self.causes()}, {name} - {None})
                 self.assertGreater(self.states()["lives"], 0)
 
+    def test_the_files_of_a_dump_belong_to_the_test(self):
+        (self.folder / "dump.sh").write_text(". ./helper.sh")
+        (self.folder / "helper.sh").write_text("cat $1/f 2>/dev/null; true")
+        self.cleave(1, "test", "directory", "--run", "echo 1 > {data}/f; echo ok",
+                    "--dump", "sh dump.sh {data}")
+        files = json.loads((self.latest / "test.json").read_text())["test_files"]["client"]
+        self.assertEqual({Path(file).name for file in files}, {"dump.sh", "helper.sh"})
+
     def test_a_wrong_dump_is_quoted_and_replayed(self):
         line = f"{LEDGER} log-early {{data}}"
         said = " ".join(self.dump(1, line, line + " -").split())
