@@ -105,6 +105,8 @@ TEST(UserInput, RunsOfEveryReleaseStillOpenWhole) {
       EXPECT_TRUE(std::filesystem::exists(run + "/report.html")) << run;
       EXPECT_EQ(RunCleave("check " + run).exit_code, exit_code) << run;
       EXPECT_EQ(ReadUserJson(run + "/results.json").at("counts"), stored.at("counts")) << run;
+      // The target `directory` stores its crash states, and has no schedule of faults.
+      if (std::filesystem::exists(run + "/states.json")) continue;
       EXPECT_EQ(ReadSchedule(run + "/schedule.json").faults.size(),
                 ReadUserJson(run + "/schedule.json").at("faults").size());
     }
