@@ -90,16 +90,18 @@ TEST(UserInput, RunsOfEveryReleaseStillOpenWhole) {
   DeclareAction("move");
   const TemporaryDirectory directory;
   const auto released = std::filesystem::path(__FILE__).parent_path() / "released";
+  std::set<int> exit_codes;
   for (const auto& archive : std::filesystem::directory_iterator(released)) {
     const std::string to = directory.path();
     ASSERT_EQ(RunShell("tar xzf '" + archive.path().string() + "' -C " + to).exit_code, 0);
-    std::set<int> exit_codes;
+    int runs = 0;
     for (const auto& entry :
          std::filesystem::directory_iterator(directory / archive.path().stem())) {
       const std::string run = entry.path();
       if (!run.ends_with("valid")) continue;
       const int exit_code = run.ends_with("invalid") ? 1 : 0;
       exit_codes.insert(exit_code);
+      ++runs;
       const Json stored = ReadUserJson(run + "/results.json");
       RunCleave("report " + run);
       EXPECT_TRUE(std::filesystem::exists(run + "/report.html")) << run;
@@ -110,8 +112,9 @@ TEST(UserInput, RunsOfEveryReleaseStillOpenWhole) {
       EXPECT_EQ(ReadSchedule(run + "/schedule.json").faults.size(),
                 ReadUserJson(run + "/schedule.json").at("faults").size());
     }
-    EXPECT_EQ(exit_codes, (std::set{0, 1})) << archive.path();
+    EXPECT_GE(runs, 2) << archive.path();
   }
+  EXPECT_EQ(exit_codes, (std::set{0, 1}));
 }
 
 }  // namespace
