@@ -142,16 +142,18 @@ std::string PrepareMounts(const MachineSockets* sockets) try {
   return error.what();
 }
 
-/// It ends with the namespaces.
-void ForkSocketGuard(const MachineSockets& sockets) {
-  if (fork() != 0) return;
-  prctl(PR_SET_NAME, "socket-guard");
+/// The guard ends with the namespaces. Without it a command could reach a new socket, so its failure
+/// ends the run.
+void ForkSocketGuard(const MachineSockets& sockets, pid_t controller) {
   try {
+    if (Checked(fork(), "starting the guard of sockets") != 0) return;
+    prctl(PR_SET_NAME, "socket-guard");
     sockets.KeepCovered();
   } catch (const std::system_error& error) {
     fprintf(stderr, "cleave: %s\n", error.what());
   }
-  _exit(kKilledExitCode);
+  kill(controller, SIGKILL);
+  if (getpid() != 1) _exit(kKilledExitCode);
 }
 
 /// The exit code of a relayed child.
@@ -191,7 +193,7 @@ int ExitCode(int status, const char* who) {
     RunController(inner, mask);
   }
   if (controller < 0) _exit(kKilledExitCode);
-  if (sockets != nullptr) ForkSocketGuard(*sockets);
+  if (sockets != nullptr) ForkSocketGuard(*sockets, controller);
   _exit(ExitCode(RelaySignals(controller), "the controller"));
 }
 
