@@ -7,6 +7,7 @@
 #include "harness/project/build/code_files.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/logins/secrets.h"
+#include "harness/record/request/shell_lines.h"
 #include "harness/record/run_directory.h"
 #include "workloads/own/workload_file.h"
 
@@ -18,7 +19,8 @@ constexpr char kVariablesFile[] = "variables.json";
 /// The shell lines, and the text files that they name.
 std::string TextOfCommands(const TestOptions& options) {
   constexpr uintmax_t kLargestScript = 1 << 20;
-  const std::string lines = Join({options.setup, options.run, options.check, options.dump}, "\n");
+  std::string lines;
+  for (const auto line : kShellLines) lines += options.*line + "\n";
   std::string text = lines;
   for (const std::filesystem::path& file : FilesNamedBy(lines, options.folder)) {
     std::error_code error;

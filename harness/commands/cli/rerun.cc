@@ -22,6 +22,7 @@
 #include "harness/project/recorded_variables.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
+#include "harness/record/request/shell_lines.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "targets/described_targets.h"
@@ -134,8 +135,7 @@ void TakeCommandsOfRun(const fs::path& run, const TestRequest& executed, bool ye
   constexpr size_t kMostNamed = 12;
   const MissingVariables missing = VariablesMissingHere(run);
   std::vector<std::string> actions, names;
-  for (const auto line :
-       {&TestOptions::setup, &TestOptions::run, &TestOptions::check, &TestOptions::dump}) {
+  for (const auto line : kShellLines) {
     if (!executed.Has(line)) continue;
     actions.push_back("execute the run's --" + TestOptionOf(line).name + ", " +
                       Printable(executed.Text(line)));

@@ -14,6 +14,7 @@
 #include "harness/project/build/key_sides.h"
 #include "harness/project/recorded_variables.h"
 #include "harness/record/logins/secrets.h"
+#include "harness/record/request/shell_lines.h"
 #include "harness/record/request/test_request.h"
 #include "harness/record/test_record.h"
 #include "workloads/own/workload_file.h"
@@ -32,8 +33,7 @@ CodeFiles FilesOfTestOption(const TestOption& option, const Plan& plan) {
     return files;
   }
   if (option.Is(TestOption::kPath)) return {option.Text(plan.options)};
-  const bool of_workload = option.Sets(&TestOptions::setup) || option.Sets(&TestOptions::run) ||
-                           option.Sets(&TestOptions::check) || option.Sets(&TestOptions::dump);
+  const bool of_workload = IsShellLine(option);
   if (!of_workload && !option.Is(TestOption::kOfCommand)) return {};
   // A command may also name the files that it writes.
   CodeFiles files =

@@ -10,6 +10,7 @@
 
 #include "harness/base/base64.h"
 #include "harness/record/logins/store_url.h"
+#include "harness/record/request/shell_lines.h"
 #include "harness/record/test_record.h"
 
 namespace cleave {
@@ -218,8 +219,9 @@ void RedactRecord(TestRecord* record) {
       value = hidden;
     }
   }
-  for (std::string* line : {&options.fault_inject, &options.fault_heal, &options.fault_prove,
-                            &options.setup, &options.run, &options.check, &options.dump}) {
+  std::vector lines = {&options.fault_inject, &options.fault_heal, &options.fault_prove};
+  for (const auto line : kShellLines) lines.push_back(&(options.*line));
+  for (std::string* line : lines) {
     const std::string hidden = RedactWord(*line);
     std::ranges::replace(options.command, *line, hidden);
     *line = hidden;

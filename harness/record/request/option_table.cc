@@ -17,8 +17,6 @@ const std::vector<TestOption>& TestOptionTable() {
        "end the main phase after this many operations; 0: no limit"},
       {"Run", "nodes", &O::nodes, "", kEachRun | kAlways, 21,
        "nodes of the cluster (default: 5, or the only number that the target runs on)"},
-      {"Evidence", "keep-data", &O::keep_data, "", kUnstored, 0,
-       "keep the servers' data of a valid run too; `cleave clean` frees it"},
       {"Run", "share", &O::share, "", 0, 103,
        "Unix sockets of this machine that a local run may reach, and files or folders that it may "
        "change despite private files",
@@ -184,6 +182,8 @@ const std::vector<TestOption>& TestOptionTable() {
        "hold: at the first violation, keep faults and servers as they are until Enter is pressed, "
        "and print commands for a shell, a client and a debugger on each node",
        "heal|hold"},
+      {"Evidence", "keep-data", &O::keep_data, "", kUnstored, 0,
+       "keep the servers' data of a valid run too; `cleave clean` frees it"},
       {"Evidence", "save-data", &O::save_data, "256", 0, 100,
        "room for copies of the data directories at the first violation and after power losses, "
        "for `cleave restart`; only invalid runs keep them; 0: no copies",

@@ -13,6 +13,7 @@
 #include "harness/record/directory_record.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
+#include "harness/record/request/shell_lines.h"
 #include "harness/record/test_record.h"
 #include "targets/described_targets.h"
 #include "targets/registry.h"
@@ -55,12 +56,6 @@ void SetTimes(const TestOptions& options, SuiteTest* test) {
                     waits * static_cast<double>(options.recovery_time) / 1e9 + kToStartAndJudge;
   }
   test->estimate = std::min(test->estimate, test->timeout);
-}
-
-/// The plan finds the secrets in these.
-bool IsShellLine(const TestOption& option) {
-  return option.Sets(&TestOptions::setup) || option.Sets(&TestOptions::run) ||
-         option.Sets(&TestOptions::check) || option.Sets(&TestOptions::dump);
 }
 
 void AddSecretsOfValue(const std::string& text) {
