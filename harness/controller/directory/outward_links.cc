@@ -9,11 +9,14 @@
 #include <climits>
 #include <format>
 #include <mutex>
+#include <ranges>
+#include <set>
 
 #include "harness/base/folders.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/disk/disk_recorder.h"
 #include "harness/cluster/view/read_only.h"
+#include "harness/cluster/view/view_plan.h"
 
 namespace cleave {
 namespace {
@@ -51,26 +54,101 @@ bool IsStoredLink(const fs::path& link, const fs::path& data) {
   return LiesIn(link, data.native()) && !LiesIn(link, (data / kTemporaryFolder).native());
 }
 
-/// A write can also create the file that a link names, so then its folder is protected.
-void ProtectTargetOfLink(const fs::path& link, fs::path target, const fs::path& data) {
+void NoteLink(const fs::path& link, const fs::path& data, std::string_view words) {
+  const std::lock_guard lock(outward_link_mutex);
+  if (!first_outward_link.empty()) return;
+  const std::string name = IsStoredLink(link, data)
+                               ? "{data}/" + link.lexically_relative(data).string()
+                               : link.filename().string() + " in $TMPDIR";
+  first_outward_link = std::format("{} {}", name, words);
+}
+
+/// The file that a write to this path would change or create. It is empty after a loop of links.
+fs::path EndOfLinks(fs::path path) {
+  constexpr int kMostLinks = 40;  // as in Linux
+  std::error_code error;
+  for (int link = 0; link < kMostLinks; ++link) {
+    path = weakly_canonical(path, error);
+    if (!path.has_filename()) path = path.parent_path();
+    if (!is_symlink(path, error)) return path;
+    path = path.parent_path() / read_symlink(path, error);
+  }
+  return {};
+}
+
+/// The places that a write through a link to `target` can change: the target, or its folder if it
+/// is missing, and the same for each link in it. Throws if there are too many files to look at.
+std::set<fs::path> PlacesBehind(const fs::path& target, const fs::path& own) {
+  constexpr size_t kMostFiles = 200'000;
+  std::set<fs::path> places, seen;
   std::error_code none;
-  if (!exists(target, none)) target = target.parent_path();
-  const fs::file_status found = status(target, none);
-  if (!is_regular_file(found) && !is_directory(found)) return;
-  {
-    const std::lock_guard lock(outward_link_mutex);
-    if (first_outward_link.empty()) {
-      const std::string name = IsStoredLink(link, data)
-                                   ? "{data}/" + link.lexically_relative(data).string()
-                                   : link.filename().string() + " in $TMPDIR";
-      first_outward_link =
-          std::format("{} is a link out of {{data}}, to {}", name, target.string());
+  size_t files = 0;
+  for (std::vector<fs::path> open = {target}; !open.empty();) {
+    const fs::path next = std::move(open.back());
+    open.pop_back();
+    if (LiesIn(next, own.native()) || !seen.insert(next).second) continue;
+    const fs::path place = exists(next, none) ? next : next.parent_path();
+    if (is_regular_file(place, none) || is_directory(place, none)) places.insert(place);
+    fs::recursive_directory_iterator file(next, fs::directory_options::skip_permission_denied,
+                                          none);
+    for (; file != fs::recursive_directory_iterator(); file.increment(none)) {
+      if (++files > kMostFiles) throw std::system_error(E2BIG, std::generic_category());
+      if (file->path() == own) file.disable_recursion_pending();
+      if (file->is_symlink(none)) open.push_back(EndOfLinks(*file));
     }
   }
-  // The folder above {data} is Cleave's own.
-  if (target == data.parent_path() || access(target.c_str(), W_OK) != 0) return;
-  Checked(mount(target.c_str(), target.c_str(), nullptr, MS_BIND | MS_REC, nullptr), target);
-  MakeMountReadOnly(target);
+  return places;
+}
+
+void ProtectPlace(const fs::path& place, const fs::path& own) {
+  if (access(place.c_str(), W_OK) == 0) {
+    Checked(mount(place.c_str(), place.c_str(), nullptr, MS_BIND | MS_REC, nullptr), place);
+  }
+  for (const fs::path& point : MountPoints()) {
+    const bool below = LiesIn(point, place.native()) && !LiesIn(point, own.native());
+    if (below && access(point.c_str(), W_OK) == 0) MakeMountReadOnly(point);
+  }
+}
+
+void ProtectTargetOfLink(const fs::path& link, const fs::path& target, const fs::path& data,
+                         std::string_view verb) {
+  thread_local std::set<fs::path> guarded;  // Each thread has its own mounts.
+  if (std::error_code none; !exists(target.parent_path(), none) || guarded.contains(target)) return;
+  if (std::error_code none; is_other(target, none)) return;  // such as /dev/null
+  NoteLink(link, data, std::format("{} a link out of {{data}}, to {}", verb, target.string()));
+  for (const fs::path& place : PlacesBehind(target, data.parent_path()))
+    ProtectPlace(place, data.parent_path());
+  guarded.insert(target);
+}
+
+/// The meaning of NAME/.. changes when NAME becomes a link, or another link.
+bool ClimbsFromName(const fs::path& text) {
+  auto rest = text | std::views::drop_while([](auto& part) { return part == ".." || part == "."; });
+  return std::ranges::contains(rest, "..");
+}
+
+/// Renames are not held, because a held call can fail with EINTR. So this protects every place to
+/// which the link would lead from any folder. Returns false if there is no end to those.
+bool GuardLink(const fs::path& link, const fs::path& text, const fs::path& data) {
+  const fs::path own = data.parent_path();
+  if ((text.is_relative() || LiesIn(text, own.native())) && ClimbsFromName(text)) {
+    NoteLink(link, data, std::format("may become a link out of {{data}}, by {}", text.string()));
+    return false;
+  }
+  const fs::path target = EndOfLinks(link.parent_path() / text);
+  if (!LiesIn(target, (IsStoredLink(link, data) ? data : own).native()))
+    ProtectTargetOfLink(link, target, data, "is");
+  for (fs::path rest = text.lexically_normal(); !rest.empty() && *rest.begin() == "..";
+       rest = std::ranges::fold_left(rest | std::views::drop(1), fs::path(), std::divides())) {
+    const fs::path later = EndOfLinks(data / rest);
+    // Most links that climb within {data} would name a missing file in /tmp or /, and the commands
+    // may need to write there.
+    std::error_code none;
+    const bool beside = !exists(later, none) && LiesIn(own, later.parent_path().native());
+    if (!beside && !LiesIn(later, own.native()))
+      ProtectTargetOfLink(link, later, data, "may become");
+  }
+  return true;
 }
 
 }  // namespace
@@ -89,23 +167,11 @@ bool GuardNewLink(const HeldCall& call, const fs::path& data) {
     return false;
   try {
     const fs::path link = PlaceOfNewLink(call);
-    std::error_code loop;
-    const fs::path text = TextOfCall(call, 0);
-    const fs::path target = weakly_canonical(link.parent_path() / text, loop);
-    const fs::path real = weakly_canonical(data);
+    const fs::path real = weakly_canonical(data), own = real.parent_path();
     // A link in TMPDIR counts too, because a rename can bring it into {data}. Both lie in a folder
     // of Cleave's, which has Cleave's own links at its top.
-    const fs::path own = real.parent_path(), allowed = IsStoredLink(link, real) ? real : own;
     const bool guarded = LiesIn(link, own.native()) && link.parent_path() != own;
-    if (guarded && !loop && !LiesIn(target, allowed.native()))
-      ProtectTargetOfLink(link, target, real);
-    // A relative link leads elsewhere once a rename has moved it up.
-    for (fs::path up = link.parent_path().parent_path(); guarded && up != own;
-         up = up.parent_path()) {
-      const fs::path later = canonical(up / text, loop);
-      if (!loop && !LiesIn(later, own.native())) ProtectTargetOfLink(link, later, real);
-    }
-    call.Continue();
+    !guarded || GuardLink(link, TextOfCall(call, 0), real) ? call.Continue() : call.Return(-EPERM);
   } catch (const std::system_error&) {
     call.Return(-EPERM);
   }

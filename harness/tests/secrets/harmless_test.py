@@ -307,14 +307,35 @@ class Links(Project):
                              ("setup", f"{copy}; echo x > {{data}}/wal/log"),
                              ("run", f"ln -s {home}/log {{data}}/l; echo x > {{data}}/l"),
                              ("run", f"cd {{data}}; ln -s ../../..{home}/new l; echo x > l"),
-                             ("run", f"cd {{data}}; up=$(realpath --relative-to=. {home}); "
-                                     "mkdir -p a/b/c/d; ln -s $up a/b/c/d/l; mv a/b/c/d/l l; "
-                                     "echo x > l/log"),
                              ("check", "touch {data}/wal/new")]:
             with self.subTest(line=line):
                 said = self.run_test(255, *on_directory(**{"setup": copy, option: line}))
                 self.assertIn("is a link out of {data}", said)
                 self.assertEqual(self.hashes(), before)
+
+    def test_no_move_and_no_chain_of_links_lets_a_write_out(self):
+        (self.folder / "hall").mkdir()
+        for name, text in [("old", self.home / "log"), ("new", self.home / "new"), ("on", "../db")]:
+            (self.folder / "hall" / name).symlink_to(text)
+        before, up = self.hashes(), f"../../..{self.home}"
+        lines = [f"ln -s {up}/{name} a/b/c/l; {move}; echo x > {there}"
+                 for name in ("log", "new")
+                 for move, there in [("mv a/b/c/l l", "l"), ("ln -P a/b/c/l l", "l")]]
+        lines += [f"ln -s ../{up}/log a/b/c/l; mv a/b/c $TMPDIR; mv $TMPDIR/c c; echo x > c/l",
+                  f"ln -s ../x/{up}/log a/b/c/l; ln -s {{data}} a/b/x; echo x > a/b/c/l",
+                  f"ln -s {{data}} a/b/x; ln -s x/{up}/log a/b/c/l; mv a/b/c/l a/b; echo x > a/b/l"]
+        lines += [f"ln -s l/{name} m; ln -s {self.folder}/hall l; echo x > m"
+                  for name in ("old", "new", "on/wal/log")]
+        for line in lines:
+            with self.subTest(line=line):
+                run = f"cd {{data}}; set -e; mkdir -p a/b/c; {line}"
+                self.assertIn("a link out of {data}", self.run_test(255, *on_directory(run=run)))
+                self.assertEqual(self.hashes(), before)
+
+    def test_a_link_may_climb_within_the_directory(self):
+        setup = "cd {data}; mkdir -p a/b; ln -s ../../f a/b/l"
+        said = self.run_test(0, *on_directory(setup=setup, run=SAVE.replace("/f", "/a/b/l")))
+        self.assertNotIn("link out", said)
 
     def test_a_command_may_read_through_it_and_write_through_other_links(self):
         run = "grep -q precious {data}/wal/log && " + SAVE.replace("/f", "/l")
