@@ -15,6 +15,8 @@ class Agenda {
   enum Phase : uint8_t {
     kPromises,
     kFailedSyncs,
+    kOvertakes,  // a write reaches the disk before an earlier one to another file
+    kLastFailedSyncs,
     kWholeLosses,
     kFailedWrites,
     kTornLives,  // each follows its tear at once

@@ -1,4 +1,6 @@
 // The runs of an Explorer in which a call fails.
+#include <ranges>
+
 #include "harness/controller/directory/call_kinds.h"
 #include "harness/controller/directory/cause_words.h"
 #include "harness/controller/directory/explorer.h"
@@ -33,12 +35,17 @@ void Explorer::AddFaults() {
   constexpr size_t kRoundsOfWrites = 3;
   const std::vector<LoggedCall>& calls = run_->calls();
   const std::set<size_t> syncs = OneCallOfEachKind(*run_, IsSyncOfFile);
-  for (const auto& [point, round] : RoundsOfPoints(*run_, 1, options_.seed, IsSyncOfFile)) {
+  // The first sync of a kind often creates its file, and the last one updates a file in use.
+  std::map<std::string, size_t> last;
+  const std::map<size_t, size_t> rounds = RoundsOfPoints(*run_, 1, options_.seed, IsSyncOfFile);
+  for (const size_t point : rounds | std::views::keys) last[KindOfCall(*run_, point - 1)] = point;
+  for (const auto& [point, round] : rounds) {
     if (!faults_.errors.contains(DiskFault::kFailedSync)) break;
     const DiskFault fault = {DiskFault::kFailedSync, calls[point - 1].file,
                              calls[point - 1].number};
-    const Turn turn = syncs.contains(point - 1) ? Turn{0, Agenda::kFailedSyncs}
-                                                : Turn{round, Agenda::kMoreFaults};
+    Turn turn = {round, Agenda::kMoreFaults};
+    if (last[KindOfCall(*run_, point - 1)] == point) turn = {0, Agenda::kLastFailedSyncs};
+    if (syncs.contains(point - 1)) turn = {0, Agenda::kFailedSyncs};
     agenda_.Add(turn, [fault, this](Workspace& workspace, Turn now) {
       return FailCall(workspace, now, fault);
     });

@@ -21,6 +21,23 @@ bool LoseNothingOrEverything(const CrashPoint& point, const LossVisitor& visit) 
   return visit({}) && visit(TotalLoss(point));
 }
 
+/// Keeps the last write, and loses the newest one to another file. A file that the program never
+/// syncs is usually a log for people, and has its turn later.
+bool LoseOvertakenWrite(const CrashPoint& point, const LossVisitor& visit) {
+  const std::vector<LoggedCall>& calls = point.recording().calls();
+  const std::vector<size_t>& pending = point.pending();
+  std::set<FileId> synced;
+  for (const LoggedCall& call : calls) {
+    if (call.kind == LoggedCall::kSync) synced.insert(call.file);
+  }
+  const auto overtaken = std::ranges::find_last_if(pending, [&](size_t place) {
+    const LoggedCall& write = calls[place];
+    return write.kind == LoggedCall::kWrite && write.file != calls[pending.back()].file &&
+           synced.contains(write.file);
+  });
+  return overtaken.empty() || visit({{overtaken.front()}});
+}
+
 bool EachWholeOrNearLoss(const CrashPoint& point, const LossVisitor& visit) {
   return EachWholeLoss(point, visit) && EachNearLoss(point, visit);
 }
@@ -70,6 +87,12 @@ void Explorer::AddPoints() {
   for (const auto [point, round] : rounds) {
     const bool line = run_->calls()[point - 1].kind == LoggedCall::kLine;
     if (line && round < kRoundsOfPromises) promises.emplace(round, point);
+    const bool writes = run_->calls()[point - 1].kind == LoggedCall::kWrite;
+    if (writes && round <= 1 && !run_->LinesAt(point).empty() && !faults_.rules.empty()) {
+      agenda_.Add({0, Agenda::kOvertakes}, [=, this](Workspace& workspace, Turn turn) {
+        return TryLosses(workspace, turn, {run_, faults_.rules.front(), point}, LoseOvertakenWrite);
+      });
+    }
     for (const CrashRules rules : faults_.rules) {
       const bool later = rules == CrashRules::kStrict && faults_.rules.size() > 1;
       const auto add = [&](Agenda::Phase phase, bool whole) {

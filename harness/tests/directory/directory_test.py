@@ -349,6 +349,21 @@ class Verdicts(Case):
             line = f"echo 1 > {outside}/f && ln {outside}/f {{data}}/f && sync && echo saved"
             self.assertIn("not in an ordinary directory", self.directory(2, line, KEPT))
 
+    def test_a_write_overtakes_one_to_another_file_before_anything_is_torn(self):
+        line = ("cd {data}; for n in 1 2; do printf $n >> log; echo saved; printf $n >> db; "
+                "sync log db; done")
+        check = "echo $(cat {data}/log {data}/db | tr '\\0' z) >> asked; test -e {data}/db"
+        self.directory(0, line, check, "--setup", "cd {data}; printf l > log; printf d > db",
+                       "--concurrency", "1", "--nemesis", "crash-point:power-loss")
+        asked = (self.folder / "asked").read_text().split()
+        self.assertLess(asked.index("l1d12"), ["z" in state for state in asked].index(True))
+
+    def test_the_last_sync_of_a_kind_fails_before_any_write_does(self):
+        line = ("for n in 1 2 3 4; do echo $n >> {data}/f || { echo write >> failed; exit 1; }; "
+                "sync {data}/f || { echo $n >> failed; exit 1; }; echo saved; done")
+        self.directory(0, line, KEPT, "--concurrency", "1", "--nemesis", "error-point:eio")
+        self.assertEqual((self.folder / "failed").read_text().split()[:3], ["2", "4", "write"])
+
     def test_the_first_state_loses_everything_at_a_line(self):
         line = "cd {data}; for f in a b c d e f; do seq 999 > $f; done; echo saved"
         check = "echo $(ls {data}) : $(cat {lines}) >> asked; " + KEPT
