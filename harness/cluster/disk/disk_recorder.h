@@ -31,6 +31,7 @@ struct DiskFault {
   FileId file = kNoFile;
   uint32_t number = 0;
   off_t kept = 0;
+  bool evicts = true;  // the pages of a failed sync, when their file is closed
 };
 
 /// Only the disk's thread uses it while the disk lives, apart from its atomic members.
@@ -60,6 +61,7 @@ class DiskRecorder {
   size_t bytes() const { return bytes_; }
   /// Whether the fault has taken effect.
   bool struck() const { return struck_; }
+  bool evicts() const { return fault_.evicts; }
   /// The group of processes that DiskFault::kKill ends.
   void set_group(pid_t group) { group_ = group; }
 

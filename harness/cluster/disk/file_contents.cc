@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/cluster/disk/disk_recorder.h"
 #include "harness/cluster/disk/file_system.h"
 #include "harness/cluster/disk/newer_protocol.h"
 
@@ -81,7 +82,8 @@ void FileSystem::Release(fuse_req_t request, fuse_ino_t inode, fuse_file_info* h
   if (--file->opened == 0) {
     // Linux may evict clean pages at any time. If it does so now, a server that has ended after a
     // failed sync recovers from what is on the disk. The kernel drops its pages at the next open.
-    if (unsynced_.Has(*file) && unsynced_.Of(file).EvictFailed()) {
+    const bool evicts = file->recorder() == nullptr || file->recorder()->evicts();
+    if (evicts && unsynced_.Has(*file) && unsynced_.Of(file).EvictFailed()) {
       InvalidateAttributes(fuse_session_fd(session_), inode);
     }
     file->CloseContents();

@@ -135,6 +135,13 @@ bool Explorer::FailCall(Workspace& workspace, Turn turn, DiskFault fault) {
   const CrashRules rules = on_ext4 ? CrashRules::kExt4 : faults_.rules.back();
   const Survey survey = {end.At(rules, *failed + 1), {rules}, sync ? kRoundsAfterSync : 1, sync};
   if (!TryRecording(workspace, turn, survey)) return false;
+  // A program that reads the file again has noticed the eviction. But Linux may keep the pages.
+  const bool evicted =
+      std::ranges::contains(run->recording->calls(), LoggedCall::kEvict, &LoggedCall::kind);
+  if (evicted && !run->command.stopped) {
+    fault.evicts = false;
+    return FailCall(workspace, turn, fault);
+  }
   ++(sync ? failed_syncs_ : failed_writes_);
   return true;
 }

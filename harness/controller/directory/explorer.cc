@@ -174,7 +174,7 @@ bool Explorer::TryPromises(Workspace& workspace, Turn turn, const Survey& survey
   // The pages of a failed sync may as well stay in the cache, where the next start finds them.
   const auto evicts = std::ranges::find(calls, LoggedCall::kEvict, &LoggedCall::kind);
   const size_t cached = evicts - calls.begin();
-  if (survey.crash.recording->failure() && evicts != calls.end() &&
+  if (survey.crash.recording->failure() &&
       !TryLosses(workspace, turn, survey.crash.At(CrashRules::kKill, cached), LoseEverything)) {
     return false;
   }

@@ -358,11 +358,18 @@ class Verdicts(Case):
         asked = (self.folder / "asked").read_text().split()
         self.assertLess(asked.index("l1d12"), ["z" in state for state in asked].index(True))
 
+    def test_reading_a_file_back_does_not_make_up_for_a_failed_sync(self):
+        line = ("echo 1 > {data}/f && sync {data} && { sync {data}/f; sleep 0.1; "
+                "grep -q 1 {data}/f && echo saved; }")
+        self.directory(1, line, KEPT, "--nemesis", "error-point:eio")
+        self.assertEqual(self.causes(), [("ignored-sync-error", "go on after a failed sync f")])
+
     def test_the_last_sync_of_a_kind_fails_before_any_write_does(self):
         line = ("for n in 1 2 3 4; do echo $n >> {data}/f || { echo write >> failed; exit 1; }; "
                 "sync {data}/f || { echo $n >> failed; exit 1; }; echo saved; done")
         self.directory(0, line, KEPT, "--concurrency", "1", "--nemesis", "error-point:eio")
-        self.assertEqual((self.folder / "failed").read_text().split()[:3], ["2", "4", "write"])
+        self.assertEqual((self.folder / "failed").read_text().split()[:5],
+                         ["2", "2", "4", "4", "write"])
 
     def test_the_first_state_loses_everything_at_a_line(self):
         line = "cd {data}; for f in a b c d e f; do seq 999 > $f; done; echo saved"
