@@ -142,8 +142,8 @@ std::string PrepareMounts(const MachineSockets* sockets) try {
   return error.what();
 }
 
-/// The guard ends with the namespaces. Without it a command could reach a new socket, so its failure
-/// ends the run.
+/// The guard ends with the namespaces. Without it a command could reach a new socket, so its
+/// failure ends the run.
 void ForkSocketGuard(const MachineSockets& sockets, pid_t controller) {
   try {
     if (Checked(fork(), "starting the guard of sockets") != 0) return;
