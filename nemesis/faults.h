@@ -16,6 +16,8 @@ const std::vector<std::string>& DisturbanceShapes();
 /// A shape of "corrupt" alone: TCP does not notice the damage.
 inline constexpr const char* kUndetected = "undetected";
 std::unique_ptr<Fault> MakeKill();
+/// The nodes send nothing until it is healed, and close no connection to another node.
+std::unique_ptr<Fault> MakeKillByPower();
 /// The shapes that choose nodes, each also with "-strict".
 std::vector<std::string> PowerLossShapes();
 std::vector<std::string> StrictPowerLossShapes();

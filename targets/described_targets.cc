@@ -11,6 +11,7 @@
 #include "targets/described/user_target.h"
 #include "targets/migration/description.h"
 #include "targets/migration/migration_target.h"
+#include "targets/redis/redis_target.h"
 #include "targets/registry.h"
 #include "targets/stack/stack_file.h"
 #include "targets/stack/stack_target.h"
@@ -50,10 +51,11 @@ TargetInfo StoreNamed(const std::string& name, const std::filesystem::path& fold
     if (store.connect.only) in.Fail(name + R"( has no "start")");
     return store;
   }
+  if (TargetInfo lone = LoneRedisTarget(); name == lone.name) return lone;
   const TargetInfo* const store = FindTarget(name);
   if (store != nullptr && !store->problem.empty()) in.Fail(store->problem);
   if (store != nullptr && starts(*store)) return *store;
-  std::vector<std::string> names;
+  std::vector<std::string> names = {LoneRedisTarget().name};
   for (const TargetInfo& other : Targets()) {
     if (starts(other)) names.push_back(other.name);
   }

@@ -12,6 +12,7 @@
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/history/work_marks.h"
 
 namespace cleave {
 namespace {
@@ -21,6 +22,7 @@ struct Holding {
   ValueId token;             // kNoValue: none
   uint32_t end = kNone;      // the release or commit, or the acquire that renews it
   ValueId owner = kNoValue;  // if the history names one
+  std::vector<uint32_t> signs = {};  // its operations `hold`
 };
 
 struct LockFigures {
@@ -134,10 +136,21 @@ class LockSweep {
         if (op(i).outcome == Outcome::kOk) TakeAcquire(i, name, &owner);
       } else if (op(i).function == commit_ || op(i).function == kRelease) {
         TakeEnd(i, name, &owner);
+      } else if (only_finished_ && op(i).function == hold_ && !owner.open.empty()) {
+        TakeSignOfLife(i, &holdings_[owner.open.back()]);
       } else if (!only_finished_) {
         UnknownFunction(findings_.history(), i, "acquire, release and commit");
       }
     }
+  }
+
+  /// A program may have let go just before it was seen alive, so its last signs do not count.
+  static void TakeSignOfLife(uint32_t i, Holding* holding) {
+    constexpr size_t kSignsOfASecond = 4;
+    holding->signs.push_back(i);
+    if (holding->signs.size() <= kSignsOfASecond) return;
+    holding->end = holding->signs.front();
+    holding->signs.erase(holding->signs.begin());
   }
 
   void TakeAcquire(uint32_t i, ValueId name, Owner* owner) {
@@ -245,14 +258,20 @@ class LockSweep {
                           : NodesWithRoles({node}, history.course().roles.get());
     };
     const auto span = [&](const Holding& h) {
-      return name(h) + " held it from event " + std::to_string(Begin(h)) + " to event " +
-             std::to_string(End(h));
+      const bool released = op(h.end).function != hold_;
+      return name(h) + " held it from event " + std::to_string(Begin(h)) +
+             (released ? " to event " + std::to_string(End(h)) : " on");
     };
+    const std::string doubt = op(first.end).function != hold_
+                                  ? ""
+                                  : " " + name(first) +
+                                        " lived on, and logged no release. Either it "
+                                        "still held the lock, or it has let go without that line.";
     detail.update({{"moment", name(second) + " entered, while " + name(first) + " had not left"},
                    {"event", Begin(second)},
                    {"time", history.times()[second.acquire].ret}});
     return {"The lock" + findings_.Of(op(second.acquire).key) + " had two holders at once" + time +
-                ".\n" + span(first) + ", and " + span(second) + ".",
+                ".\n" + span(first) + ", and " + span(second) + "." + doubt,
             std::move(detail)};
   }
 
@@ -287,6 +306,7 @@ class LockSweep {
 
   Findings& findings_;
   const FunctionId commit_;  // kNoFunction: none in this history
+  const FunctionId hold_ = FunctionNamed(findings_.history(), kStillHolds);
   const bool only_finished_;
   const int64_t lease_;
   LockFigures& figures_;

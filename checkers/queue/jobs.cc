@@ -1,14 +1,19 @@
 // See jobs.h.
 #include "checkers/queue/jobs.h"
 
+#include <algorithm>
+#include <set>
+
 #include "checkers/by_key.h"
 #include "checkers/findings.h"
 #include "checkers/lock/lock.h"
 #include "checkers/promise.h"
 #include "checkers/words.h"
+#include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/history/work_marks.h"
 
 namespace cleave {
 namespace {
@@ -40,8 +45,8 @@ class JobSweep {
     } else if (op.function == kDrain) {
       has_jobs_ = true;
       if (ok) drain_ = i;
-    } else if (op.function != kAcquire && op.function != kRelease) {
-      UnknownFunction(history_, i, "enqueue, dequeue, drain, acquire and release");
+    } else if (op.function != kAcquire && op.function != kRelease && op.function != hold_) {
+      UnknownFunction(history_, i, "enqueue, dequeue, drain, acquire, hold and release");
     }
   }
 
@@ -95,6 +100,7 @@ class JobSweep {
   void Ran(uint32_t run, Job& job) {
     has_jobs_ = true;
     ++runs_;
+    workers_.insert(history_.node_names()[history_.nodes()[run]]);
     const uint32_t before = std::exchange(job.last_run, run);
     if (++job.runs != job.submitted + 1) return;
     const ValueId number = findings_.op(run).output;
@@ -120,13 +126,28 @@ class JobSweep {
     }
   }
 
+  /// A log cannot show whether a fault came before a job, or between its commit and its line.
+  std::string OtherReading(uint32_t enqueue) const {
+    const auto struck_worker = [&](const FaultSpan& fault) {
+      const auto works = [this](const std::string& node) { return workers_.contains(node); };
+      return fault.last() > findings_.op(enqueue).call && std::ranges::any_of(fault.nodes, works) &&
+             (At(fault.injected, "evidence").contains("gone"));
+    };
+    if (std::ranges::none_of(history_.course().faults, struck_worker)) return "";
+    return " Or it ran, and its worker ended before the line had reached the log.";
+  }
+
   void NeverRan(uint32_t enqueue) {
     findings_.Report("never-ran", kNoKey, {enqueue, drain_}, [&] {
       const ValueId number = findings_.op(enqueue).input;
-      const auto [began, ended] = history_.times()[drain_];
+      auto [began, ended] = history_.times()[drain_];
+      // The wait may have begun before the clients ended.
+      const std::vector<FaultSpan>& faults = history_.course().faults;
+      if (!faults.empty() && faults.back().healed.position < findings_.op(drain_).call)
+        began = std::max(faults.back().healed.time, history_.times()[enqueue].ret);
       const std::string time = began == kNoTime ? "" : " for " + Duration(ended - began);
-      return Explained{"Job " + findings_.Text(number) + " was accepted, and never ran.\n" +
-                           Capital(findings_.Name(enqueue)) +
+      return Explained{"Job " + findings_.Text(number) + " was accepted, and never ran." +
+                           OtherReading(enqueue) + "\n" + Capital(findings_.Name(enqueue)) +
                            " succeeded. After the last fault, the test waited for the workers" +
                            time + ".",
                        DetailOf(number, drain_, "the test gave up waiting for the job")};
@@ -135,7 +156,9 @@ class JobSweep {
 
   Findings& findings_;
   const History& history_;
+  const FunctionId hold_ = FunctionNamed(history_, kStillHolds);
   std::vector<Job> jobs_;  // by value
+  std::set<std::string> workers_;
   uint64_t runs_ = 0, repeated_ = 0;
   uint32_t drain_ = kNone;
   bool has_jobs_ = false;

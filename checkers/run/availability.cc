@@ -1,6 +1,7 @@
 // Measures how long the store did not answer, for each node and during each fault.
 #include <algorithm>
 #include <map>
+#include <unordered_set>
 
 #include "checkers/run/failovers.h"
 #include "checkers/run/fault_latency.h"
@@ -11,6 +12,7 @@
 #include "checkers/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/history/work_marks.h"
 
 namespace cleave {
 namespace {
@@ -189,6 +191,36 @@ void AddWriteGaps(const History& history, const std::vector<Strike>& strikes, in
   result->reason += "; no write was acknowledged for " + Duration(gap);
 }
 
+/// The times in which accepted jobs waited, and none ran. Their clients notice nothing of that.
+std::vector<Silence> StallsOfJobs(const History& history, int64_t end) {
+  std::vector<Silence> stalls;
+  if (history.course().Marks({kWorkMark}).empty()) return stalls;
+  std::vector<std::pair<int64_t, const Operation*>> events;
+  for (size_t i = 0; i < history.operations().size(); ++i) {
+    const Operation& op = history.operations()[i];
+    if (op.outcome == Outcome::kOk && (op.function == kEnqueue || op.function == kDequeue))
+      events.emplace_back(history.times()[i].ret, &op);
+  }
+  std::ranges::sort(events);
+  std::unordered_set<ValueId> run;
+  int64_t since = kNoTime;  // An older job may be lost, so only the next one counts after a run.
+  const auto close = [&](int64_t time) {
+    if (since != kNoTime) stalls.push_back({.begin = since, .length = time - since});
+    since = kNoTime;
+  };
+  for (const auto& [time, op] : events) {
+    if (time > end) break;
+    if (op->function == kDequeue) {
+      run.insert(op->output);
+      close(time);
+    } else if (since == kNoTime && !run.contains(op->input)) {
+      since = time;
+    }
+  }
+  close(end);
+  return stalls;
+}
+
 /// Cleave opens no more connections to a user's store while many of its sessions hang there.
 std::string OwnRefusals(const History& history) {
   const ValueTable& values = history.values();
@@ -250,7 +282,18 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
                                         {"gap-begins-ms", Ms(gap.begin)}};
   }
   const std::vector<int64_t>& answers = nodes[0].answers();
-  const Silence gap = nodes[0].LongestSilence(begin, end);
+  Silence gap = nodes[0].LongestSilence(begin, end);
+  bool of_jobs = false;
+  for (const Silence& stall : StallsOfJobs(history, end)) {
+    of_jobs = of_jobs || stall.length > gap.length;
+    if (stall.length > gap.length) gap = stall;
+    // It belongs to the last fault that began before its end.
+    const size_t i = std::ranges::lower_bound(strikes, stall.begin + stall.length, {}, AskedAt) -
+                     strikes.begin();
+    if (i == 0 || i > faults.size() || stall.begin > strikes[i - 1].well) continue;
+    Json& longest = faults[i - 1]["longest-gap-ms"];
+    longest = std::max(longest.get<double>(), Ms(stall.length));
+  }
   result.data = {
       {"longest-gap-ms", Ms(gap.length)},
       {"gap-begins-ms", Ms(gap.begin)},
@@ -261,6 +304,7 @@ CheckResult CheckAvailability(const History& history, const CheckOptions&) {
       {"by-node", std::move(by_node)},
       {"faults", std::move(faults)}};
   result.reason = Reason(spans, nodes[0], gap.length, end);
+  if (of_jobs) result.reason += "; accepted jobs waited that long, and none ran";
   if (strikes.size() > kMostFaults) {
     result.reason += "; only the first " + NumberOf("fault", kMostFaults) + " have figures";
   }

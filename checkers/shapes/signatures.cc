@@ -352,7 +352,7 @@ Table MakeTable() {
   add({"queue", "total-queue"},
       {{{"enqueue"}, kAny, kTaken}, {{"dequeue"}, kAny, kAny}, {{"drain"}, kAny, kList}});
   add({"jobs"}, {{{"enqueue"}, kAny, kTaken},
-                 {{"dequeue", "acquire", "release"}, kAny, kAny},
+                 {{"dequeue", "acquire", "hold", "release"}, kAny, kAny},
                  {{"drain"}, kAny, kEmptyList}});
   add({"fifo-queue", "unordered-queue"}, {{{"enqueue"}, kAny, kTaken}, {{"dequeue"}, kAny, kAny}});
   add({"priority-queue"},

@@ -21,6 +21,7 @@
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/server_tree.h"
 #include "harness/run/nodes/assertion_file.h"
+#include "harness/run/nodes/next_start.h"
 
 namespace cleave {
 namespace {
@@ -134,7 +135,7 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
                                         std::to_string(net_namespace.get()),
                                         std::to_string(report_write.get()),
                                         program.not_root ? "user" : "root",
-                                        name_,
+                                        host_,
                                         DiskFolder(),
                                         clock_ ? clock_->file().string() : "",
                                         std::to_string(board.get()),
@@ -164,6 +165,11 @@ std::shared_ptr<NodeRun> LocalNode::Launch(const Program& program) {
 }
 
 asio::awaitable<Json> LocalNode::Perform(Json task) {
+  if (task.value("do", "") == kNextStartTask) {
+    host_ = task.value("host", host_);
+    if (!task.contains("host") && starts_ > 0) --starts_;
+    return []() -> asio::awaitable<Json> { co_return Json::object(); }();
+  }
   if (!NodeTraps::IsTask(task)) {
     return view_ ? PerformInView(std::move(task)) : Node::Perform(std::move(task));
   }

@@ -81,7 +81,7 @@ class LocalNode : public Node {
   std::vector<int> Unaffected() const;  // processes that do not see the node's clock
 
   asio::io_context& io_;
-  std::string name_;
+  std::string name_, host_ = name_;
   std::string address_;
   std::filesystem::path log_directory_;
   std::filesystem::path data_directory_;

@@ -21,6 +21,11 @@ using FaultsByPlace = std::map<std::string, std::set<std::string>>;
 inline constexpr char kBetweenPlace[] = "between", kFailoverPlace[] = "failover",
                       kEitherWritePlace[] = "either-write";
 
+/// In a stack, the place `between` also has each fault with the role that it struck.
+inline std::string FaultOfRole(const std::string& fault, const std::string& role) {
+  return fault + "@" + role;
+}
+
 struct AnomalyContext {
   using Names = std::optional<std::vector<std::string>>;
   /// What had become of a missed write at the end of the run.

@@ -50,6 +50,8 @@ struct FaultContext {
   std::filesystem::path directory = {};  // of the run; may be empty
   /// Whether hundreds of clients are cheap, and may write registers that the workload never uses.
   bool spare_keys = false;
+  /// Whether every second server that is killed at random comes back with its old process id.
+  bool like_containers = false;
   /// Nanoseconds until the store misses its leader, as a fault has measured it; 0 if none has.
   int64_t store_timeout = 0;
   /// A fault calls this for as long as it holds back a line of the node's log. May be empty.

@@ -66,6 +66,10 @@ FaultsByPlace FaultsAround(const History& history, uint32_t earlier_write, uint3
     const std::string name = NameWithShape(fault);
     const bool between = fault.last() > ops[write].call;
     if (between) faults[kBetweenPlace].insert(name);
+    for (const std::string& node : fault.nodes) {
+      if (between && fault.roles && fault.roles->contains(node))
+        faults[kBetweenPlace].insert(FaultOfRole(fault.fault, fault.roles->at(node)));
+    }
     if (between || FailoverWasOpenAt(history, fault, write)) faults[kFailoverPlace].insert(name);
     if (fault.last() > ops[earlier_write].call) faults[kEitherWritePlace].insert(name);
   }

@@ -17,6 +17,7 @@
 #include "harness/history/checks.h"
 #include "harness/history/columns/spill.h"
 #include "harness/history/verdict_words.h"
+#include "harness/history/work_marks.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/hidden_parts.h"
 #include "harness/record/history_file.h"
@@ -39,6 +40,7 @@
 #include "harness/verdict/write_story.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
+#include "nemesis/sequences/role_turns.h"
 #include "targets/s3/s3_run.h"
 #include "workloads/own/commands/command_record.h"
 #include "workloads/own/own_check.h"
@@ -327,6 +329,11 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
   if (run.test) {
     options.requested_faults =
         FaultsToProve(FaultsByName(run.test->options), run.test->options.nemesis.size());
+    // The user has asked for sequences, and not for cuts between roles that exchange no packets.
+    for (const RunMark& mark : run.history.course().Marks({kLinksEvent})) {
+      if (mark.value.contains("silent") && !run.test->options.sequences.empty())
+        std::erase(options.requested_faults, "partition");
+    }
     options.package_faults = ExpandPackages(run.test->options.packages, run.test->options.nodes);
     const std::string lease = TextAt(run.test->target_description, "lease");
     if (options.lease == 0 && !lease.empty()) options.lease = ParseDuration(lease);
@@ -335,7 +342,8 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options, std::vector<std::s
     // A violation of the promise says nothing about another question.
     if (Join(levels) == promised && options.anomalies.empty()) violation = run.test->violation;
     // A run that stopped at a violation has tested something, and had no time for all its faults.
-    if (!violation.empty() && !run.test->options.keep_going)
+    const bool stopped = !run.history.course().Marks({kWorkStoppedMark}).empty();
+    if ((stopped || !violation.empty()) && !run.test->options.keep_going)
       std::erase_if(checkers, IsVacuityCheck);
     // A shrunk list of requests is short on purpose.
     const TestOptions& given = run.test->options;

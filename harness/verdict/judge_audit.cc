@@ -4,8 +4,11 @@
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/record/anomaly_context.h"
+#include "harness/record/findings/known_bugs.h"
 #include "harness/run/clients/answers.h"
 #include "harness/verdict/run_checks.h"
+#include "targets/registry.h"
+#include "targets/stack/stack_file.h"
 #include "workloads/own/workload_file.h"
 
 namespace cleave {
@@ -125,6 +128,29 @@ std::string ReasonOfAudit(const CheckResult& result, const std::vector<std::stri
   return Join(parts, "; ");
 }
 
+/// The author of an application cannot mend its store. So a known bug of the store is only a note,
+/// unless it has harmed the application. Returns those notes.
+std::vector<std::string> TakeKnownBugsOfStores(const RunFacts& facts, CheckResult* audit) {
+  std::vector<std::string> notes;
+  if (!IsStack(facts.test.target_description) ||
+      WorstOf(facts.earlier.results) == Verdict::kInvalid)
+    return notes;
+  std::erase_if(audit->anomalies, [&](const Anomaly& anomaly) {
+    Judgement alone;
+    CheckResult& own = alone.results.emplace_back();
+    own.checker = "audit";
+    own.verdict = Verdict::kInvalid;
+    own.anomalies = {anomaly};
+    const std::vector<KnownCause> causes = KnownCausesOf(TargetsFolder(), facts.test, alone, 0);
+    if (causes.empty()) return false;
+    const std::string note = "a store has shown a known bug that lost no work: " + causes[0].title +
+                             " (" + causes[0].link + ")";
+    if (!std::ranges::contains(notes, note)) notes.push_back(note);
+    return true;
+  });
+  return notes;
+}
+
 }  // namespace
 
 std::optional<CheckResult> JudgeAudit(const RunFacts& facts) {
@@ -140,6 +166,7 @@ std::optional<CheckResult> JudgeAudit(const RunFacts& facts) {
   for (const Json& finding : ListAt(audit, "findings")) {
     result.anomalies.push_back(AnomalyOfFinding(finding, facts.run.history, alone));
   }
+  const std::vector<std::string> notes = TakeKnownBugsOfStores(facts, &result);
   result.anomaly_count = result.anomalies.size();
   for (const Json& one : ListAt(audit, "unchecked")) {
     result.unchecked.push_back(UncheckedFromJson(one));
@@ -156,6 +183,7 @@ std::optional<CheckResult> JudgeAudit(const RunFacts& facts) {
   }
   if (result.anomaly_count > 0) result.verdict = Verdict::kInvalid;
   result.reason = ReasonOfAudit(result, passed);
+  if (!notes.empty()) result.data["warning"] = Join(notes, "; ");
   return result;
 }
 

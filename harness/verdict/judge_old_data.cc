@@ -36,9 +36,10 @@ Exchanged ValuesExchanged(const History& history, const Operation& op) {
     return id == kNoValue ? Json() : history.values().ToJson(id);
   };
   Exchanged values;
-  const Json input = json(op.input);
+  const Json input = op.function == kDequeue ? Json() : json(op.input);
   AddPlainValues(op.function == kCas && input.size() == 2 ? input.back() : input, &values.sent);
-  const bool reads = op.function == kRead || op.function == kCas || op.function == kTxn;
+  const bool reads =
+      op.function == kRead || op.function == kCas || op.function == kTxn || op.function == kDequeue;
   if (op.outcome == Outcome::kOk || op.has_observed) {
     AddPlainValues(json(op.output), reads ? &values.seen : &values.sent);
   }
@@ -75,7 +76,8 @@ std::optional<size_t> FirstSightOfOldData(const RunFacts& facts, bool old_files,
     for (const Json& value : seen) {
       // Old data is in a sum from the first read on.
       if (reads == AnswerShape::kNumber && value >= -sum && value <= sum) return first;
-      if (to_key.contains(value)) continue;
+      // The log of a worker names no key.
+      if ((ops[i].function == kDequeue ? sent_to_any : to_key).contains(value)) continue;
       keys->insert(ops[i].key);
       const bool old = old_files ? to_key.empty() || ops[i].ret < first_fault
                                  : to_key.empty() && !sent_to_any.contains(value);

@@ -100,6 +100,8 @@ std::string LastBlowTo(const History& history, const std::string& node, Position
     text = place.empty()                   ? "after the fault " + span.fault
            : place.starts_with(node + " ") ? "after it" + place.substr(node.size())
                                            : "after this fault: " + place;
+    if (At(span.injected, "returns") == "same-pid")
+      text += ", with its old process id, as in a container";
   }
   return text;
 }

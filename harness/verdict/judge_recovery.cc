@@ -9,6 +9,7 @@
 #include "harness/record/request/run_place.h"
 #include "harness/record/standstill.h"
 #include "harness/record/summary_record.h"
+#include "harness/verdict/judge_work.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/standstills.h"
 #include "workloads/own/api/requests_again.h"
@@ -179,6 +180,7 @@ std::optional<CheckResult> JudgeRecoveryOfRun(const RunFacts& facts) {
   }
   if (result && !result->anomalies.empty())
     NameFaultThatEndedService(history, &result->anomalies[0]);
+  JudgeWork(facts, &result);
   return result;
 }
 

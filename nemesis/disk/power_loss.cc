@@ -27,7 +27,7 @@ bool TakeStrict(Json* parameters) {
 
 class PowerLossFault : public KillFirst {
  public:
-  PowerLossFault() : KillFirst("lost") {}
+  PowerLossFault() : KillFirst("lost", MakeKillByPower()) {}
 
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
     if (parameters.is_null()) parameters = Json::object();

@@ -7,7 +7,11 @@
 #include <exception>
 #include <set>
 
+#include "harness/base/json_at.h"
 #include "harness/run/faults/moving_node.h"
+#include "harness/run/nodes/forget_connections.h"
+#include "harness/run/nodes/next_start.h"
+#include "harness/run/nodes/powered_network.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/settle.h"
@@ -23,10 +27,24 @@ std::vector<int> Pids(const Node& node) {
 
 class Kill : public Fault {
  public:
-  explicit Kill(bool gently) : gently_(gently) {}
+  enum How : uint8_t { kBySignal, kGently, kByPower };
+
+  explicit Kill(How how) : how_(how) {}
 
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    co_return co_await ChooseNodes(context, std::move(parameters));
+    if (parameters.is_null()) parameters = Json::object();
+    Json returns = TakeMember("returns", &parameters);
+    const bool random = how_ == kBySignal && returns.is_null() && !parameters.contains("nodes");
+    if (random && context.like_containers && ++random_kills_ % 2 == 0) returns = "same-pid";
+    parameters = co_await ChooseNodes(context, std::move(parameters));
+    if (returns.is_null()) co_return parameters;
+    if (returns != "renamed" && returns != "same-pid")
+      throw FaultError(R"("returns" must be "renamed" or "same-pid", not )" + DumpJson(returns));
+    const Node& any = *context.cluster.nodes().front();
+    if (any.site().remote || any.data_directory().empty())
+      throw FaultError(R"("returns" is only for nodes on this machine)");
+    parameters["returns"] = returns;
+    co_return parameters;
   }
 
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
@@ -38,13 +56,15 @@ class Kill : public Fault {
     killed_.clear();
     stopped_.clear();
     injected_ = true;
+    returns_ = parameters.value("returns", "");
     for (const Node* node : chosen) {
       killed_[node->name()] = Pids(*node);
       down_.insert(node->name());
       context.holds.Hold(*node, this);
     }
-    if (!gently_) {
-      if (chosen.size() > 1) co_await StopAll(context.cluster, chosen);
+    if (how_ != kGently) {
+      if (chosen.size() > 1 || how_ == kByPower) co_await StopAll(context.cluster, chosen);
+      if (how_ == kByPower) co_await Unplug(context.cluster, chosen);
       const std::vector<std::string> names = parameters["nodes"];
       const std::function<asio::awaitable<void>(Node&)> kill = &Node::Kill;
       co_return co_await ForNamedNodes(context.cluster, names, kill);
@@ -64,6 +84,7 @@ class Kill : public Fault {
     injected_ = false;
     for (const std::string& name : down_) {
       context.holds.Release(FindNode(context.cluster, name), this);
+      if (how_ == kByPower) SetPower(context.cluster, name, true);
     }
     if (StartTogether(context.cluster)) {
       const std::vector<std::string> all(down_.begin(), down_.end());
@@ -105,8 +126,37 @@ class Kill : public Fault {
 
   asio::awaitable<void> Revive(FaultContext& context, Node& node) {
     if (stopped_.contains(node.name())) node.Resume();
+    if (!returns_.empty() && !node.Running()) {
+      Json task = {{"do", kNextStartTask}};
+      if (returns_ == "renamed") {
+        task["host"] = node.name() + "-" + std::to_string(++replacements_);
+        context.cluster.GiveName(task["host"], {node.address()});
+      }
+      co_await node.Perform(task);
+    }
     co_await context.holds.Start(context.target, node);
     down_.erase(node.name());  // if the server ends again, that is its own doing
+  }
+
+  static void SetPower(Cluster& cluster, const std::string& name, bool on) {
+    auto* const network = dynamic_cast<PoweredNetwork*>(&cluster.network());
+    if (network != nullptr)
+      network->SetPower(NodesFromJson(cluster, Json::array({name}), "nodes").front(), on);
+  }
+
+  /// Like the faults of the network, it spares the clients.
+  asio::awaitable<void> Unplug(Cluster& cluster, const std::vector<Node*>& nodes) {
+    Json task = {{"do", kForgetConnectionsTask}};
+    for (const auto& node : cluster.nodes()) task["peers"].push_back(node->address());
+    connections_ = nullptr;
+    for (Node* node : nodes) {
+      SetPower(cluster, node->name(), false);
+      const Json counts = co_await node->Perform(task);
+      for (const auto& [kind, count] : counts.items()) {
+        if (count != 0)
+          connections_[kind] = CountAt(connections_, kind.c_str()) + count.get<uint64_t>();
+      }
+    }
   }
 
   /// Stops all nodes before the first is killed, so that no node can see the others die one by one.
@@ -139,15 +189,16 @@ class Kill : public Fault {
       const bool replaced = FindNode(cluster, name).data_directory().empty() &&
                             std::ranges::find_first_of(now, before) == now.end();
       if (!now.empty()) (replaced ? restarted : alive)[name] = now;
-      if (gently_) ended[name] = FindNode(cluster, name).ExitDescription();
+      if (how_ == kGently) ended[name] = FindNode(cluster, name).ExitDescription();
     }
     Evidence evidence;
     evidence["pids"] = pids;
     evidence["gone"] = alive.empty();
     if (!alive.empty()) evidence["alive"] = alive;
     if (!restarted.empty()) evidence["restarted"] = restarted;
+    if (!connections_.is_null()) evidence["connections"] = connections_;
     if (!already_down.empty()) evidence["already-down"] = already_down;
-    if (gently_) evidence["ended"] = ended;
+    if (how_ == kGently) evidence["ended"] = ended;
     evidence["effective"] = !pids.empty() && alive.empty();
     return evidence;
   }
@@ -176,13 +227,17 @@ class Kill : public Fault {
   std::map<std::string, std::vector<int>> killed_;  // by node: the pids before the last Inject
   std::set<std::string> down_;                      // nodes to start again
   std::set<std::string> stopped_;                   // nodes that the last Inject stopped
-  const bool gently_;
+  std::string returns_;                             // how they come back; "": as after a reboot
+  int replacements_ = 0, random_kills_ = 0;
+  const How how_;
+  Json connections_;  // what ForgetConnections has counted
   bool injected_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<Fault> MakeKill() { return std::make_unique<Kill>(false); }
-std::unique_ptr<Fault> MakeShutdown() { return std::make_unique<Kill>(true); }
+std::unique_ptr<Fault> MakeKill() { return std::make_unique<Kill>(Kill::kBySignal); }
+std::unique_ptr<Fault> MakeKillByPower() { return std::make_unique<Kill>(Kill::kByPower); }
+std::unique_ptr<Fault> MakeShutdown() { return std::make_unique<Kill>(Kill::kGently); }
 
 }  // namespace cleave

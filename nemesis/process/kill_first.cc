@@ -2,12 +2,12 @@
 #include "nemesis/process/kill_first.h"
 
 #include "nemesis/choice.h"
-#include "nemesis/faults.h"
 #include "nemesis/settle.h"
 
 namespace cleave {
 
-KillFirst::KillFirst(const char* member) : member_(member), kill_(MakeKill()) {}
+KillFirst::KillFirst(const char* member, std::unique_ptr<Fault> kill)
+    : member_(member), kill_(std::move(kill)) {}
 
 asio::awaitable<Json> KillFirst::Choose(FaultContext& context, Json parameters) {
   return kill_->Choose(context, std::move(parameters));

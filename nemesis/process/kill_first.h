@@ -3,6 +3,7 @@
 #pragma once
 
 #include "harness/run/fault.h"
+#include "nemesis/faults.h"
 
 namespace cleave {
 
@@ -18,7 +19,7 @@ class KillFirst : public Fault {
 
  protected:
   /// `member` is the name under which the evidence shows what Strike returned.
-  explicit KillFirst(const char* member);
+  explicit KillFirst(const char* member, std::unique_ptr<Fault> kill = MakeKill());
   /// What happens to a node on which nothing runs. Returns what the evidence shows of it.
   virtual asio::awaitable<Json> Strike(Node& node, const Json& parameters) = 0;
 

@@ -1,7 +1,11 @@
 // oom-kill: does on chosen nodes what the kernel does when a machine has no memory left. It kills
 // one process, the one with the most memory. A server of several processes may survive that, and
 // must then recover by itself. A server that ended is started again when the fault is healed.
+// With "child", it kills the newest child of a pool, or else the node's first process.
 #include <algorithm>
+#include <format>
+#include <fstream>
+#include <sstream>
 
 #include "harness/record/logins/secrets.h"
 #include "harness/run/asio.h"
@@ -14,10 +18,29 @@ namespace {
 
 constexpr std::chrono::milliseconds kDeathTime{3000};
 
+/// It runs the same program as its parent. The program of a wrapper or of a pipeline does not, and
+/// its death would not be that of one worker among others.
+bool IsChildOfPool(int pid) {
+  std::string stat;
+  std::getline(std::ifstream(std::format("/proc/{}/stat", pid)), stat);
+  std::istringstream fields(stat.substr(stat.rfind(')') + 1));
+  std::string state, parent;
+  fields >> state >> parent;
+  std::error_code gone;
+  return std::filesystem::equivalent(std::format("/proc/{}/exe", pid),
+                                     std::format("/proc/{}/exe", parent), gone);
+}
+
 class OomKill : public Fault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    co_return co_await ChooseNodes(context, std::move(parameters));
+    if (parameters.is_null()) parameters = Json::object();
+    const Json child = TakeMember("child", &parameters);
+    if (!child.is_null() && !child.is_boolean())
+      throw FaultError("\"child\" must be true or false, not " + DumpJson(child));
+    parameters = co_await ChooseNodes(context, std::move(parameters));
+    if (child == true) parameters["child"] = true;
+    co_return parameters;
   }
 
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
@@ -26,9 +49,14 @@ class OomKill : public Fault {
     for (int index : NodesFromJson(context.cluster, parameters["nodes"], "nodes")) {
       Node& node = *context.cluster.nodes()[index];
       const std::vector<ProcessState> processes = LiveProcesses(node);
-      const auto largest =
+      auto largest =
           std::max_element(processes.begin(), processes.end(),
                            [](const auto& a, const auto& b) { return a.memory < b.memory; });
+      if (parameters.value("child", false) && !node.site().remote && !processes.empty()) {
+        const auto children = std::ranges::subrange(processes.begin() + 1, processes.end());
+        largest = std::ranges::find_last_if(children, IsChildOfPool, &ProcessState::pid).begin();
+        if (largest == processes.end()) largest = processes.begin();
+      }
       std::optional<Victim>& victim = victims_[node.name()];
       if (largest == processes.end()) continue;
       victim = Victim{*largest, largest == processes.begin()};

@@ -35,9 +35,11 @@ struct Cue {
     kAnswer,      // an operation succeeds on the node "old", or its log shows an effect
     kStruck,      // no fault waits for a point or strikes one
     kLastWrites,  // some keys have got their last write on the node "a": see last_writes.h
+    kMoment,      // the next fault would meet the work that it is for: see work_steps.h
     // The step's own requests have ended: see SequenceStage::send.
     kSentWrites,
     kSentReads,
+    kWork,  // the application works again: see work_wait.h
   };
 
   int64_t ok = 0;      // so many operations of clients succeeded

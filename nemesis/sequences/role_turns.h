@@ -24,7 +24,8 @@ inline std::string NameOfLink(const StackRole& role, const StackRole& other) {
   return role.name + "/" + other.name;
 }
 
-/// The history has this event once the faults have ended. It lists the links that were "unused".
+/// The history has this event once the faults have ended. It lists the links that were "unused",
+/// and is "silent" if no node has sent any other one a packet.
 inline constexpr char kLinksEvent[] = "role-links";
 
 }  // namespace cleave

@@ -16,6 +16,7 @@
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequence_order.h"
 #include "nemesis/sequences/store_pace.h"
+#include "nemesis/sequences/work_steps.h"
 
 namespace cleave {
 namespace {
@@ -32,15 +33,16 @@ class SequenceGuide : public StepGuide {
       : stage_(std::move(stage)),
         order_(options, stage_.avoid, stage_.actions, stage_.roles),
         pace_(options),
+        work_(stage_.work, !IsAvoided(stage_.avoid, "pause", "all")),
         op_timeout_(options.op_timeout),
         random_(Random::For(options.seed, "cast")),
         cast_(stage_.nodes) {}
 
   FaultSteps NextRound(int64_t now) override {
-    FaultSteps steps = order_.Next();
+    FaultSteps steps = work_.stopped() ? FaultSteps() : order_.Next();
     pace_.BeginSequence(order_.round(), now);
     role_ = steps.empty() ? RoleTurn() : order_.turn();
-    if (role_.other != nullptr && !stage_.talk(*role_.role, *role_.other)) {
+    if (role_.role != nullptr && !IsWorthPlaying(steps)) {
       steps = {WaitStep(Cue::kBeats, 0.1)};
     } else if (role_.role != nullptr) {
       BeginTurnOfRole();
@@ -50,6 +52,7 @@ class SequenceGuide : public StepGuide {
     } else if (!steps.empty() && stage_.next_turn) {
       BeginTurn(stage_.next_turn(order_.name()));
     }
+    work_.AddWaits(role_, &steps);
     if (!disturbed_at_) disturbed_at_ = now;
     return steps;
   }
@@ -97,6 +100,7 @@ class SequenceGuide : public StepGuide {
 
   bool Happened(const ScheduledFault& step, int64_t since, int64_t now) override {
     const Cue& cue = step.after.value();
+    if (IsOfWork(cue)) return work_.Happened(cue.paced, cast_[0], now);
     if (!HasLimit(cue)) return !stage_.send || HasSent(step, now);
     if (cue.paced == Cue::kSnapshot) return false;  // The player sees that itself.
     if (cue.paced == Cue::kService)
@@ -142,6 +146,7 @@ class SequenceGuide : public StepGuide {
 
   void Waited(ScheduledFault step, bool happened, int64_t time, FaultSteps* rest) override {
     if (step.recast) has_cast_ = false;
+    if (step.after && IsOfWork(*step.after)) work_.Waited(*step.after, happened, rest);
     if (step.after && HasLimit(*step.after) && step.after->beats == 0) {
       const bool away = watch_.Away(leader_);
       time -= after_election_;
@@ -171,6 +176,9 @@ class SequenceGuide : public StepGuide {
 
  private:
   static bool HasLimit(const Cue& cue) { return cue.HasEvent() && cue.paced < Cue::kSentWrites; }
+  static bool IsOfWork(const Cue& cue) {
+    return cue.paced == Cue::kWork || cue.paced == Cue::kMoment;
+  }
   bool NamesLeader() const { return leads_ && !stage_.guesses_leader; }
 
   void BeginTurn(SequenceStage::Turn turn) {
@@ -182,6 +190,16 @@ class SequenceGuide : public StepGuide {
     cast_ = std::ssize(turn_.members) >= std::max(2, needed) ? turn_.members : stage_.nodes;
     stand_ins_.clear();
     has_cast_ = elected_ = false;
+  }
+
+  /// A cut between roles that do not talk would do nothing.
+  bool IsWorthPlaying(const FaultSteps& steps) const {
+    if (role_.other != nullptr) return stage_.talk(*role_.role, *role_.other);
+    // A role that has no effects may be a store, which keeps its name.
+    const auto renames = [](const ScheduledFault& step) {
+      return At(step.value, "returns") == "renamed";
+    };
+    return std::ranges::none_of(steps, renames) || work_.MayHaveWorker(*role_.role);
   }
 
   void BeginTurnOfRole() {
@@ -204,11 +222,12 @@ class SequenceGuide : public StepGuide {
     return role_.role != nullptr ? stage_.leader_of(*role_.role) : stage_.leader;
   }
 
-  /// Nobody waits for a node that has neither clients nor effects.
+  /// Nobody waits for a node without clients, unless its role has effects.
   bool HasAnswered(int64_t since, int64_t now) {
     if (!Cast("old", now)) return false;
     const auto node = watch_.nodes().find(cast_[0]);
-    return node == watch_.nodes().end() || node->second.answered >= since;
+    if (node != watch_.nodes().end()) return node->second.answered >= since;
+    return role_.role == nullptr || !work_.MayHaveWorker(*role_.role);
   }
 
   /// Names the group of the step, and adds the nodes outside the cast where the turn wants them.
@@ -349,9 +368,12 @@ class SequenceGuide : public StepGuide {
   /// Whether all nodes have answered during this step, or any. A node counts only if it has ever
   /// answered. Nobody waits for a server that has ended: only another fault starts it again.
   bool Serves(bool all, int64_t since) const {
-    bool any = false, every = true;
+    // The workers get a wait of their own.
+    const auto is_worker = [this](const auto& node) { return work_.IsWorker(node.first); };
+    bool any = !watch_.nodes().empty() && std::ranges::all_of(watch_.nodes(), is_worker),
+         every = true;
     for (const auto& [node, service] : watch_.nodes()) {
-      if (service.answered < 0) continue;
+      if (service.answered < 0 || work_.IsWorker(node)) continue;
       const bool serves = service.answered >= since || watch_.Away(node) || !stage_.running(node);
       any = any || serves;
       every = every && serves;
@@ -368,6 +390,7 @@ class SequenceGuide : public StepGuide {
   SequenceStage stage_;
   SequenceOrder order_;
   StorePace pace_;
+  WorkSteps work_;
   const int64_t op_timeout_;
   int64_t for_write_ = op_timeout_;  // see WaitedForWrite
   int64_t named_at_ = -1;            // when the store named another leader, during this step

@@ -11,6 +11,7 @@
 #include "harness/record/request/test_options.h"
 #include "harness/run/target.h"
 #include "nemesis/schedules/step_guide.h"
+#include "nemesis/sequences/work_wait.h"
 
 namespace cleave {
 
@@ -52,6 +53,7 @@ struct SequenceStage {
   std::function<Question(const StackRole& role)> leader_of = nullptr;
   /// Whether the two have exchanged any packet. Otherwise a cut between them would do nothing.
   std::function<bool(const StackRole& role, const StackRole& other)> talk = nullptr;
+  WorkRules work = {};
 };
 
 /// The history has these events: {"played": NAME} when the last fault of a sequence has begun, and

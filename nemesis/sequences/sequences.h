@@ -12,6 +12,7 @@
 //
 // A sequence with "on" is for a stack, and plays within one role after the other: see role_turns.h.
 // Its PLACE "cut" cuts the nodes off from the other role of a link, or else from all other nodes.
+// Its member "queue" is no parameter of the fault: see work_steps.h.
 //
 // NAMES are words of node_words.h, with spaces between them. "leader" is the present leader. Three
 // names are chosen together at their first use: "old" is the leader, and "a" and "b" are two of its

@@ -409,7 +409,10 @@ UserDescription DescriptionOfJson(const std::filesystem::path& file, const Json&
   const bool needs_client = workloads.empty() && (in.Find("offers") || in.Find("client"));
   if (written && (needs_client || in.Find("offers"))) out.offers = ReadOffers(in);
   // Workers may well find their work without any client.
-  if (out.offers.empty() && workloads.empty() && in.Find("effects")) out.offers = {{"queue", {}}};
+  const bool only_locks = At(json, "effects").contains("acquire") &&
+                          !std::ranges::contains(out.offers, "queue", &Offer::interface);
+  if (workloads.empty() && in.Find("effects") && (out.offers.empty() || only_locks))
+    out.offers.push_back({"queue", {}});
   if (out.offers.empty()) out.offers = {{workloads.Usual(), {}}};
   if (const Json* nodes = in.Find("nodes")) out.nodes = in.Number("nodes", *nodes, kMostNodes);
   ReadStartsAndPorts(in, kMostNodes, &out);

@@ -7,6 +7,8 @@
 
 namespace cleave {
 
+class TableClients;
+
 class ResponseAccount;
 
 /// A target that sends the requests of a file.
@@ -34,6 +36,8 @@ class DescribedStore : public Target,
                                     const Command& command) const = 0;
   /// Like Open. If "client" is a table, the client is one of this data type.
   virtual std::unique_ptr<Client> OpenFor(Node& node, const std::string& type) = 0;
+  /// The clients that have requests with "retry"; nullptr if none was opened.
+  virtual const TableClients* retrying_clients() const = 0;
   /// See DescribedCommands::Ask.
   virtual asio::awaitable<ProbeAnswer> Ask(const NodeProbe& probe, const Node& node,
                                            std::chrono::milliseconds limit,

@@ -295,6 +295,12 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
     return OpenFor(node, common_.at("interface"));
   }
 
+  const TableClients* retrying_clients() const override {
+    const auto retries = [](const auto& of_type) { return of_type.second.Retries(); };
+    const auto found = std::ranges::find_if(tables_, retries);
+    return found == tables_.end() ? nullptr : &found->second;
+  }
+
   std::unique_ptr<Client> OpenFor(Node& node, const std::string& type) override {
     const Placeholders& values = values_.at(node.name());
     if (borrowed_) return borrowed_->Open(values);

@@ -13,6 +13,8 @@ namespace cleave {
 TargetInfo RedisSentinelTarget();
 TargetInfo ValkeyTarget();
 TargetInfo RunningRedisTarget();
+/// What the same name means as the role of a stack.
+TargetInfo LoneRedisTarget();
 
 /// For a store that is running already.
 ConnectInfo RedisConnect();

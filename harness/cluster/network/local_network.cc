@@ -250,6 +250,24 @@ void LocalNetwork::ShareLocalhost() {
   }
 }
 
+/// Routes into a black hole work whatever other faults do to the links.
+void LocalNetwork::SetPower(int node, bool on) {
+  if (on ? without_power_.erase(node) == 0 : !without_power_.insert(node).second) return;
+  const InNetNamespace inside(net_namespace(node));
+  NetlinkSocket netlink;
+  for (int other = 0; other < std::ssize(namespaces_); ++other) {
+    if (other == node) continue;
+    rtmsg header = {};
+    header.rtm_family = AF_INET;
+    header.rtm_dst_len = 32;
+    header.rtm_table = RT_TABLE_MAIN;
+    header.rtm_protocol = RTPROT_BOOT;
+    header.rtm_type = RTN_BLACKHOLE;
+    NetlinkRequest request(on ? RTM_DELROUTE : RTM_NEWROUTE, on ? 0 : kCreate, header);
+    netlink.Send(request.Add(RTA_DST, Ip(Host(other))), "changing a route");
+  }
+}
+
 void LocalNetwork::Remove() {
   for (size_t node = 0; node <= namespaces_.size(); ++node) {
     const int index = node < namespaces_.size() ? Port(static_cast<int>(node)) : kBridge;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@
 #include "harness/cluster/network/packet_relay.h"
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/localhost_network.h"
+#include "harness/run/nodes/powered_network.h"
 
 namespace cleave {
 
@@ -23,7 +25,7 @@ class LocalhostRouter;
 
 /// The bridge's ports are named after their nodes, n1 … nN. Inside a node the interface is eth0.
 /// Used by one thread. The net namespaces live as long as this object.
-class LocalNetwork : public Network, public LocalhostNetwork {
+class LocalNetwork : public Network, public LocalhostNetwork, public PoweredNetwork {
  public:
   /// Throws std::system_error or std::runtime_error, after removing what it has made.
   explicit LocalNetwork(int nodes);
@@ -42,6 +44,7 @@ class LocalNetwork : public Network, public LocalhostNetwork {
   uint64_t DroppedPackets() const override;
   std::map<Link, LinkTraffic> Traffic() const override;
   void ShareLocalhost() override;
+  void SetPower(int node, bool on) override;
 
   // In local_disturbances.cc.
   void Disturb(const Disturbance& disturbance, std::span<const Link> links) override;
@@ -61,6 +64,7 @@ class LocalNetwork : public Network, public LocalhostNetwork {
   mutable Nftables nftables_;
   std::vector<ScopedFd> namespaces_;
   std::unique_ptr<LocalhostRouter> localhost_;
+  std::set<int> without_power_;
   bool counts_links_ = false;
   std::map<Link, uint64_t> lost_in_relays_;  // in those that have ended
   DisturbedCounts disturbed_ = {};

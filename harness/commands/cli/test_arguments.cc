@@ -102,6 +102,13 @@ void AddSequences(const TestRequest& request, const TargetInfo& target, TestOpti
   } else if (usual && !rhythm &&
              (options->time_limit == 0 || options->time_limit >= 10 * kSecond)) {
     options->sequences = {leaderless ? kLeaderlessSequences : kUsualSequences};
+    // A run of a given length may have no time to prove further faults.
+    const bool whole = !request.Has(&TestOptions::time_limit) && !request.Has(&TestOptions::ops);
+    if (whole && !target.stack.empty()) {
+      for (const std::string& fault : FaultsOfSequences(target, *options)) {
+        if (!std::ranges::contains(options->nemesis, fault)) options->nemesis.push_back(fault);
+      }
+    }
   }
   if (usual) LeaveOutAvoided(target, options);
   if (request.Has(&TestOptions::keep_asking)) return;

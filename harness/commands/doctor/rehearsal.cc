@@ -20,6 +20,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/start_notice.h"
 #include "harness/run/run_until_done.h"
+#include "harness/run/sleep.h"
 
 namespace cleave {
 namespace {
@@ -212,6 +213,14 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
       result.Add(Rehearsal::kProblem, subject, error.what());
     }
     if (!result.started) break;
+  }
+  if (stack && result.started) {
+    // A worker is ready as soon as it runs, and may find only then that it lacks something.
+    RunUntilDone(io, Sleep(std::chrono::seconds(1)));
+    for (const auto& node : cluster->nodes()) {
+      if (!node->Running() && node->Exit().code != 0)
+        result.Add(Rehearsal::kProblem, "start", DescribeNode(*node));
+    }
   }
   RunUntilDone(io, target->CleanUp());
   for (const auto& node : cluster->nodes()) RunUntilDone(io, node->Kill());

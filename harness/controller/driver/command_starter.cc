@@ -47,10 +47,19 @@ asio::awaitable<const Node*> CommandStarter::ChooseNode() {
 }
 
 /// A name may lead elsewhere after a failover, and a container may have a new address.
-asio::awaitable<void> CommandStarter::FindPlaces(const Node& chosen) {
+asio::awaitable<void> CommandStarter::FindPlaces(const Node& chosen, RecordedCommand::Role role) {
   std::vector<StoreTraffic::Place> places;
   std::optional<StoreTraffic::Place> on_loopback;
-  for (const Node* node : NodesWithClients(setup_)) {
+  const std::vector<Node*> nodes = NodesWithClients(setup_);
+  // The check of a stack may ask any role, such as the database behind the service.
+  if (role == RecordedCommand::kCheck && IsLocal(setup_.options) &&
+      !setup_.target.parts().empty()) {
+    for (const auto& node : setup_.cluster.nodes()) {
+      if (std::ranges::contains(nodes, node.get())) continue;
+      places.push_back({node->name(), asio::ip::make_address(node->address())});
+    }
+  }
+  for (const Node* node : nodes) {
     const std::map<std::string, std::string> access = setup_.target.Access(*node);
     std::vector<asio::ip::address> found;
     try {
@@ -73,7 +82,7 @@ asio::awaitable<RecordedCommand> CommandStarter::Run(RecordedCommand::Role role,
   OwnCommand command(role, setup_.options, LineOf(role, setup_.options),
                      assertions_.folder_of_commands());
   const Node* const node = co_await ChooseNode();
-  co_await FindPlaces(*node);
+  co_await FindPlaces(*node, role);
   if (closed_) co_return command.End({}, /*stopped=*/true, {});
 
   int ends[2];

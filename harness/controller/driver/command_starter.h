@@ -43,7 +43,7 @@ class CommandStarter {
 
  private:
   asio::awaitable<const Node*> ChooseNode();
-  asio::awaitable<void> FindPlaces(const Node& chosen);
+  asio::awaitable<void> FindPlaces(const Node& chosen, RecordedCommand::Role role);
   asio::awaitable<MayStop> Follow(OwnCommand* command, ScopedFd output, Enough enough);
 
   const TestSetup& setup_;

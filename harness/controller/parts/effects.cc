@@ -7,6 +7,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 
 #include "harness/base/colours.h"
@@ -58,6 +59,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     Node& own = **std::ranges::find(setup_.cluster.nodes(), &node, &std::unique_ptr<Node>::get);
     const auto [watched, is_new] = nodes_.try_emplace(node.name(), Watched{&own});
     if (is_new) watched->second.logs = ServerLogs(node.log_directory(), program.log);
+    watched->second.output = program.log;
     if (!records_) return;
     Read(watched->second, /*ended=*/true);
     Look();
@@ -75,12 +77,16 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     if (setup_.workload.file || nodes_.empty()) co_return;
     // In a short run, the first job may still be running.
     const int64_t end = last.runner.Now() + std::min(last.recovery.limit, 10 * kSecond);
-    while (!std::ranges::all_of(patterns_, &EffectPattern::matched) && last.runner.Now() < end &&
+    // A leader may never step down, but a worker that takes its lock again must have let go.
+    const auto is_missing = [this](const EffectPattern& one) {
+      return !one.matched && (one.function != "release" || takes_again_);
+    };
+    while (std::ranges::any_of(patterns_, is_missing) && last.runner.Now() < end &&
            !*last.recovery.give_up) {
       co_await Sleep(std::chrono::milliseconds(20));
       Look();
     }
-    const auto unmatched = std::ranges::find(patterns_, false, &EffectPattern::matched);
+    const auto unmatched = std::ranges::find_if(patterns_, is_missing);
     if (unmatched == patterns_.end()) co_return;
     const auto has_no_clients = [this](const auto& one) {
       return !std::ranges::contains(NodesWithClients(setup_), one.second.node);
@@ -88,7 +94,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     const auto worker = std::ranges::find_if(nodes_, has_no_clients);
     throw WorkloadError(
         "no line of a log has matched the effect " + unmatched->function + ", " +
-        unmatched->pattern->pattern() + ". " +
+        unmatched->pattern->pattern() + ". A logger that buffers must flush after that line. " +
         EndOfNewestLog(*(worker != nodes_.end() ? worker : nodes_.begin())->second.node));
   }
 
@@ -106,6 +112,9 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
   struct Watched {
     Node* node;
     ServerLogs logs = {};
+    std::string output = {};  // the name of that log
+    /// For each effect, how much more often the output has shown it than the other logs.
+    std::map<std::string, int> lead_of_output = {};
     std::vector<int32_t> idle = {};                            // processes
     std::map<std::string, std::vector<int32_t>> holders = {};  // by key, the latest one last
   };
@@ -146,14 +155,26 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
         event.node = watched.node->name();
         if (one.key > 0) event.key = WithAliases(std::string(groups[one.key]));
         if (one.value > 0) event.value = NumberOrText(std::string(groups[one.value]));
+        if (IsEcho(watched, line, event)) continue;
         batch_.push_back({&watched, std::move(event)});
       }
     });
   }
 
+  /// Many loggers write each line to the console and to a file.
+  static bool IsEcho(Watched& watched, const ServerLogLine& line, const Event& event) {
+    const std::string effect = DumpJson(Json::array({event.f, event.key, event.value}));
+    const int step = line.file == watched.output ? 1 : -1;
+    const int lead = watched.lead_of_output[effect] += step;
+    if (lead == 0) watched.lead_of_output.erase(effect);
+    return lead * step <= 0;
+  }
+
   static Json NumberOrText(const std::string& text) {
-    const Json number = TryParseJson(text);
-    return number.is_number_integer() ? number : Json(WithAliases(text));
+    int64_t number = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    const bool whole = error == std::errc() && end == text.data() + text.size();
+    return whole ? Json(number) : Json(WithAliases(text));
   }
 
   /// Records three groups in this order: the releases of locks from earlier batches, the holdings
@@ -184,13 +205,14 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
   }
 
   /// A holder keeps its process until it has released the lock.
-  void Record(const Seen& seen) const {
+  void Record(const Seen& seen) {
     Event event = seen.event;
     std::vector<int32_t>& idle = seen.on->idle;
     const bool locks = event.f == "acquire" || event.f == "release";
     std::vector<int32_t>& holders = locks ? seen.on->holders[PlainText(event.key)] : idle;
     std::vector<int32_t>& from = event.f == "release" ? holders : idle;
     if (from.empty() && event.f == "release") return;  // A worker may release what it has not got.
+    takes_again_ = takes_again_ || (event.f == "acquire" && !holders.empty());
     if (from.empty()) from.push_back(setup_.new_process());
     event.process = from.back();
     from.pop_back();
@@ -204,7 +226,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
   std::vector<EffectPattern> patterns_;
   std::map<std::string, Watched> nodes_;
   std::vector<Seen> batch_;
-  bool records_ = false;
+  bool records_ = false, takes_again_ = false;
 };
 
 }  // namespace

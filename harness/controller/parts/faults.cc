@@ -1,6 +1,8 @@
 // The faults of the main phase, and what holds them back.
 #include <algorithm>
 
+#include "harness/base/folders.h"
+#include "harness/commands/init/learn/conditions.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/repeat_command.h"
@@ -17,6 +19,7 @@
 #include "nemesis/service_gate.h"
 #include "nemesis/storm/client_pause.h"
 #include "nemesis/storm/extras.h"
+#include "targets/registry.h"
 
 namespace cleave {
 namespace {
@@ -123,6 +126,13 @@ void SetUpStorms(const LiveRun& run) {
   run.setup.parts.push_back(PartOf({.before_clients = share_clients}));
   context.directory = run.setup.directory.path();
   const Workload& workload = run.plan.workload;
+  // A shipped store is tested as on a machine of its own, and a stack has a sequence for this.
+  const TargetInfo& info = *run.plan.target;
+  const Json file = run.setup.target.Description();
+  context.like_containers = IsLocal(run.plan.options) && info.stack.empty() &&
+                            file.contains("start") &&
+                            !LiesIn(info.file, TargetsFolder().native()) &&
+                            !std::ranges::contains(info.avoid, "restart-container");
   context.spare_keys = !workload.file && TakesBursts(run.setup.target, workload.interface);
   const TestOptions& options = run.plan.options;
   if (AnyFaultHas(options.nemesis, kForcesElections)) {

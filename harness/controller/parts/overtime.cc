@@ -64,7 +64,12 @@ void SetUpOvertime(const LiveRun& run) {
   stage.rest = std::clamp(options.nemesis_interval / 2, kSecond / 4, 2 * kSecond);
   stage.patience = std::clamp(options.recovery_time, 3 * kSecond, 30 * kSecond);
   stage.final_reads = run.setup.workload.final_generator != nullptr;
-  stage.shapes = [&plan](const std::string& fault) { return ShapesInOvertime(plan, fault); };
+  stage.shapes = [&plan, &network = run.setup.cluster.network()](const std::string& fault) {
+    const auto is_used = [](const auto& link) { return link.second.passed > 0; };
+    const bool useless = fault == "partition" && !plan.target->stack.empty() &&
+                         std::ranges::none_of(network.Traffic(), is_used);
+    return useless ? std::vector<Json>() : ShapesInOvertime(plan, fault);
+  };
   stage.busy = [&nemesis, &options](const std::string& fault) -> std::optional<bool> {
     // A fault in the background has no end to wait for. It gets overtime only if it is alone.
     const bool alone = options.nemesis.size() == 1;

@@ -35,26 +35,46 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpOvertime, SetUpScene, SetUpLeaderWatch, SetUpReplicaWatch, SetUpStorms, SetUpResponses,
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
-SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles, SetUpStrikeStorm;
+SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles, SetUpStrikeStorm, SetUpUndecidedRequests;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
 inline constexpr SetUpPart* kParts[] = {
-    SetUpMachines,    SetUpMissingFaults,
+    SetUpMachines,
+    SetUpMissingFaults,
     SetUpRefusals,  // may replace the workload, which the parts below must see
-    SetUpOnlineCheck, SetUpFaults,
+    SetUpOnlineCheck,
+    SetUpFaults,
     SetUpSequences,  // replaces the faults
-    SetUpFirstWrite,  SetUpSpareClients,  SetUpAudit,
+    SetUpFirstWrite,
+    SetUpSpareClients,
+    SetUpAudit,
     SetUpWorkload,  // may replace the clients; --beside tells the audit of its writes
-    SetUpActions,     SetUpRelay,         SetUpAssertions,
-    SetUpDriver,  // replaces the clients, and needs the relay and the assertions
-    SetUpEffects,     SetUpWorkers,       SetUpRoles,        SetUpLateAnswers,
-    SetUpLastLook,    SetUpSnapshotWatch,
+    SetUpActions,
+    SetUpRelay,
+    SetUpAssertions,
+    SetUpDriver,             // replaces the clients, and needs the relay and the assertions
+    SetUpUndecidedRequests,  // may submit jobs, for which the workers get their time below
+    SetUpEffects,
+    SetUpWorkers,
+    SetUpRoles,
+    SetUpLateAnswers,
+    SetUpLastLook,
+    SetUpSnapshotWatch,
     SetUpLeaderStorm,  // finishes its round before the overtime
     SetUpOvertime,     // needs the final faults and the final workload
-    SetUpScene,       SetUpLeaderWatch,   SetUpReplicaWatch, SetUpStorms,
-    SetUpResponses,   SetUpRepair,        SetUpClientClocks, SetUpStandstillWatch,
-    SetUpTestFiles,   SetUpOwnSpeed,      SetUpSupervisor,   SetUpStrikeStorm,
+    SetUpScene,
+    SetUpLeaderWatch,
+    SetUpReplicaWatch,
+    SetUpStorms,
+    SetUpResponses,
+    SetUpRepair,
+    SetUpClientClocks,
+    SetUpStandstillWatch,
+    SetUpTestFiles,
+    SetUpOwnSpeed,
+    SetUpSupervisor,
+    SetUpStrikeStorm,
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

@@ -1,6 +1,7 @@
 // Plays sequences of faults, which ask the store for their nodes.
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/parts/sequence_requests.h"
+#include "harness/controller/parts/work_watch.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/plan/play_sequences.h"
 #include "harness/run/faults/membership_rules.h"
@@ -79,20 +80,26 @@ asio::awaitable<void> AskWhoLeadsRole(Target& role, NodeAnswer answer) {
   answer(node);
 }
 
-bool RolesTalk(Cluster& cluster, const StackRole& role, const StackRole& other) {
-  const auto has = [](const StackRole& one, int node) {
-    return node >= one.first && node < one.first + one.nodes;
-  };
-  return std::ranges::any_of(cluster.network().Traffic(), [&](const auto& link) {
-    return has(role, link.first.first) && has(other, link.first.second) && link.second.passed > 0;
-  });
+using TrafficOfLinks = std::map<Link, LinkTraffic>;
+
+bool RolesTalk(const TrafficOfLinks& traffic, const StackRole& role, const StackRole& other) {
+  for (int from = role.first; from < role.first + role.nodes; ++from) {
+    for (int to = other.first; to < other.first + other.nodes; ++to) {
+      const auto link = traffic.find({from, to});
+      if (link != traffic.end() && link->second.passed > 0) return true;
+    }
+  }
+  return false;
 }
 
 void LetSequencesTakeRoles(const LiveRun& run, SequenceStage* stage) {
   const std::vector<StackRole>& roles = run.plan.target->stack;
   stage->roles = roles;
   stage->lease = run.plan.target->traits.lease;
-  stage->talk = std::bind_front(RolesTalk, std::ref(run.setup.cluster));
+  stage->work = RulesOfWork(run);
+  stage->talk = [&network = run.setup.cluster.network()](const auto& role, const auto& other) {
+    return RolesTalk(network.Traffic(), role, other);
+  };
   stage->leader_of = [&run, &roles](const StackRole& role) -> SequenceStage::Question {
     const auto place = std::ranges::find(roles, role.name, &StackRole::name) - roles.begin();
     return [&run, &target = run.setup.target.parts()[place]->target()](NodeAnswer answer) {
@@ -116,12 +123,15 @@ void SetUpRoles(const LiveRun& run) {
   };
   const auto note_links = [&run, &roles,
                            noted = std::make_shared<bool>()]() -> asio::awaitable<void> {
+    if (std::exchange(*noted, true)) co_return;
+    const TrafficOfLinks traffic = run.setup.cluster.network().Traffic();
+    const auto is_used = [](const auto& link) { return link.second.passed > 0; };
     Json value = {{"unused", Json::array()}};
+    if (std::ranges::none_of(traffic, is_used)) value["silent"] = true;
     for (const auto& [role, other] : LinksOfStack(roles)) {
-      if (!RolesTalk(run.setup.cluster, *role, *other))
-        value["unused"].push_back(NameOfLink(*role, *other));
+      if (!RolesTalk(traffic, *role, *other)) value["unused"].push_back(NameOfLink(*role, *other));
     }
-    if (!std::exchange(*noted, true)) run.setup.mark(kLinksEvent, std::move(value));
+    run.setup.mark(kLinksEvent, std::move(value));
     co_return;
   };
   if (roles.empty()) return;

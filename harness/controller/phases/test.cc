@@ -17,6 +17,7 @@
 #include "harness/controller/phases/write_record.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
+#include "harness/history/work_marks.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/record/standstill.h"
@@ -29,6 +30,7 @@
 #include "harness/run/spawn.h"
 #include "harness/run/store_missing.h"
 #include "harness/run/workload_error.h"
+#include "workloads/built_in.h"
 
 namespace cleave {
 namespace {
@@ -43,6 +45,8 @@ int64_t LongestWarmUp(const TestSetup& setup) {
   const TestOptions& options = setup.options;
   if (!setup.target.Traits().users_client || options.running || !options.during.empty()) return 0;
   if (setup.faults_from_start) return 0;
+  const bool of_workers = std::ranges::contains(setup.workload.checkers, kJobsWorkload);
+  if (of_workers && setup.workload.functions.empty()) return 0;  // No client would answer.
   if (options.time_limit == 0) return kLongest;
   return kTimeLimits * std::min(options.time_limit, kLongest / kTimeLimits);
 }
@@ -181,6 +185,10 @@ int64_t RunningTest::Mark(const std::string& what, Json value) {
         "stopped, because the store has not served for its recovery time (use --keep-going to go "
         "on)");
     StopSoon(kMain);
+  }
+  if (what == kWorkStoppedMark && Phase() == kMain && !setup_.options.keep_going) {
+    stood_still_ = event.value.contains("workers");
+    StopSoon(kMain);  // A restart could cure it.
   }
   if (what != kViolationMark) return event.time;
   Violated("the first violation: " + event.value.value("what", ""));

@@ -4,6 +4,8 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <format>
+#include <ranges>
 #include <sstream>
 
 #include "harness/base/json_reader.h"
@@ -148,17 +150,32 @@ std::string VersionOfStore(const KnownBug& bug, const std::string& version) {
 
 }  // namespace
 
-std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const std::string& target,
-                                    const std::vector<std::string>& stores) {
+std::vector<KnownBug> ReadKnownBugsOfStack(const std::filesystem::path& targets,
+                                           const std::vector<StoreInStack>& stores) {
   std::vector<KnownBug> bugs;
-  for (const std::string& store : stores) {
-    for (KnownBug& bug : ReadKnownBugs(targets, store.substr(0, store.find(' ')))) {
+  for (const StoreInStack& store : stores) {
+    for (KnownBug& bug : ReadKnownBugs(targets, store.words.substr(0, store.words.find(' ')))) {
+      // A setting loses data at a fault of this very store, whoever talks to it.
+      const bool by_setting = !bug.about.by_design.empty() && bug.where == kBetweenPlace &&
+                              bug.faults.size() == 1 && bug.faults[0] != "*";
       // Behind an application, its own bugs look the same, and the fault may have struck it.
-      if (store != target && !bug.faults.empty() && bug.message.empty()) continue;
-      bugs.emplace_back(std::move(bug)).store = store;
+      if (!store.serves && !by_setting && !bug.faults.empty() && bug.message.empty()) continue;
+      if (by_setting) {
+        std::vector<std::string> faults;
+        for (const auto fault : std::views::split(bug.faults[0], '|'))
+          faults.push_back(FaultOfRole(std::string(std::from_range, fault), store.role) + " ");
+        bug.faults = {Join(faults, "|")};
+      }
+      bug.store = std::format("{} --nodes {}", store.words, store.nodes);
+      bugs.push_back(std::move(bug));
     }
   }
-  if (!stores.empty()) return bugs;
+  return bugs;
+}
+
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
+                                    const std::string& target) {
+  std::vector<KnownBug> bugs;
   std::error_code absent;
   for (const auto& folder : std::filesystem::directory_iterator(targets, absent)) {
     const auto file = folder.path() / "known-bugs.json", rows = folder.path() / "gallery.json";
@@ -205,15 +222,16 @@ void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& argumen
 std::vector<KnownCause> KnownCausesOf(const std::filesystem::path& targets, const TestRecord& test,
                                       const Judgement& judgement, size_t worst) {
   SeenAnomalies all = SeenAnomaliesOf(judgement);
-  std::vector<std::string> stores;
-  const Json& roles = At(test.target_description, "roles");
-  for (const Json& role : roles) {
-    if (role.contains("target")) stores.push_back(TextAt(role, "target"));
+  std::vector<StoreInStack> stores;
+  for (const auto& [name, role] : At(test.target_description, "roles").items()) {
+    if (!role.contains("target")) continue;
+    stores.push_back({name, TextAt(role, "target"),
+                      test.roles.contains(name) ? test.roles.at(name).size() : 0,
+                      name == TextAt(test.target_description, "serves")});
   }
-  const Json& serving = At(roles, TextAt(test.target_description, "serves"));
-  const std::string target = stores.empty() ? test.target : TextAt(serving, "target");
-  RecogniseBugs(ReadKnownBugs(targets, target, stores), Join(test.options.command, " "),
-                test.target_version, &all);
+  RecogniseBugs(
+      stores.empty() ? ReadKnownBugs(targets, test.target) : ReadKnownBugsOfStack(targets, stores),
+      Join(test.options.command, " "), test.target_version, &all);
   std::ranges::stable_partition(all,
                                 [worst](const SeenAnomaly& seen) { return seen.number == worst; });
   std::vector<KnownCause> causes;

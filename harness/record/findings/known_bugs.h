@@ -31,11 +31,18 @@ struct KnownBug {
   std::string store = {};
 };
 
-/// Those of one target, from all folders in `targets`. A stack has those of its `stores`, and
-/// `target` is the one of them to which its clients talk, if any. Throws UsageError if a file is
-/// wrong.
-std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets, const std::string& target,
-                                    const std::vector<std::string>& stores = {});
+/// Those of one target, from all folders in `targets`. Throws UsageError if a file is wrong.
+std::vector<KnownBug> ReadKnownBugs(const std::filesystem::path& targets,
+                                    const std::string& target);
+
+struct StoreInStack {
+  std::string role, words;  // "db", and "postgres --topology standby"
+  size_t nodes = 1;
+  bool serves = false;  // the clients talk to it
+};
+/// Those of a stack's stores.
+std::vector<KnownBug> ReadKnownBugsOfStack(const std::filesystem::path& targets,
+                                           const std::vector<StoreInStack>& stores);
 
 /// Whether the pattern, with a shell's wildcards, is this word. Spaces and hyphens are the same.
 bool NamesAnomaly(const std::string& pattern, const std::string& word);

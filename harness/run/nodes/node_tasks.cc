@@ -9,6 +9,7 @@
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/nodes/file_tasks.h"
+#include "harness/run/nodes/forget_connections.h"
 #include "harness/run/nodes/work_aside.h"
 
 namespace cleave {
@@ -88,6 +89,7 @@ asio::awaitable<void> Network::Settle() { co_return; }
 asio::awaitable<Json> Node::Perform(Json task) {
   const std::string what = task.at("do");
   if (what == "lose-power") co_return DoPowerTask(*this, task);
+  if (what == kForgetConnectionsTask) co_return ForgetConnections(*this, task.at("peers"));
   if (what == "struck-calls") co_return StruckCalls(task.at("kind").get<DiskTrouble::Kind>());
   if (what == "shift-clock") co_return DoClockTask(*this, task);
   if (what == "free-port") co_return DoPortTask(*this, task);

@@ -105,7 +105,7 @@ std::vector<std::string> WordsOfFields(const AuditFields& fields) {
 
 /// Empty if the target has none.
 std::filesystem::path AuditFileOf(const TargetInfo& info) {
-  if (!info.file.empty()) return {};
+  if (!info.file.empty() || info.connect.only) return {};
   std::error_code absent;
   for (const auto& folder : std::filesystem::directory_iterator(TargetsFolder(), absent)) {
     const std::filesystem::path file = folder.path() / (info.name + ".audit.json");

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/experimental/awaitable_operators.hpp>
+#include <format>
+#include <list>
 
 #include "harness/history/verdict_words.h"
 #include "harness/run/sleep.h"
@@ -15,6 +17,20 @@
 #include "workloads/types/data_types.h"
 
 namespace cleave {
+
+namespace {
+
+struct RequestNumbers {
+  int64_t client, request;
+};
+
+struct UndecidedRequest {
+  Invocation call;
+  RequestNumbers numbers;
+  std::vector<Placeholders> nodes;  // the next one first
+};
+
+}  // namespace
 
 struct TableClients::State {
   struct Tally {
@@ -30,6 +46,7 @@ struct TableClients::State {
   std::optional<Json> absent_value = {};      // it seems to stand for an absent key
   bool met_doubt = false;                     // a response was kMayBeAbsence
   int reads_of_no_key = 0;
+  std::list<UndecidedRequest> undecided = {};
 
   /// A read of a key that nobody writes, on a node that serves, then shows who is right.
   bool DoubtsAbsence() const { return met_doubt && !knows_absence && reads_of_no_key < 3; }
@@ -80,10 +97,6 @@ int64_t FreshNumberFor(const Placeholders& node) {
   static std::atomic<int64_t> taken = 0;
   return ++taken + (node.contains(kUrlOfConnect) ? kBegan : 0);
 }
-
-struct RequestNumbers {
-  int64_t client, request;
-};
 
 class TableClient : public Client {
  public:
@@ -223,6 +236,7 @@ class RetryingClient : public Client {
     Completion done = co_await Attempt(*home_, call, numbers);
     if (!done.served) home_.emplace(state_, nodes_[0]);  // Its connection may be broken.
     if (done.outcome != Outcome::kInfo) co_return done;
+    state_->undecided.push_back({call, numbers, nodes_});
     // A later refusal does not undo the first attempt. The runner ends this loop in its time.
     for (size_t attempt = 1; done.outcome != Outcome::kOk; ++attempt) {
       co_await Sleep(kPauseOfRetry);
@@ -230,10 +244,12 @@ class RetryingClient : public Client {
       done = co_await Attempt(other, call, numbers);
       done.node = other.node();
     }
+    std::erase_if(state_->undecided, [&numbers](const UndecidedRequest& one) {
+      return one.numbers.request == numbers.request;
+    });
     co_return done;
   }
 
- private:
   /// A node that does not answer gets half of the operation's time.
   static asio::awaitable<Completion> Attempt(TableClient& client, const Invocation& call,
                                              RequestNumbers numbers) {
@@ -248,6 +264,7 @@ class RetryingClient : public Client {
     co_return silence;
   }
 
+ private:
   static asio::awaitable<Completion> Caught(TableClient& client, const Invocation& call,
                                             RequestNumbers numbers, std::exception_ptr* fatal) {
     Completion done;
@@ -280,6 +297,35 @@ TableClients::TableClients(std::string file, const ClientTable& table, const std
 std::unique_ptr<Client> TableClients::Open(std::vector<Placeholders> nodes) const {
   if (Retries()) return std::make_unique<RetryingClient>(state_, std::move(nodes));
   return std::make_unique<TableClient>(state_, std::move(nodes[0]));
+}
+
+size_t TableClients::Undecided() const { return state_->undecided.size(); }
+
+asio::awaitable<std::string> TableClients::RepeatOne(std::function<bool(const Json&)> lacks) const {
+  const std::shared_ptr<State> state = state_;
+  UndecidedRequest request = std::move(state->undecided.front());
+  state->undecided.pop_front();
+  TableClient client(state, request.nodes.front());
+  const Completion done = co_await RetryingClient::Attempt(client, request.call, request.numbers);
+  bool ended = done.outcome == Outcome::kOk;
+  if (done.outcome == Outcome::kFail && done.served) {
+    ended = !lacks || !lacks(request.call.value);
+    const auto read = std::ranges::find(state->table, "read", &TableFunction::name);
+    if (read != state->table.end() && read->type == "set") {
+      Invocation look = request.call;
+      look.f = read->name;
+      look.value = nullptr;
+      const Completion seen = co_await RetryingClient::Attempt(client, look, client.NextNumbers());
+      ended = std::count(seen.value.begin(), seen.value.end(), request.call.value) > 0;
+    }
+  }
+  if (ended) co_return "";
+  std::ranges::rotate(request.nodes, request.nodes.begin() + 1);
+  const std::string words =
+      std::format("`{} {}` got {} from {}", request.call.f, PlainText(request.call.value),
+                  done.text.empty() ? "no answer" : done.text, client.node());
+  state->undecided.push_back(std::move(request));
+  co_return words;
 }
 
 bool TableClients::Retries() const { return std::ranges::any_of(state_->table, HasRetry); }

@@ -1,6 +1,7 @@
 // The clients that send the requests of a table.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -20,6 +21,13 @@ class TableClients {
   /// It talks to the first of the `nodes`. A request with "retry" goes to the others in turn.
   std::unique_ptr<Client> Open(std::vector<Placeholders> nodes) const;
   bool Retries() const;
+
+  /// The requests with "retry" whose outcome has stayed unknown.
+  size_t Undecided() const;
+  /// Sends the one that has waited longest again. Returns "" if it has ended, or else the answer.
+  /// A service may refuse what it has done already. So a refusal ends the request too, unless a
+  /// read or `lacks` shows that its value has had no effect. `lacks` may be empty.
+  asio::awaitable<std::string> RepeatOne(std::function<bool(const Json& value)> lacks) const;
 
   struct State;
 

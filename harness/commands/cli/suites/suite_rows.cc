@@ -109,14 +109,17 @@ Plan PlanOfRow(const std::vector<std::string>& words) {
 }
 
 std::vector<KnownBug> KnownBugsOf(const TargetInfo& target) {
-  std::string serving = target.stack.empty() ? target.name : "";
+  if (target.stack.empty()) return ReadKnownBugs(TargetsFolder(), target.name);
+  std::vector<StoreInStack> stores;
   for (const StackRole& role : target.stack) {
     const auto serves = [&role](const NodeRole& one) {
       return one.clients && one.name == role.name;
     };
-    if (std::ranges::any_of(target.roles, serves)) serving = role.words;
+    if (!role.store) continue;
+    stores.push_back({role.name, role.words, static_cast<size_t>(role.nodes),
+                      std::ranges::any_of(target.roles, serves)});
   }
-  return ReadKnownBugs(TargetsFolder(), serving, StoresOfStack(target));
+  return ReadKnownBugsOfStack(TargetsFolder(), stores);
 }
 
 void CheckSuiteRows(Suite* suite) {

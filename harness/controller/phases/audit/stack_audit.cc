@@ -5,6 +5,20 @@
 #include "harness/run/nodes/target_part.h"
 
 namespace cleave {
+namespace {
+
+std::vector<Link> LinksToStores(std::span<const StackRole> roles) {
+  std::vector<Link> links;
+  for (const StackRole& role : roles) {
+    for (const StackRole& store : roles) {
+      for (int i = 0; !role.store && store.store && i < role.nodes * store.nodes; ++i)
+        links.emplace_back(role.first + i / store.nodes, store.first + i % store.nodes);
+    }
+  }
+  return links;
+}
+
+}  // namespace
 
 asio::awaitable<void> StackAudit::AtRest(const LastPhase& phase, Rest rest, TestOutcome* outcome) {
   if (rest != kAfterLastWrites || HasFailedOtherwise(*outcome)) co_return;
@@ -15,6 +29,8 @@ asio::awaitable<void> StackAudit::AtRest(const LastPhase& phase, Rest rest, Test
       if (!roles_[i].store) co_await node->Kill();
     }
   }
+  // The kernel of a killed program sends its last requests again, and they must not reach a store.
+  setup_.cluster.network().Cut(LinksToStores(roles_));
   for (size_t i = 0; i < parts.size(); ++i) {
     if (!roles_[i].store) continue;
     Json record = co_await AuditStore(i, phase, *outcome);

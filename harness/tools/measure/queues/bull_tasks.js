@@ -1,0 +1,29 @@
+// bull_tasks.js client|worker: a job of BullMQ.
+const {Queue, Worker} = require('bullmq');
+
+const url = process.env.REDIS_URL;
+
+async function openClient() {
+  const queue = new Queue('mail', {connection: {url, enableOfflineQueue: false}});
+  queue.on('error', () => {});
+  await queue.waitUntilReady();
+  return {
+    enqueue: async (key, n) => {
+      await queue.add('mail', {n});
+    },
+    close: () => queue.disconnect(),
+  };
+}
+
+async function mail(job) {
+  await new Promise(done => setTimeout(done, 50));
+  console.log('done', job.data.n);
+}
+
+if (process.argv[2] === 'client') {
+  require('cleave_client').serve(openClient);
+} else {
+  const timeouts = {lockDuration: 5000, stalledInterval: 5000, maxStalledCount: 100};
+  const worker = new Worker('mail', mail, {connection: {url}, concurrency: 2, ...timeouts});
+  worker.on('error', error => console.error('error:', error.message));
+}
