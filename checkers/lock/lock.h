@@ -31,9 +31,9 @@ namespace cleave {
 /// asks. Unknown if nobody held a lock. O(n log n), plus the number of holders at each acquisition.
 CheckResult CheckLock(const History& history, const CheckOptions& options);
 
-/// The same for a history that has other functions too. No lease ends a holding there. One without a
-/// release counts only up to its fifth last `hold`, which shows four times a second that the holder
-/// lives. Returns the number of such holdings.
+/// The same for a history that has other functions too. No lease ends a holding there. One without
+/// a release counts only up to its fifth last `hold`, which shows four times a second that the
+/// holder lives. Returns the number of such holdings.
 uint64_t JudgeFinishedHoldings(Findings* findings);
 
 }  // namespace cleave

@@ -254,9 +254,12 @@ TEST(Tidy, EveryRegistryRowHasItsFileAndEveryFileItsRow) {
     std::set<std::string> no_rows;  // defined alike, but something else
   };
   const Registry registries[] = {
-      {"nemesis", R"(^std::unique_ptr<Fault> (Make\w+)\(\))", R"(\b(Make\w+)[,}])", {}},
+      {"nemesis",
+       R"(^std::unique_ptr<Fault> (Make\w+)\(\))",
+       R"(\b(Make\w+)[,}])",
+       {"MakeKillByPower"}},
       {"workloads", R"(^Workload (Make\w+)\()", R"(\b(Make\w+)[,}])", {}},
-      {"targets", R"(^TargetInfo (\w+)\(\) \{)", R"(\b(\w+Target)\(\),)", {}},
+      {"targets", R"(^TargetInfo (\w+)\(\) \{)", R"(\b(\w+Target)\(\),)", {"LoneRedisTarget"}},
       {"checkers", R"(^CheckResult (Check\w+)\(const History& history)", R"(\b(Check\w+)\})", {}},
       {"reports",
        R"(^std::string (Render\w+)\(const ReportInput& \w+\) \{)",

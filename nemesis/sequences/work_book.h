@@ -1,6 +1,7 @@
-// Follows the work of an application, and says which work it owes since the last fault. A node owes only
-// what it has done before, and a lock only if it was in regular use. So nobody misses a standby
-// that never worked, or a lock that is taken once at the start. Times are nanoseconds since the run began.
+// Follows the work of an application, and says which work it owes since the last fault. A node owes
+// only what it has done before, and a lock only if it was in regular use. So nobody misses a
+// standby that never worked, or a lock that is taken once at the start. Times are nanoseconds since
+// the run began.
 #pragma once
 
 #include <algorithm>

@@ -14,8 +14,7 @@ WorkBook::Debt WorkWait::Owed(int64_t now) {
     std::erase_if(idle, [&](const std::string& node) {
       int64_t& last = last_running_.try_emplace(node, now).first->second;
       if (rules_.running(node)) last = now;
-      return given_up_.contains(node) || std::ranges::contains(away_, node) ||
-             now - last > kTimeOfRestart;
+      return given_up_.contains(node) || able_.contains(node) || now - last > kTimeOfRestart;
     });
   }
   return debt;
@@ -30,7 +29,10 @@ WorkWait::Advice WorkWait::Look(int64_t now) {
   if (book.has_effects() && book.first_effect() < 0) return WaitOrBlame(debt, now);
   for (const WorkBook::Work work : {WorkBook::kWrites, WorkBook::kJobs, WorkBook::kLocks}) {
     if (debt.idle[work].empty()) continue;
-    if (std::exchange(work_, work) != work) others_work_since_ = -1;
+    if (std::exchange(work_, work) != work) {
+      others_work_since_ = -1;
+      able_.clear();
+    }
     return LookAtIdle(debt, now);
   }
   return debt.jobs > 0 || !debt.locks.empty() ? WaitOrBlame(debt, now) : kGoOn;
@@ -60,7 +62,8 @@ WorkWait::Advice WorkWait::LookAtIdle(const WorkBook::Debt& debt, int64_t now) {
     given_up_.insert_range(debt.idle[work_]);
     return kWait;
   }
-  away_.assign_range(book.busy(work_));
+  able_.insert_range(book.busy(work_));
+  away_.assign_range(able_);
   scope_ = scope_ == kOldJobs ? kWorkers : scope_;
   book.Probe(true);
   return kTakeAway;
@@ -68,7 +71,8 @@ WorkWait::Advice WorkWait::LookAtIdle(const WorkBook::Debt& debt, int64_t now) {
 
 WorkWait::Advice WorkWait::LookAtProbe(const WorkBook::Debt& debt, int64_t now) {
   if (!debt.idle[work_].empty() && !OthersWork()) return WaitOrBlame(debt, now);
-  given_up_.insert_range(std::exchange(away_, {}));
+  able_.insert_range(rules_.book->busy(work_));
+  away_.clear();
   others_work_since_ = -1;
   return kBringBack;
 }

@@ -53,6 +53,7 @@ class WorkWait {
   std::vector<std::string> away_;
   std::map<std::string, int64_t> last_running_;
   int64_t others_work_since_ = -1;
+  std::set<std::string> able_;  // have done that work, so each further probe takes them away
   std::set<std::string> given_up_;
   size_t probes_ = 0;
 };

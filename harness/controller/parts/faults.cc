@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
-#include "harness/commands/init/learn/conditions.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/repeat_command.h"

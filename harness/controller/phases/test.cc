@@ -17,7 +17,6 @@
 #include "harness/controller/phases/write_record.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
-#include "harness/history/work_marks.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/record/standstill.h"
@@ -163,37 +162,6 @@ void RunningTest::Enter(RunPhase phase) {
   if (Phase() == kDone) mark["restarts"] = restarts_;
   const int64_t marked_at = Mark("phase", std::move(mark));
   if (phase == kMain) main_at_ = marked_at;
-}
-
-int64_t RunningTest::Mark(const std::string& what, Json value) {
-  Event event;
-  event.time = runner_.Now();
-  event.process = kNemesis;
-  event.type = EventType::kInfo;
-  event.f = what;
-  event.value = value;
-  if (what == "leader") named_leader_ = TextAt(value, "node", named_leader_);
-  try {
-    event.time = runner_.Mark(what, std::move(value));
-  } catch (const std::exception& e) {
-    Failed(e.what());
-  }
-  for (const auto& part : parts_) part->TakeMark(event);
-  if (what == kStandstillMark && !setup_.options.keep_going) {
-    stood_still_ = true;
-    Warn(
-        "stopped, because the store has not served for its recovery time (use --keep-going to go "
-        "on)");
-    StopSoon(kMain);
-  }
-  if (what == kWorkStoppedMark && Phase() == kMain && !setup_.options.keep_going) {
-    stood_still_ = event.value.contains("workers");
-    StopSoon(kMain);  // A restart could cure it.
-  }
-  if (what != kViolationMark) return event.time;
-  Violated("the first violation: " + event.value.value("what", ""));
-  StopFor(event.value.value("anomaly", ""));
-  return event.time;
 }
 
 void RunningTest::Failed(const std::string& why, const char* cause) {

@@ -1,8 +1,11 @@
 // The clients of a test, and who hears of their events.
 #include <algorithm>
 
+#include "harness/base/json_at.h"
 #include "harness/controller/parts/runner_limits.h"
 #include "harness/controller/phases/test_state.h"
+#include "harness/history/work_marks.h"
+#include "harness/record/standstill.h"
 #include "harness/run/clients/workload_client.h"
 
 namespace cleave {
@@ -117,6 +120,37 @@ void RunningTest::ObserveThread(const Event& event) {
   if (Phase() == kFinal && !answers_.NeverWorked(true).empty()) StopSoon(kFinal);
   if (workload.on_result && event.type == EventType::kOk)
     workload.on_result(thread, event.f, event.key, event.value);
+}
+
+int64_t RunningTest::Mark(const std::string& what, Json value) {
+  Event event;
+  event.time = runner_.Now();
+  event.process = kNemesis;
+  event.type = EventType::kInfo;
+  event.f = what;
+  event.value = value;
+  if (what == "leader") named_leader_ = TextAt(value, "node", named_leader_);
+  try {
+    event.time = runner_.Mark(what, std::move(value));
+  } catch (const std::exception& e) {
+    Failed(e.what());
+  }
+  for (const auto& part : parts_) part->TakeMark(event);
+  if (what == kStandstillMark && !setup_.options.keep_going) {
+    stood_still_ = true;
+    Warn(
+        "stopped, because the store has not served for its recovery time (use --keep-going to go "
+        "on)");
+    StopSoon(kMain);
+  }
+  if (what == kWorkStoppedMark && Phase() == kMain && !setup_.options.keep_going) {
+    stood_still_ = event.value.contains("workers");
+    StopSoon(kMain);  // A restart could cure it.
+  }
+  if (what != kViolationMark) return event.time;
+  Violated("the first violation: " + event.value.value("what", ""));
+  StopFor(event.value.value("anomaly", ""));
+  return event.time;
 }
 
 }  // namespace cleave
