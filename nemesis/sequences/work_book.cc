@@ -104,7 +104,7 @@ void WorkBook::TakeAcquire(const Event& event) {
   lock.holders[event.node] = {event.node, event.key, static_cast<int32_t>(event.process), calm_};
   lock.recurs = ++lock.of_life[event.node] >= kAcquiresOfRegularUse || lock.recurs;
   if (calm_ && lock.last_acquire >= calm_since_)
-    lock.longest_gap = std::max(lock.longest_gap, event.time - lock.last_acquire);
+    lock.gaps = {lock.gaps[1], event.time - lock.last_acquire};
   lock.last_acquire = event.time;
   if (!calm_ && !probing_) return;
   ++lock.acquires;
@@ -113,8 +113,8 @@ void WorkBook::TakeAcquire(const Event& event) {
 
 bool WorkBook::IsInUse(const Lock& lock, int64_t now) const {
   if (!lock.changes_hands) return !lock.holders.empty();
-  return lock.recurs && 10 * lock.longest_gap < patience_ &&
-         now - lock.last_acquire <= 3 * lock.longest_gap + kSecond / 2;
+  const int64_t gap = std::ranges::max(lock.gaps);
+  return lock.recurs && 10 * gap < patience_ && now - lock.last_acquire <= 3 * gap + kSecond / 2;
 }
 
 bool WorkBook::IsTakenAgain(const Lock& lock) {
@@ -126,8 +126,11 @@ void WorkBook::TakeFault(const Event& event) {
   if (!operation) return;
   for (auto& [name, lock] : locks_) {
     // A lock that is still owed from an earlier fault stays so.
-    if (calm_ && IsInUse(lock, event.time)) expected_locks_.insert(name);
-    if (calm_ && !IsInUse(lock, event.time) && IsTakenAgain(lock)) expected_locks_.erase(name);
+    if (calm_ && !probing_ && IsInUse(lock, event.time)) {
+      expected_locks_.insert(name);
+    } else if (calm_ && !probing_ && IsTakenAgain(lock)) {
+      expected_locks_.erase(name);
+    }
     for (Holder& holder : lock.holders | std::views::values) holder.undisturbed = false;
     if (!probing_) lock.acquires = 0;
   }

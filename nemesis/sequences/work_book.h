@@ -100,7 +100,8 @@ class WorkBook {
     std::map<std::string, int> of_life;     // acquires of each node's present program
     bool changes_hands = false;             // It was released although nothing had failed.
     bool recurs = false;                    // One program has taken it again and again.
-    int64_t last_acquire = -1, longest_gap = 0;
+    int64_t last_acquire = -1;
+    std::array<int64_t, 2> gaps = {};  // the last ones between its acquires, without a fault
     int acquires = 0;  // since the last fault
   };
 

@@ -24,15 +24,15 @@ class UndecidedRequests : public RunPart {
     const TableClients* const clients = run_.setup.target.described_store()->retrying_clients();
     if (clients == nullptr || stopped_ || last.recovery.limit == 0) co_return;
     if (!last.recovery.unhealed.empty()) co_return;
-    std::function<bool(const Json&)> lacks;
+    std::function<bool(const Json&)> shows;
     if (book_ && book_->has_effects())
-      lacks = [this](const Json& job) { return !book_->HasRun(job); };
+      shows = [this](const Json& job) { return book_->HasRun(job); };
     const int64_t began = last.runner.Now();
     const int64_t patience = std::max(last.recovery.limit, 2 * run_.plan.target->traits.lease);
     const std::set<const Node*> nodes(last.nodes.begin(), last.nodes.end());
     for (int64_t progress = began; clients->Undecided() > 0 && !*last.recovery.give_up;) {
       waits_for_ = "the end of " + CountOf(clients->Undecided(), "request");
-      const std::string answer = co_await clients->RepeatOne(lacks);
+      const std::string answer = co_await clients->RepeatOne(shows);
       const int64_t now = last.runner.Now();
       if (answer.empty()) {
         progress = now;

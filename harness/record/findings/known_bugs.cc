@@ -88,6 +88,7 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const SeenAnoma
     const auto there = of_write.find(bug.where);
     if (there == of_write.end()) continue;
     faults.push_back(NamesNeeded(std::vector(there->second.begin(), there->second.end())));
+    if (!bug.store.empty()) faults.front() += faults.back();  // Only the places name roles.
   }
   std::string requests = NamesNeeded(ContextOf(seen.needs).requests);
   for (const SeenAnomaly& other : all) {

@@ -186,7 +186,7 @@ class Blame(Production):
     def test_a_request_must_end_but_a_service_may_refuse_what_it_has_done(self):
         calm = ["--nemesis", "none", "--ops", 30, "--concurrency", 2, "--no-audit"]
         said = self.says(1, self.service("stuck"), *calm, "--recovery-time", "3s")
-        self.assertRegex(said, r"of unknown outcome never ended.*`add 3` got .*409")
+        self.assertRegex(said, r"of unknown outcome never ended.*`add 3` got status 409")
         self.says(0, self.service("pays"), *calm)
 
     def test_a_known_bug_of_the_store_that_loses_no_work_is_a_note(self):
@@ -217,7 +217,7 @@ class Blame(Production):
     def test_a_dry_run_names_a_worker_that_exits(self):
         stack = self.queue("")
         stack["roles"]["worker"] = {"start": ["sh", "-c", "echo no store; exit 1"], "exits": True}
-        said = self.cleave(1, "doctor", self.write("store.json", stack))
+        said = self.cleave(255, "doctor", self.write("store.json", stack))
         self.assertIn("no store", said)
 
     def test_the_locks_of_a_file_with_a_client_are_judged_by_default(self):

@@ -301,29 +301,29 @@ std::unique_ptr<Client> TableClients::Open(std::vector<Placeholders> nodes) cons
 
 size_t TableClients::Undecided() const { return state_->undecided.size(); }
 
-asio::awaitable<std::string> TableClients::RepeatOne(std::function<bool(const Json&)> lacks) const {
+asio::awaitable<std::string> TableClients::RepeatOne(std::function<bool(const Json&)> shows) const {
   const std::shared_ptr<State> state = state_;
   UndecidedRequest request = std::move(state->undecided.front());
   state->undecided.pop_front();
   TableClient client(state, request.nodes.front());
   const Completion done = co_await RetryingClient::Attempt(client, request.call, request.numbers);
   bool ended = done.outcome == Outcome::kOk;
-  if (done.outcome == Outcome::kFail && done.served) {
-    ended = !lacks || !lacks(request.call.value);
-    const auto read = std::ranges::find(state->table, "read", &TableFunction::name);
-    if (read != state->table.end() && read->type == "set") {
-      Invocation look = request.call;
-      look.f = read->name;
-      look.value = nullptr;
-      const Completion seen = co_await RetryingClient::Attempt(client, look, client.NextNumbers());
-      ended = std::count(seen.value.begin(), seen.value.end(), request.call.value) > 0;
-    }
+  const auto read = std::ranges::find(state->table, "read", &TableFunction::name);
+  if (!ended && read != state->table.end() && read->type == "set") {
+    Invocation look = request.call;
+    look.f = read->name;
+    look.value = nullptr;
+    TableClient reader(state, request.nodes.front());
+    const Completion seen = co_await RetryingClient::Attempt(reader, look, reader.NextNumbers());
+    ended = std::count(seen.value.begin(), seen.value.end(), request.call.value) > 0;
+  } else if (!ended) {
+    ended = shows ? shows(request.call.value) : done.outcome == Outcome::kFail && done.served;
   }
   if (ended) co_return "";
   std::ranges::rotate(request.nodes, request.nodes.begin() + 1);
   const std::string words =
-      std::format("`{} {}` got {} from {}", request.call.f, PlainText(request.call.value),
-                  done.text.empty() ? "no answer" : done.text, client.node());
+      std::format("`{} {}` {} on {}", request.call.f, PlainText(request.call.value),
+                  done.text.empty() ? "got no answer" : done.text, client.node());
   state->undecided.push_back(std::move(request));
   co_return words;
 }
