@@ -363,20 +363,41 @@ TEST(KnownBugs, ABugDoesNotMatchTheRestOfItsFamily) {
 }
 
 TEST(KnownBugsOfAStack, AStoreBehindAnApplicationIsBlamedForItsCrashButNotForALoss) {
-  const auto recognised = [](const std::string& target, const std::vector<std::string>& stores,
-                             const std::string& version) {
+  const auto recognised = [](const std::vector<KnownBug>& bugs, const std::string& version) {
     SeenAnomalies all = {{"lost", "lost write", ""},
                          {"crashed", "crashed", "", "Stream listpack bad entry count"}};
     all[0].needs = {{"faults", {"kill"}}};
-    RecogniseBugs(ReadKnownBugs(ShippedTargets(), target, stores), "", version, &all);
+    RecogniseBugs(bugs, "", version, &all);
     return std::vector{all[0].bug.id, all[1].bug.id};
   };
-  EXPECT_THAT(recognised("redis-sentinel", {}, "8.0.1"),
+  const auto of_stack = [](size_t nodes, bool serves) {
+    return ReadKnownBugsOfStack(ShippedTargets(), {{"db", "redis-sentinel", nodes, serves}});
+  };
+  EXPECT_THAT(recognised(ReadKnownBugs(ShippedTargets(), "redis-sentinel"), "8.0.1"),
               testing::ElementsAre("redis-sentinel-lost-writes", "redis-unloadable-stream"));
-  EXPECT_THAT(recognised("redis-sentinel", {"redis-sentinel"}, "with redis-sentinel 8.0.1"),
+  EXPECT_THAT(recognised(of_stack(3, true), "with redis-sentinel 8.0.1"),
               testing::ElementsAre("redis-sentinel-lost-writes", "redis-unloadable-stream"));
-  EXPECT_THAT(recognised("", {"redis-sentinel"}, "with postgres 15.1, redis-sentinel 8.0.1"),
+  EXPECT_THAT(recognised(of_stack(1, true), "with redis-sentinel 8.0.1"),
               testing::ElementsAre("", "redis-unloadable-stream"));
+  EXPECT_THAT(recognised(of_stack(3, false), "with postgres 15.1, redis-sentinel 8.0.1"),
+              testing::ElementsAre("", "redis-unloadable-stream"));
+}
+
+TEST(KnownBugsOfAStack, ASettingIsNamedOnlyIfItsOwnStoreHasCrashed) {
+  const auto recognised = [](const std::string& store, const std::string& fault,
+                             const std::string& role) {
+    SeenAnomalies all = {{"never-ran", "job that never ran", ""}};
+    all[0].needs = {{"faults", {fault}}};
+    all[0].needs["places"][0]["between"] = Json::array({fault, fault + "@" + role});
+    RecogniseBugs(ReadKnownBugsOfStack(ShippedTargets(), {{"db", store}}), "", "", &all);
+    return all[0].bug.id;
+  };
+  EXPECT_EQ(recognised("redis", "kill", "db"), "redis-without-log");
+  EXPECT_EQ(recognised("redis", "kill", "worker"), "");
+  EXPECT_EQ(recognised("redis --appendonly yes", "kill", "db"), "");
+  EXPECT_EQ(recognised("redis --appendonly yes", "power-loss", "db"), "redis-power-loss");
+  EXPECT_EQ(recognised("redis-sentinel", "power-loss", "db"), "redis-power-loss");
+  EXPECT_EQ(recognised("redis-sentinel --appendfsync always", "power-loss", "db"), "");
 }
 
 }  // namespace

@@ -55,8 +55,13 @@ class KeptScene : public FailureScene {
 
   asio::awaitable<std::string> FindViolation(const TestOutcome& outcome, RunPhase phase) override {
     if (!IsWorthJudging(outcome, phase)) co_return "";
-    // Meanwhile, agents must hear from the event loop.
-    const std::function<Json()> judge = [this, outcome] { return JudgeSoFar(outcome); };
+    // Local workers add effects all the time, and a thread could read a half-written history. But
+    // agents must hear from the event loop meanwhile.
+    std::optional<RecordedRun> run;
+    if (IsLocal(plan_.options)) run = ReadRun(setup_.directory.path());
+    const std::function<Json()> judge = [this, outcome, &run] {
+      return JudgeSoFar(run ? std::move(*run) : ReadRun(setup_.directory.path()), outcome);
+    };
     const Json found = co_await WorkAside(judge);
     idle_ = found != Json("");
     co_return found.get<std::string>();
@@ -173,8 +178,7 @@ class KeptScene : public FailureScene {
     if (!why.empty()) setup_.options.warnings.push_back("the data was not saved: " + why);
   }
 
-  std::string JudgeSoFar(const TestOutcome& outcome) const {
-    RecordedRun run = ReadRun(setup_.directory.path());
+  std::string JudgeSoFar(RecordedRun run, const TestOutcome& outcome) const {
     run.workload = plan_.workload.file;
     NoteOutcome(outcome, &run.test.value());
     CheckOptions options;

@@ -112,7 +112,8 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const SeenAnoma
 /// A bug shows under another name in each workload.
 bool IsSymptom(const std::string& pattern, const SeenAnomalies& all, const SeenAnomaly& seen) {
   if (!seen.features.empty()) return false;
-  const AnomalyInfo kind = AnomalyNamed(seen.kind);
+  AnomalyInfo kind = AnomalyNamed(seen.kind);
+  if (kind.name.empty()) kind = AnomalyNamed(seen.name);
   const bool stale =
       kind.Has(AnomalyInfo::kByStaleRead) || AnomalyNamed(seen.name).Has(AnomalyInfo::kNeedsClock);
   if (pattern == "symptom:stale-read") return stale && BroadId(all, seen) != "lost-writes";

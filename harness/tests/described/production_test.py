@@ -152,12 +152,12 @@ class Faults(Production):
             """)
         stack = {"name": "peer", "serves": "redis",
                  "roles": {"redis": {"target": "redis --appendonly yes --appendfsync always"},
-                           "peer": {"start": ["python3", "-S", "{dir}/peer.py"]}}}
+                           "watcher": {"start": ["python3", "-S", "{dir}/peer.py"]}}}
         for fault, seen in [("power-loss", "TimeoutError BlockingIOError"), ("kill", "b''")]:
             steps = [{"after": {"log": "enter", "node": "n2"}, "f": f"start-{fault}",
                       "value": {"nodes": ["n1"]}},
                      {"after": {"log": "saw", "node": "n2"}, "f": f"stop-{fault}"}]
-            stack["roles"]["peer"]["start"][:0] = ["sh", "-c", 'sleep 1; exec "$@"', "-"]
+            stack["roles"]["watcher"]["start"][:0] = ["sh", "-c", 'sleep 1; exec "$@"', "-"]
             self.says((0, 2), stack, *LIGHT, "--time-limit", "8s", "--no-audit",
                       "--schedule", self.write("fault.json", {"faults": steps}))
             self.assertIn(seen, self.stored("nodes/n2/server.log"))
