@@ -1,6 +1,7 @@
 // power-loss: chosen nodes lose power at the same moment, and start again later. Their disks lose
 // what was written and not synced. The evidence is that of a kill, and what each disk has lost.
 #include "harness/run/nodes/on_node.h"
+#include "harness/run/nodes/target_part.h"
 #include "nemesis/choice.h"
 #include "nemesis/faults.h"
 #include "nemesis/process/kill_first.h"
@@ -25,6 +26,18 @@ bool TakeStrict(Json* parameters) {
   return true;
 }
 
+/// Redis needs a repair after zeros in its log, which says nothing about the application beside it.
+bool StrikesShippedRole(const FaultContext& context, const Json& parameters) {
+  for (const TargetPart* part : context.target.parts()) {
+    if (!context.target.Description().contains("roles") || part->target().described_store())
+      continue;
+    for (const Json& node : parameters.at("nodes")) {
+      if (part->Has(FindNode(context.cluster, node))) return true;
+    }
+  }
+  return false;
+}
+
 class PowerLossFault : public KillFirst {
  public:
   PowerLossFault() : KillFirst("lost", MakeKillByPower()) {}
@@ -38,7 +51,8 @@ class PowerLossFault : public KillFirst {
       throw FaultError("\"zeros\" must be true or false, not " + DumpJson(zeros));
     }
     parameters = co_await KillFirst::Choose(context, std::move(parameters));
-    if (zeros == false) parameters["zeros"] = false;
+    if (zeros == false || StrikesShippedRole(context, parameters))
+      parameters["zeros"] = zeros == true;
     if (strict) parameters["strict"] = true;
     if (unsynced.is_null()) unsynced = context.random.Chance(0.5) ? kLost : kTorn;
     if (unsynced != kLost && unsynced != kTorn) {

@@ -137,10 +137,11 @@ class Faults(Production):
             import socket, time
             link = socket.create_connection(("redis", 6379))
             link.sendall(b"PING\\r\\n")
-            print("enter", link.recv(99), flush=True)
+            link.recv(99)
             while True:
                 try:
-                    socket.create_connection(("redis", 6379), 1).close()
+                    socket.create_connection(("redis", 6379), 3).close()
+                    print("enter", flush=True)
                     time.sleep(0.1)
                 except OSError as error:
                     link.setblocking(False)
@@ -157,9 +158,9 @@ class Faults(Production):
             steps = [{"after": {"log": "enter", "node": "n2"}, "f": f"start-{fault}",
                       "value": {"nodes": ["n1"]}},
                      {"after": {"log": "saw", "node": "n2"}, "f": f"stop-{fault}"}]
-            stack["roles"]["watcher"]["start"][:0] = ["sh", "-c", 'sleep 1; exec "$@"', "-"]
-            self.says((0, 2), stack, *LIGHT, "--time-limit", "8s", "--no-audit",
+            self.says((0, 2), stack, *LIGHT, "--time-limit", "10s", "--no-audit",
                       "--schedule", self.write("fault.json", {"faults": steps}))
+            self.assertEqual('"zeros":false' in self.stored("schedule.json"), fault != "kill")
             self.assertIn(seen, self.stored("nodes/n2/server.log"))
 
 
