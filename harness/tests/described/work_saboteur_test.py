@@ -92,7 +92,7 @@ class Saboteur(Case):
     def expect_right(self, cases, words=lambda case: ["--sequences", "usual"]):
         needs_namespaces()
         self.struck = 0
-        with ThreadPoolExecutor(6) as pool:
+        with ThreadPoolExecutor(8) as pool:
             found = list(filter(None, pool.map(lambda one: self.mistake(one, words(one)), cases)))
         print(f"{len(cases)} applications, {self.struck} stopped, {len(found)} wrong verdicts")
         self.assertEqual(found, [], "\n\n".join(found))
