@@ -19,6 +19,8 @@ CrashPoint::CrashPoint(const Recording& recording, CrashRules rules, size_t poin
       durable_names_(recording.first_names()) {
   for (size_t place = 0; place < point; ++place) {
     const LoggedCall& call = recording.calls()[place];
+    if (call.kind == LoggedCall::kSync && rules == CrashRules::kStrict)
+      syncs_.emplace(call.file, place);
     if (!call.ChangesNames()) continue;
     if (MayKeepOldName(place) && recording.NameSettledAt(place) <= point) pending_.push_back(place);
     if (place >= committed_ && recording.NameSettledAt(place) > point) {
@@ -164,6 +166,10 @@ CrashPoint::Names CrashPoint::NamesAfter(const Loss& loss, size_t end, Loss* all
       continue;
     }
     lost.push_back(place);
+    // The file systems that reorder names save that of a new file with its sync.
+    const auto sync = syncs_.lower_bound({call.file, place});
+    if (call.kind == LoggedCall::kCreate && sync != syncs_.end() && sync->first == call.file)
+      end = std::min(end, sync->second);
     if (parts.empty() && all != nullptr) all->push_back({place});
   }
   for (const LostPart& part : loss) {

@@ -6,6 +6,8 @@
 // do not build on a lost one.
 #pragma once
 
+#include <set>
+
 #include "harness/cluster/states/loss.h"
 #include "harness/cluster/states/recording.h"
 
@@ -56,6 +58,7 @@ class CrashPoint {
   std::vector<size_t> pending_, pending_names_;
   std::map<size_t, off_t> sizes_before_;
   std::map<FileId, std::vector<const Recording::Change*>> changes_;  // that no sync has saved
+  std::set<std::pair<FileId, size_t>> syncs_;
   Names durable_names_;
   mutable Nodes unharmed_;  // files that lose nothing
 };

@@ -165,6 +165,17 @@ TEST_F(CrashStates, OnlyTheStrictRulesKeepALaterNameWithoutAnEarlierOne) {
   }
 }
 
+TEST_F(CrashStates, NoLaterNameOvertakesThatOfANewFileAfterItsSync) {
+  Begin();
+  Write("first", 0, "", fsync);
+  Write("second", 0, "");
+  const Recording recording = Finish();
+  const CrashPoint point(recording, CrashRules::kStrict, recording.calls().size());
+  const FileTree state = point.Leave({{0}});
+  EXPECT_EQ(state->Find("first"), nullptr);
+  EXPECT_EQ(state->Find("second"), nullptr);
+}
+
 TEST_F(CrashStates, ALostTruncationMayHaveZeroedTheRestOfItsPage) {
   Begin();
   std::filesystem::resize_file(At("a"), 100);
