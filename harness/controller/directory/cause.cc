@@ -103,8 +103,10 @@ class CauseFinder {
   /// Prefers a nearby crash that fails with nothing lost, because then no sync can be the fix.
   void PreferNoLoss() {
     constexpr size_t kMostPoints = 32;
-    const size_t first =
+    size_t first =
         std::max(std::max<size_t>(crash_.loss.front().call, 1) + kMostPoints, crash_.point);
+    // The same loss has passed before this line, so an earlier failure has another cause.
+    if (calls_[crash_.point - 1].kind == LoggedCall::kLine) first = crash_.point + kMostPoints;
     // What follows a failed call has another cause.
     const size_t last =
         crash_.Failure() ? calls_.size() : recording_.failure().value_or(calls_.size());

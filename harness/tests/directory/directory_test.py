@@ -364,6 +364,12 @@ class Verdicts(Case):
         self.directory(1, line, KEPT, "--nemesis", "error-point:eio")
         self.assertEqual(self.causes(), [("ignored-sync-error", "go on after a failed sync f")])
 
+    def test_a_lost_promise_is_not_blamed_on_an_earlier_update_that_is_not_atomic(self):
+        check = f"test ! -e {{data}}/f || test -s {{data}}/f || exit 1; {KEPT}"
+        self.directory(1, "echo 1 > {data}/f && sync {data}/f && echo saved", check,
+                       "--nemesis", "crash-point")
+        self.assertIn(("missing-sync", "sync / before a line"), self.causes())
+
     def test_the_last_sync_of_a_kind_fails_before_any_write_does(self):
         line = ("for n in 1 2 3 4; do echo $n >> {data}/f || { echo write >> failed; exit 1; }; "
                 "sync {data}/f || { echo $n >> failed; exit 1; }; echo saved; done")
