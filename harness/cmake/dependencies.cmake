@@ -49,7 +49,6 @@ if(NOT CLEAVE_FUZZ)
   # Its module names the parts of Abseil that newer versions need. Link only the libraries.
   cleave_module(RE2 re2)
   cleave_module(PCRE2 libpcre2-8)
-  cleave_module(YAML yaml-cpp)
   # Link only its library: it defines _FILE_OFFSET_BITS, with which no precompiled header would do.
   cleave_module(HIREDIS hiredis)
   # The precompiled headers include these, also from a prefix that the compiler does not search.

@@ -1,5 +1,7 @@
 """What the tests in Python share. They find this file through their parent folder."""
+import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -12,6 +14,22 @@ ROOT = Path(__file__).resolve().parents[2]
 def needs_namespaces():
     if subprocess.call(["unshare", "-rn", "true"]) != 0:
         raise unittest.SkipTest("this machine allows no user namespaces")
+
+
+def needs_compose(cleave: str) -> None:
+    """Installs Compose as the programs of a store, and puts it into PATH."""
+    if shutil.which("docker-compose"):
+        return
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "compose.json")
+        file.write_text(json.dumps({"name": "compose", "conda": ["docker-compose"],
+                                    "check": ["docker-compose", "version"],
+                                    "start": ["false"], "ready": ["false"]}))
+        installed = run(cleave, "install", file)
+    if installed.returncode != 0:
+        raise unittest.SkipTest("Compose cannot be installed: " + installed.stderr)
+    cache = os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache"
+    os.environ["PATH"] += f":{cache}/cleave/programs/compose/bin"
 
 
 def run(*words, **options):

@@ -325,7 +325,10 @@ void RequirePlaceholders(const DescriptionReader& in, const UserDescription& out
   require("audit", WordsOfAudit(in), all);
   require("peers", {out.peer}, peer);
   require("install", out.install, {});
-  for (const auto& [name, text] : out.environment) require("environment", {text}, all);
+  // A value from elsewhere is a text, whatever it looks like.
+  for (const auto& [name, text] : out.environment) {
+    if (At(At(in.json(), "environment"), name).is_string()) require("environment", {text}, all);
+  }
 }
 
 }  // namespace

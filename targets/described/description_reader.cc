@@ -9,13 +9,16 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/piped.h"
+#include "harness/base/shell_word.h"
 #include "harness/base/user_json.h"
 #include "harness/base/user_text.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
+#include "targets/described/compose_model.h"
 #include "targets/described/description.h"
 #include "targets/described/description_secrets.h"
 #include "targets/described/dot_env.h"
+#include "targets/described/requests/response_value.h"
 
 namespace cleave {
 
@@ -115,11 +118,54 @@ std::vector<TargetFlag> DescriptionReader::Settings() const {
 }
 
 bool DescriptionReader::IsReference(const Json& value) {
-  const size_t members = At(value, "file").is_string() ? 2 : 1;
+  const size_t members = At(value, "file").is_string() || At(value, "compose").is_string() ? 2 : 1;
   return At(value, "from").is_string() && value.size() == members;
 }
 
+Json DescriptionReader::FromCompose(const std::string& field, const Json& reference) const {
+  const std::string place = TextAt(reference, "from"), file = TextAt(reference, "compose");
+  Json value;
+  try {
+    value = ComposeModel::Of(Folder() / file).Take(place);
+  } catch (const std::exception& error) {
+    Fail(std::format("\"{}\": {}", field, error.what()));
+  }
+  if (value.is_null()) Fail(std::format("\"{}\": {} has no {}", field, file, place));
+  return value;
+}
+
+std::map<std::string, std::string> DescriptionReader::EnvFile() const {
+  const Json& given = At(json(), "env_file");
+  std::map<std::string, std::string> variables;
+  if (IsReference(given) && given.contains("compose")) {
+    const Json values = FromCompose("env_file", given);
+    if (!values.is_object()) Expect("env_file", "the place of a service's environment", given);
+    for (const auto& [name, value] : values.items()) variables[name] = PlainText(value);
+    return variables;
+  }
+  const bool of_foreman = given.size() == 1 && At(given, "foreman").is_string();
+  const std::filesystem::path file =
+      Folder() / (of_foreman ? TextAt(given, "foreman") : Text("env_file", ""));
+  if (std::error_code none; !is_regular_file(file, none)) {
+    Fail("\"env_file\": there is no file " + file.string());
+  }
+  variables = (of_foreman ? ParseForemanEnv : ParseDotEnv)(ReadUserText(file));
+  for (const auto& [name, value] : variables) {
+    AddSecret(value);  // Its name need not show that it is one.
+    for (const std::string& part : SecretsIn(value)) AddSecret(part);
+  }
+  return variables;
+}
+
 std::string DescriptionReader::FromCaller(const std::string& field, const Json& reference) const {
+  if (reference.contains("compose")) {
+    const Json value = FromCompose(field, reference);
+    if (!value.is_structured()) return PlainText(value);
+    std::vector<std::string> words;
+    for (const auto& [name, part] : value.items())
+      words.push_back(QuotedForSh((value.is_object() ? name + "=" : "") + PlainText(part)));
+    return Join(words, " ");
+  }
   const std::string name = TextAt(reference, "from"), file = TextAt(reference, "file");
   const std::filesystem::path path = DescriptionPath(file_).parent_path() / file;
   std::map<std::string, std::string> variables;

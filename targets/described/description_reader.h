@@ -39,14 +39,17 @@ class DescriptionReader : public JsonReader {
   std::string Name() const;
   std::vector<TargetFlag> Settings() const;
   std::map<std::string, std::string> Environment() const;
+  /// The variables of "env_file". They become secrets, unless a Compose file has them as they are.
+  std::map<std::string, std::string> EnvFile() const;
   std::vector<std::string> Packages() const;
   /// Those of the first node. Only with `steps` and `lists` may they differ by node.
   std::map<std::string, int> Ports(std::map<std::string, int>* steps = nullptr,
                                    std::map<std::string, std::vector<int>>* lists = nullptr) const;
 
  private:
-  /// {"from": NAME}, with or without "file".
+  /// {"from": NAME}, with or without "file"; or {"from": PLACE, "compose": FILE}.
   static bool IsReference(const Json& value);
+  Json FromCompose(const std::string& field, const Json& reference) const;
   std::string FromCaller(const std::string& field, const Json& reference) const;
 
   const std::filesystem::path& file_;

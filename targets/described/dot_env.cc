@@ -26,6 +26,12 @@ std::string WithDotEnvVariables(const std::string& value, bool quoted,
   return text;
 }
 
+std::string WithPlainLineEnds(std::string text) {
+  static const RE2 kEnd(R"(\r\n?)", RE2::Latin1);
+  RE2::GlobalReplace(&text, kEnd, "\n");
+  return text;
+}
+
 }  // namespace
 
 std::map<std::string, std::string> ParseDotEnv(const std::string& text) {
@@ -33,8 +39,7 @@ std::map<std::string, std::string> ParseDotEnv(const std::string& text) {
   static const RE2 kName(R"([ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*)"),
       kSingle(R"('([^']*)')", RE2::Latin1), kDouble(R"re((?s)"((?:[^"\\]|\\.)*)")re", RE2::Latin1),
       kLine(R"((.*)\n?)", RE2::Latin1), kComment(R"((?:^#.*|[ \t]+#.*|[ \t]+)$)", RE2::Latin1);
-  std::string lines = text;
-  std::erase(lines, '\r');
+  const std::string lines = WithPlainLineEnds(text);
   std::map<std::string, std::string> variables;
   for (re2::StringPiece rest(lines); !rest.empty();) {
     std::string name, value, line;
@@ -46,6 +51,21 @@ std::map<std::string, std::string> ParseDotEnv(const std::string& text) {
     RE2::Replace(&line, kComment, "");
     if (!literal) value = WithDotEnvVariables(quoted ? value : line, quoted, variables);
     variables[name] = value;
+  }
+  return variables;
+}
+
+std::map<std::string, std::string> ParseForemanEnv(const std::string& text) {
+  static const RE2 kLine(R"re((?m)^(\w+)=(?:'(.*)'|"(.*)"|(.*))$)re", RE2::Latin1),
+      kNewLine(R"(\\n)", RE2::Latin1), kEscaped(R"(\\(.))", RE2::Latin1);
+  const std::string lines = WithPlainLineEnds(text);
+  std::map<std::string, std::string> variables;
+  re2::StringPiece rest(lines);
+  for (std::string name, literal, quoted, bare;
+       RE2::FindAndConsume(&rest, kLine, &name, &literal, &quoted, &bare);) {
+    RE2::GlobalReplace(&quoted, kNewLine, "\n");
+    RE2::GlobalReplace(&quoted, kEscaped, R"(\1)");
+    variables[name] = literal.append(quoted).append(bare);
   }
   return variables;
 }

@@ -16,5 +16,19 @@ TEST(DotEnv, ReadsBlanksQuotesAndCommentsAndExecutesNothing) {
             expected);
 }
 
+TEST(DotEnv, ForemanKnowsNoCommentsAndNoVariables) {
+  const std::map<std::string, std::string> expected = {
+      {"A", "#ff0000 # b"}, {"B", "pa$word"}, {"C", "it's"}, {"D", "a\n\"b\""}, {"E", "'a"}};
+  EXPECT_EQ(ParseForemanEnv("A=#ff0000 # b\nB=pa$word\r\nC='it's'\nD=\"a\\n\\\"b\\\"\"\n"
+                            "export F=1\n G=1\nE='a"),
+            expected);
+}
+
+TEST(DotEnv, ALoneCarriageReturnEndsALine) {
+  const std::map<std::string, std::string> expected = {{"A", "1"}, {"B", "2"}};
+  for (const auto parse : {ParseDotEnv, ParseForemanEnv})
+    EXPECT_EQ(parse("# x\rA=1\rB=2\r"), expected);
+}
+
 }  // namespace
 }  // namespace cleave

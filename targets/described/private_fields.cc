@@ -7,10 +7,7 @@
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
 #include "harness/base/unprivileged.h"
-#include "harness/base/user_text.h"
-#include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/kernel_settings.h"
-#include "targets/described/dot_env.h"
 
 namespace cleave {
 namespace {
@@ -26,19 +23,6 @@ std::vector<std::filesystem::path> ReadViewPaths(const DescriptionReader& in, co
     paths.push_back(names.PathOf(text).lexically_normal());
   }
   return paths;
-}
-
-/// The target file is committed and stored with each run, so it has only the file's name.
-void ReadEnvFile(const DescriptionReader& in, UserDescription* out) {
-  const std::filesystem::path file = out->file.parent_path() / in.Text("env_file", "");
-  if (std::error_code none; !is_regular_file(file, none)) {
-    in.Fail("\"env_file\": there is no file " + file.string());
-  }
-  for (const auto& [name, value] : ParseDotEnv(ReadUserText(file))) {
-    AddSecret(value);  // Its name need not show that it is one.
-    for (const std::string& part : SecretsIn(value)) AddSecret(part);
-    out->environment.emplace(name, WithoutPlaceholders(value));
-  }
 }
 
 }  // namespace
@@ -61,7 +45,10 @@ std::vector<std::filesystem::path> SharedPathsOfFile(const std::filesystem::path
 void ReadPrivateFields(const DescriptionReader& in, UserDescription* out) {
   if (in.Flag("as_user") && !in.Flag("not_root")) out->environment[kAsUserVariable] = "1";
   if (in.Flag("tunes_kernel")) out->environment[kTunesKernelVariable] = "1";
-  if (in.Find("env_file") != nullptr) ReadEnvFile(in, out);
+  if (in.Find("env_file") != nullptr) {
+    for (const auto& [name, value] : in.EnvFile())
+      out->environment.emplace(name, WithoutPlaceholders(value));
+  }
   if (!in.Flag("private_files")) {
     for (const std::string field : {"data_paths", "clients_see_node_files"}) {
       if (in.Find(field) != nullptr) in.Fail('"' + field + R"(" needs "private_files": true)");

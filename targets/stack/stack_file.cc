@@ -140,9 +140,10 @@ StackFile ReadStackFile(const std::filesystem::path& file,
   for (const std::string& key : kKeysOfRole) {
     if (written.Find(key)) written.Fail("move \"" + key + R"(" into one of the "roles")");
   }
-  written.RequireKeys(
-      AllKeys({kSharedKeys, kKeysOfAllRoles, kKeysOfTest, {"roles", "serves", "when"}}));
-  std::vector<std::string> names, given;
+  written.RequireKeys(AllKeys(
+      {kSharedKeys, kKeysOfAllRoles, kKeysOfTest, {"roles", "serves", "when", "differences"}}));
+  written.Texts("differences");
+  std::vector<std::string> names, given = {"cleave_images"};
   for (const auto& role : written.Object("roles", "an object for each role").items()) {
     RequireRoleName(written, names.emplace_back(role.key()));
     for (const char* fact : kFactsOfRole) given.push_back(PlaceholderOfRole(role.key(), fact));

@@ -1,10 +1,12 @@
 // See stack_run.h.
 #include "targets/stack/stack_run.h"
 
+#include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/spawn.h"
 #include "targets/described/running.h"
+#include "targets/registry.h"
 #include "targets/releases/releases.h"
 #include "targets/stack/role_address.h"
 
@@ -42,6 +44,8 @@ class StackRun : public Target, public ReplicaProbe {
   TargetTraits Traits() const override { return TraitsOfStack(*stack_, Front().Traits()); }
   std::vector<std::string> Warnings() const override {
     auto warnings = only_clients_ ? only_clients_->Warnings() : std::vector<std::string>();
+    for (const Json& text : ListAt(stack_->json, "differences"))
+      warnings.push_back("unlike in Compose, " + text.get<std::string>());
     for (const TargetPart& part : parts_) {
       for (std::string& one : part.target().Warnings()) {
         if (!std::ranges::contains(warnings, one)) warnings.push_back(std::move(one));
@@ -173,6 +177,7 @@ class StackRun : public Target, public ReplicaProbe {
 
   std::vector<Placeholders> ValuesOfNodes(size_t role) const {
     Placeholders values = values_;
+    values["cleave_images"] = TargetsFolder() / "stack/images";
     values["role"] = stack_->roles[role].name;
     return {static_cast<size_t>(stack_->roles[role].nodes), values};
   }

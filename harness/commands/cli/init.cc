@@ -244,6 +244,10 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->add_option("--compose", readme->compose,
                        "gives each service of this Compose file a role")
           ->type_name("FILE"),
+      command->add_option("--without", readme->without, "services of the Compose file to leave out")
+          ->delimiter(',')
+          ->needs("--compose")
+          ->type_name("LIST"),
       command
           ->add_option("--write", readme->write,
                        "writes {value} to {key}: curl, or your own client")

@@ -15,6 +15,7 @@ struct ReadmeCommands {
   std::string client;                    // a URL or a program, instead of those two
   std::string cas, remove, status, promises;  // each may be empty
   std::string compose;                        // instead of all others
+  std::vector<std::string> without;           // services of that file
 };
 
 }  // namespace cleave

@@ -20,7 +20,7 @@ const std::set<std::string_view> kHarmlessKeys = {
     "install", "releases", "ready", "up", "probe_timeout", "start_timeout", "stop_timeout",
     "start_in_order", "localhost", "private_tmp", "logs_to_output", "cleanup", "connect",
     "settings", "when", "variants", "rare_variants", "workloads", "survives", "avoid", "paths",
-    "promises", "nodes", "default_nodes", "nemesis_interval"};
+    "promises", "nodes", "default_nodes", "nemesis_interval", "differences"};
 // clang-format on
 
 /// Removes the rules of "always". A run records each one separately, so adding a rule does not make

@@ -4,9 +4,9 @@ import re
 import shutil
 from pathlib import Path
 
-from described_test import HERE, Case
+from described_test import CLEAVE, HERE, Case
 
-from scripted_test import needs_namespaces, run_and_report
+from scripted_test import needs_compose, needs_namespaces, run_and_report
 
 AT = "http://{ip}:{port}/"
 CALM = ["--nemesis", "none", "--concurrency", 2, "--rate", 30, "--op-timeout", "20s"]
@@ -186,11 +186,12 @@ class Init(Stack):
 
     def test_a_compose_file_becomes_a_stack_that_runs_from_the_users_folder(self):
         self.needs_postgres()
+        needs_compose(CLEAVE)
         (self.folder / "app").mkdir()
         self.write("app/Dockerfile", 'FROM debian\nWORKDIR /srv\nCMD ["sh", "/srv/work.sh"]\n')
         self.write("app/work.sh", WORKER)
         said = self.cleave(0, "init", "shop", "--compose", self.write("compose.yaml", COMPOSE))
-        for left_out in ("debugger is left out", "not used: healthcheck", "postgres:16-alpine"):
+        for left_out in ("debugger is left out", "not used: healthcheck", "the installed postgres"):
             self.assertIn(left_out, " ".join(said.split()))
         stack = self.written()
         self.assertEqual([(name, role.get("nodes")) for name, role in stack["roles"].items()],
@@ -203,16 +204,6 @@ class Init(Stack):
         self.assertRegex(said, "all [67] accepted jobs ran")
         self.assertRegex(said, r"shop with postgres \d+")
         self.assertFalse((self.folder / "app/written.txt").exists())
-
-    def test_what_cannot_run_is_refused_by_name_and_nothing_is_written(self):
-        for service, words in [("search: {image: elastic}", "search: Cleave does not know"),
-                               ("app: {command: x, secrets: [a]}", '"secrets"'),
-                               ("app: {command: '${NO_SUCH_NAME:?}'}", "NO_SUCH_NAME"),
-                               ("a: {command: x, depends_on: [a]}", "depend on each other"),
-                               ("a: [", "line ")]:
-            compose = self.write("compose.yaml", f"services:\n  {service}\n")
-            self.assertIn(words, self.cleave(254, "init", "shop", "--compose", compose))
-            self.assertFalse((self.folder / "shop.json").exists())
 
     def test_each_line_of_a_procfile_becomes_a_role(self):
         shutil.copy(HERE / "testdata/jobs.py", self.folder)

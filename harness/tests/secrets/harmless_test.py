@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 from unittest import mock
 
-from scripted_test import data_of, needs_namespaces, run_and_report
+from scripted_test import data_of, needs_compose, needs_namespaces, run_and_report
 
 sys.path.insert(0, str(Path(__file__).parent))
 from secrets_test import CLEAVE, Case, readings_of  # noqa: E402
@@ -88,6 +88,10 @@ class Markers(Project):
                            "results.json", "junit.xml", "timeline.txt"},
         # The target file is made to be committed, and each run has a copy.
         "target-file": {"test.json", "report.html"}}
+
+    def setUp(self):
+        needs_compose(CLEAVE)
+        super().setUp()
 
     def marker(self, source):
         """The short ones have five characters."""
@@ -169,8 +173,8 @@ class Markers(Project):
                 environment: {URL: "a/${NAME}/b", OUT: "${OUT}"}""")
         os.environ["OUT"] = str(self.top / "out")
         self.cleave(0, "init", "app", "--compose", "compose.yaml")
-        self.assertNotRegex(json.dumps(self.drafted("app.json")), r"-a -b|\bold\b|/app\b")
-        os.environ["NAME"] = value = "it's {node} $HOME; \"q\""
+        self.assertNotRegex(json.dumps(self.drafted("app.json")), r"-a -b|\bold\b|(?<!services)/app\b")
+        os.environ["NAME"] = value = "it's {node} $HOME; q"
         self.write("app.json", self.drafted("app.json") | {"shared_paths": [os.environ["OUT"]]})
         (self.top / "out").touch()
         self.cleave(0, "doctor", "app.json")

@@ -1,38 +1,43 @@
-// One service of a Compose file, in the one form that the rest of `init` needs.
+// One service of a Compose file, joined with its Dockerfile. See compose_model.h for a `place`.
 #pragma once
 
-#include <filesystem>
-#include <map>
-#include <string>
-#include <vector>
-
-#include "harness/base/json_reader.h"
-#include "harness/commands/init/stack/variable_marks.h"
+#include "harness/commands/init/stack/dockerfile.h"
+#include "targets/described/compose_model.h"
 
 namespace cleave {
 
-/// The command, the variables and the port have marks in place of the user's values.
+/// A draft may be committed, so it has no value of the user's variables. Where a Dockerfile uses
+/// such a value, its texts have the value's place between two of these.
+inline constexpr char kMarkOfPlace = '\1';
+
 struct ComposeService {
-  std::string name, image;
-  std::vector<std::string> command = {};  // with its entry point, also from the Dockerfile
+  struct Words {
+    std::vector<std::string> words;
+    std::string place = {};  // if the draft must not have them
+  };
+  struct File {
+    std::filesystem::path source = {};  // on this machine; empty for a text or a volume
+    std::string place = {};             // of a text, or of the source or a folder above it
+    bool copied = false;                // into the image
+    bool named = true;                  // Its path in the container comes from no variable.
+  };
+
+  std::string name, place;
+  const Json& json;
   bool built = false;
-  std::map<std::string, std::string> environment = {};
-  std::vector<std::string> from_caller = {};  // variables that it lists without a value
-  std::vector<std::filesystem::path> env_files = {};
-  std::filesystem::path folder = {};  // on this machine, in place of its working directory
-  /// For paths in the container, those on this machine.
-  std::map<std::string, std::filesystem::path> mounts = {};
-  /// For paths on this machine that come from variables, the texts with their marks.
-  std::map<std::filesystem::path, std::string> marked_paths = {};
-  std::string port = {};
-  int replicas = 1;
-  bool restarts = false;
-  std::vector<std::string> needs = {}, needs_completed = {};  // other services
-  std::vector<std::string> unused = {};                       // keys that have no effect here
+  DockerStage image = {};  // without the variables that Compose overrides
+  std::vector<Words> command = {};
+  std::map<std::filesystem::path, File> files = {};  // by their paths in the container
+  File folder = {};
+  std::vector<std::string> unused = {};  // keys, and their like, that have no effect here
+
+  std::vector<std::string> Command() const;
+  /// The file on this machine for a path in the container, or else an empty path.
+  std::filesystem::path Source(const std::filesystem::path& path) const;
 };
 
-/// `folder` is that of the file. Throws UsageError for a key that Cleave cannot do without.
-ComposeService ReadComposeService(const JsonReader& file, const std::string& name,
-                                  const std::filesystem::path& folder, const VariableMarks& marks);
+/// `folder` is that of the Compose file. Throws UsageError.
+ComposeService ReadComposeService(const ComposeModel& model, const std::string& name,
+                                  const std::filesystem::path& folder);
 
 }  // namespace cleave

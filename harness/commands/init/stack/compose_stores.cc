@@ -3,169 +3,142 @@
 
 #include <re2/re2.h>
 
-#include <algorithm>
+#include <format>
 
-#include "harness/base/user_text.h"
+#include "harness/base/folders.h"
+#include "harness/base/json_at.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
-#include "targets/described/dot_env.h"
-#include "targets/described/placeholders.h"
 
 namespace cleave {
 namespace {
 
-/// The variables of a store's service. Those that nobody takes are left over.
-struct ImageVariables {
-  std::map<std::string, std::string> left;
-
-  std::string Take(std::initializer_list<const char*> names, std::string otherwise) {
-    for (const char* name : names) {
-      if (auto entry = left.extract(name)) otherwise = entry.mapped();
-    }
-    return otherwise;
-  }
-};
-
-std::string ShellWordsOfSetup(const std::vector<std::string>& words) {
-  return WithoutPlaceholders(VariableMarks::ShellWords(words));
-}
-
-/// The image runs the scripts of this folder at its first start, in the order of their names.
-std::vector<std::string> FirstScriptsOf(const ComposeService& service, Draft* draft) {
-  std::vector<std::filesystem::path> files;
-  for (const auto& [there, here] : service.mounts) {
-    if (!there.starts_with("/docker-entrypoint-initdb.d")) continue;
-    if (!is_directory(here)) files.push_back(here);
-    std::error_code none;
-    for (const auto& entry : std::filesystem::directory_iterator(here, none))
-      files.push_back(entry);
-  }
-  std::ranges::sort(files);
-  std::vector<std::string> scripts;
-  for (const std::filesystem::path& file : files) {
-    if (file.extension() == ".sql")
-      scripts.push_back(ShellWordsOfSetup({file.lexically_relative(draft->folder)}));
-    if (file.extension() != ".sql")
-      draft->Note(service.name + ": " + file.filename().string() +
-                  " is not run, because it is no .sql file.");
-  }
-  return scripts;
-}
-
-/// The shipped server trusts every user, so the password does not matter.
-std::vector<std::string> SetupOfPostgres(const ComposeService& service, ImageVariables* variables,
-                                         const VariableMarks& marks, Draft* draft) {
-  const std::string user = variables->Take({"POSTGRES_USER", "POSTGRESQL_USERNAME"}, "postgres");
-  const std::string database = variables->Take({"POSTGRES_DB", "POSTGRESQL_DATABASE"}, user);
-  variables->Take(
-      {"POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD", "POSTGRES_HOST_AUTH_METHOD", "PGDATA"}, "");
-  const std::string psql = "psql -q -v ON_ERROR_STOP=1 -h {" + service.name + ".host} ";
-  std::vector<std::string> lines;
-  // psql quotes the names, which may come from variables.
-  const auto run = [&](const std::string& sql) {
-    lines.push_back(
-        ShellWordsOfSetup({"echo", sql}) + " | " + psql +
-        ShellWordsOfSetup({"-U", "postgres", "-v", "u=" + user, "-v", "d=" + database}));
-  };
-  if (marks.WithValues(user) != "postgres") run(R"(CREATE ROLE :"u" SUPERUSER LOGIN)");
-  if (marks.WithValues(database) != "postgres") run(R"(CREATE DATABASE :"d" OWNER :"u")");
-  for (const std::string& script : FirstScriptsOf(service, draft)) {
-    lines.push_back(psql + ShellWordsOfSetup({"-U", user, "-d", database, "-f"}) + " " + script);
-  }
-  return lines;
-}
-
-/// The shipped server always keeps an append-only file.
-std::string OptionsOfRedis(const ComposeService& service, const VariableMarks& marks,
-                           Draft* draft) {
-  const auto value = [&](const char* option) {
-    const auto at = std::ranges::find(service.command, option);
-    return service.command.end() - at > 1 ? marks.WithValues(*(at + 1)) : "";
-  };
-  if (value("--appendonly") == "yes")
-    return " --appendfsync " +
-           (value("--appendfsync").empty() ? "everysec" : value("--appendfsync"));
-  draft->Note(
-      service.name +
-      ": without --appendonly yes, your server forgets its recent writes when it is killed. " +
-      "Cleave's forgets them only when it loses power, which a search tries.");
-  return " --appendfsync no";
-}
-
-struct KnownImage {
-  enum Family : uint8_t { kOther, kPostgres, kRedis };
-
-  std::string target;  // "": the image is not known
-  Family family = kOther;
-};
-
-/// By the last part of the image's name.
-KnownImage ImageNamed(const std::string& image) {
-  using enum KnownImage::Family;
-  static const std::map<std::string, KnownImage> kImages = {{"postgres", {"postgres", kPostgres}},
-                                                            {"postgresql", {"postgres", kPostgres}},
-                                                            {"redis", {"redis-sentinel", kRedis}},
-                                                            {"valkey", {"valkey", kRedis}},
-                                                            {"mariadb", {"mariadb"}},
-                                                            {"mysql", {"mysql"}},
-                                                            {"mongo", {"mongodb"}},
-                                                            {"mongodb", {"mongodb"}},
-                                                            {"rabbitmq", {"rabbitmq"}},
-                                                            {"nats", {"nats"}},
-                                                            {"etcd", {"etcd"}},
-                                                            {"minio", {"minio"}},
-                                                            {"kafka", {"kafka"}},
-                                                            {"cp-kafka", {"kafka"}},
-                                                            {"zookeeper", {"zookeeper"}},
-                                                            {"cassandra", {"cassandra"}},
-                                                            {"couchdb", {"couchdb"}},
-                                                            {"consul", {"consul"}},
-                                                            {"vault", {"vault"}}};
+/// By the last part of the image's name; "" if it is not known.
+std::string TargetOfImage(const std::string& image) {
+  static const std::map<std::string, std::string> kOtherNames = {
+      {"postgresql", "postgres"}, {"mongo", "mongodb"}, {"cp-kafka", "kafka"}};
+  static const std::set<std::string> kTargets = {
+      "postgres", "redis", "valkey", "mariadb",   "mysql",     "mongodb", "rabbitmq", "nats",
+      "etcd",     "minio", "kafka",  "zookeeper", "cassandra", "couchdb", "consul",   "vault"};
   std::string name;
-  RE2::FullMatch(image, "(?:[^@]*/)?([^/:@]+)(?:[:@].*)?", &name);
-  return kImages.contains(name) ? kImages.at(name) : KnownImage();
+  RE2::FullMatch(image, "(?:[^:@]*(?::\\d+)?[^:@]*/)?([^/:@]+)(?:[:@].*)?", &name);
+  if (kOtherNames.contains(name)) return kOtherNames.at(name);
+  return kTargets.contains(name) ? name : "";
+}
+
+/// The shipped server has no password and no file of settings. So with other options, or for
+/// Valkey, the machine's server runs with the service's own command.
+Json RoleOfRedis(const std::string& target, ComposeService* service, const ComposeShell& shell) {
+  static const RE2 kOfShipped(
+      "(?: redis-server)?((?: --appendonly (?:yes|no)| --appendfsync (?:always|everysec|no))*) ?");
+  const std::string server = target + "-server";
+  const std::vector<std::string> words = service->Command();
+  const bool has_program =
+      !words.empty() && !words[0].starts_with('-') && !words[0].ends_with(".conf");
+  std::string options;
+  if (target == "redis" && service->command.back().place.empty() &&
+      RE2::FullMatch(" " + Join(words, " "), kOfShipped, &options)) {
+    return {{"target", target + options}};
+  }
+  if (!has_program) service->command.insert(service->command.begin(), {{server}});
+  // The image's build has no protected mode, and it starts in the folder of its volume.
+  if (!has_program || words[0] == server) service->command.push_back({{"--protected-mode", "no"}});
+  service->files.erase("/data");
+  Json role = {{"start", nullptr}, {"ports", {{"port", 6379}}}};
+  if (const auto port = std::ranges::find(words, "--port"); words.end() - port > 1)
+    role["ports"]["port"] = TryParseJson(port[1]);
+  const std::string line = shell.Setup(*service, "", &role);
+  role["environment"]["CLEAVE_DATA"] = "{data}";
+  role["start"] = {"bash", "-c", "cd \"$CLEAVE_DATA\" && " + line.substr(1, line.size() - 2)};
+  shell.draft.json[target == "redis" ? "packages" : "conda"] = {server};
+  return role;
+}
+
+/// Takes the settings out of the command that decide what is durable, and need no restart.
+std::string SettingsOfPostgres(std::vector<std::string>* words) {
+  static const RE2 kSetting(
+      "(?:--|-c)?(fsync|synchronous_commit|full_page_writes|wal_writer_delay)=(\\w+)");
+  std::string commands, name, value;
+  std::erase_if(*words, [&](const std::string& word) {
+    if (!RE2::FullMatch(word, kSetting, &name, &value)) return word == "postgres" || word == "-c";
+    commands += " -c " + ShellWordInDraft(std::format("ALTER SYSTEM SET {} = '{}'", name, value));
+    return true;
+  });
+  return commands;
+}
+
+/// Leaves in `service` the files that are neither first scripts nor secrets.
+std::string FirstStartOfSql(ComposeService* service, const std::string& family,
+                            const ComposeShell& shell, Json* next) {
+  constexpr const char* kFirstScripts = "/docker-entrypoint-initdb.d";
+  ComposeService first = {service->name, service->place, service->json};
+  first.image.environment = service->image.environment;
+  first.folder.source = shell.draft.folder;
+  (*next)["environment"]["CLEAVE_IMAGES"] = "{cleave_images}";
+  std::string words = std::format(
+      R"( "$CLEAVE_IMAGES"/first_start.sh {0} {{{1}.host}} {{{1}.user}})", family, service->name);
+  first.command = {{{"bash"}}};
+  for (const auto& [there, file] : std::exchange(service->files, {})) {
+    if (LiesIn(there, kFirstScripts) && !file.source.empty()) {
+      words += std::format(" {} {}", shell.Path(file, next),
+                           ShellWordInDraft(there.lexically_relative(kFirstScripts)));
+    } else {
+      (LiesIn(there, "/run") ? first : *service).files[there] = file;
+    }
+  }
+  return shell.Setup(first, words, next);
 }
 
 }  // namespace
 
-std::string PathInDraft(const std::filesystem::path& path, const Draft& draft) {
-  const std::string below = (path / "").parent_path().lexically_relative(draft.folder);
-  return below == "." ? "{dir}" : "{dir}/" + WithoutPlaceholders(below);
-}
+Json RoleOfStore(ComposeService service, ComposeShell* shell, std::vector<std::string>* setup,
+                 Json* next) {
+  static const RE2 kUsedVariable(
+      "PGDATA|(POSTGRES(QL)?|MYSQL|MARIADB)_(USER(NAME)?|(ROOT_)?PASSWORD|DB|DATABASE|AUTO_UPGRADE|"
+      "HOST_AUTH_METHOD|ALLOW_EMPTY_(ROOT_)?PASSWORD)(_FILE)?");
+  const std::string target = TargetOfImage(service.image.image);
+  std::vector<std::string> words = service.Command();
+  if (target.empty()) return nullptr;
+  Json role = {{"target", target}};
+  const bool sql = target == "postgres" || target == "mariadb" || target == "mysql";
+  if (sql) {
+    setup->push_back(
+        FirstStartOfSql(&service, target == "postgres" ? target : "mysql", *shell, next));
+  }
+  if (target == "postgres" && service.command.back().place.empty()) {
+    if (const std::string settings = SettingsOfPostgres(&words); !settings.empty()) {
+      setup->push_back(
+          std::format("psql -Xq -h {{{}.host}} -U postgres{} -c 'SELECT pg_reload_conf()'",
+                      service.name, settings));
+    }
+  }
+  if (target == "redis" || target == "valkey") {
+    // Bitnami's images keep an append-only file by default.
+    if (words.empty() && service.image.image.contains("bitnami"))
+      service.command.push_back({{"--appendonly", "yes"}});
+    service.folder = {shell->draft.folder};
+    role = RoleOfRedis(target, &service, *shell);
+    words.clear();
+  }
+  if (target == "rabbitmq") shell->logins[service.name] = "guest:guest@";
+  if (target == "mongodb" || target == "nats") shell->logins[service.name] = "";
 
-StoreOfImage StoreOfService(const ComposeService& service, VariableMarks* marks, Draft* draft) {
-  const KnownImage image = ImageNamed(service.built ? "" : service.image);
-  StoreOfImage store = {image.target, {}};
-  if (store.target.empty()) return store;
-  draft->Note(service.name + ": Cleave starts its own " + store.target + " in place of the image " +
-              service.image + ". Each verdict names the release that ran.");
-  ImageVariables variables = {service.environment};
-  for (const std::filesystem::path& file : service.env_files) {
-    for (const auto& [name, value] : ParseDotEnv(ReadUserText(file)))
-      variables.left.emplace(name, marks->Mark(name, value, file));
-  }
-  std::vector<std::string> unused = service.unused;
-  std::vector<std::string> options = service.command;
-  if (image.family == KnownImage::kPostgres) {
-    store.setup = SetupOfPostgres(service, &variables, *marks, draft);
-    store.keeps_login = true;
-  } else if (image.family == KnownImage::kRedis) {
-    store.target += OptionsOfRedis(service, *marks, draft);
-    std::erase_if(options, [](const std::string& word) {
-      return !word.starts_with("--") || word.starts_with("--append");
-    });
-  }
-  if (!options.empty()) unused.push_back("command (" + marks->WithNames(Join(options, " ")) + ")");
-  for (const auto& [there, here] : service.mounts) {
-    if (!store.keeps_login || !there.starts_with("/docker-entrypoint-initdb.d"))
-      unused.push_back("the mount " + there);
+  shell->draft.Note(std::format("{}: Cleave starts the installed {} in place of the image.",
+                                service.name, target));
+  if (!words.empty()) service.unused.emplace_back("the options of its command");
+  for (const auto& [there, file] : service.files) {
+    if (role.contains("target") && !file.place.empty())
+      service.unused.push_back(file.named ? there.string() : "a mount");
   }
   // A file of variables is often shared by all services.
-  for (const auto& [name, value] : variables.left) {
-    if (service.environment.contains(name)) unused.push_back(name);
+  const Json& listed = At(At(At(shell->model.written, "services"), service.name), "environment");
+  for (const auto& [name, value] : At(service.json, "environment").items()) {
+    const bool its_own = listed.contains(name) || name.starts_with(Uppercase(target.substr(0, 5)));
+    if (its_own && !(sql && RE2::FullMatch(name, kUsedVariable))) service.unused.push_back(name);
   }
-  if (service.replicas > 1) unused.emplace_back("replicas");
-  if (!unused.empty()) draft->Note(service.name + ": not used: " + Join(unused) + ".");
-  return store;
+  if (!service.unused.empty())
+    NoteDifference(service.name, "not used: " + Join(service.unused) + ".", &shell->draft);
+  return role;
 }
 
 }  // namespace cleave

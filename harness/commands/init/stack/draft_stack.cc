@@ -3,229 +3,243 @@
 
 #include <re2/re2.h>
 
-#include <algorithm>
-#include <cstdlib>
+#include <format>
+#include <ranges>
 
-#include "harness/base/folders.h"
+#include "harness/base/child_process.h"
+#include "harness/base/environment.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
+#include "harness/base/user_text.h"
 #include "harness/base/words.h"
-#include "harness/commands/init/stack/compose_file.h"
 #include "harness/commands/init/stack/compose_stores.h"
 #include "harness/commands/init/stack/procfile.h"
-#include "targets/described/placeholders.h"
+#include "targets/described/dot_env.h"
 
 namespace cleave {
 namespace {
 
-Json ShellLineOfRole(const std::string& line) { return Json::array({"sh", "-c", line}); }
+namespace fs = std::filesystem;
 
-/// What ends by itself runs before the first role with commands.
-void AddSetupOfStack(const std::vector<std::string>& lines, Json* role) {
-  if (!lines.empty()) (*role)["setup"] = ShellLineOfRole(Join(lines, " && "));
+int64_t ReplicasOfService(const Json& service) {
+  const Json& replicas = At(At(service, "deploy"), "replicas");
+  return replicas.is_number() ? replicas.get<int64_t>() : service.value("scale", 1);
+}
+
+/// Cleave runs no containers. A service that is built is the user's own, and its program may only
+/// have to be built or installed.
+std::string WhyServiceCannotRun(const ComposeService& service) {
+  const std::vector<std::string> words = service.Command();
+  if (words.empty() || words[0].starts_with('-'))
+    return service.built ? "its program is that of its base image"
+                         : "only its image has its program";
+  const bool found =
+      !words[0].contains('/')
+          ? !FindUserProgram(words[0]).empty() ||
+                exists(service.folder.source / "node_modules/.bin" / words[0])
+          : exists(service.folder.source / words[0]) || exists(service.Source(words[0]));
+  return found || service.built ? "" : "its program is not on this machine";
 }
 
 class ComposeDraft {
  public:
-  ComposeDraft(const std::filesystem::path& file, Draft* draft)
-      : folder_(absolute(file).parent_path()),
-        read_(ReadComposeFile(file)),
-        in_(read_.json, file.string()),
-        draft_(*draft) {
-    if (!At(read_.json, "services").is_object()) in_.Fail("it has no \"services\"");
-    if (in_.Find("include"))
-      in_.Fail(
-          "Cleave cannot read \"include\". Save the output of `docker compose config`, and give "
-          "that file");
-    for (const auto& [name, json] : read_.json["services"].items()) {
-      if (json.contains("profiles")) {
-        draft_.Note(name + " is left out, as Compose does without its profile.");
-        continue;
-      }
-      services_.push_back(ReadComposeService(in_, name, folder_, read_.marks));
-    }
-  }
+  ComposeDraft(const fs::path& file, Draft* draft)
+      : file_(absolute(file).lexically_normal()),
+        model_(ComposeModel::Of(file_)),
+        shell_{model_, file_.lexically_relative(draft->folder), *draft},
+        draft_(*draft) {}
 
-  void Write() {
-    for (const ComposeService& service : services_) AddStore(service);
-    for (const ComposeService& service : services_) AddCommand(service, {});
-    if (!setup_.empty()) in_.Fail("no service keeps running after those that set the stores up");
-    if (!draft_.json.contains("serves")) draft_.json["serves"] = roles().begin().key();
-    if (!read_.unset.empty())
-      draft_.Note(Join({read_.unset.begin(), read_.unset.end()}) + ": not set, and so empty.");
+  void Write(const std::vector<std::string>& without) {
+    const Json& all = At(model_.json, "services");
+    std::vector<std::string> names;
+    for (const auto& service : all.items()) names.push_back(service.key());
+    for (const std::string& name : without) {
+      if (!all.contains(name)) Fail(UnknownWord("service in --without", name, names));
+    }
+    if (!model_.warnings.empty()) draft_.Note("Compose says: " + model_.warnings);
+    for (const auto& service : At(model_.written, "services").items()) {
+      if (!all.contains(service.key()))
+        draft_.Note(service.key() + " is left out, as Compose does without its profile.");
+    }
+    for (const std::string& name : names) {
+      if (ReplicasOfService(all[name]) == 0) {
+        draft_.Note(name + " is left out, because it has no replicas.");
+      } else if (std::ranges::contains(without, name)) {
+        NoteDifference(name, "it is left out by --without.", &draft_);
+      } else {
+        Choose(name);
+      }
+    }
+    while (!waiting_.empty()) AddCommand(waiting_.begin()->first);
+    if (roles_.empty()) Fail("no service is left to test.\n  " + Join(draft_.notes, "\n  "));
+    if (!setup_.empty()) AddRole("setup", {{"start", {"sleep", "infinity"}}});
+    if (!draft_.json.contains("serves")) draft_.json["serves"] = roles_.begin().key();
+    draft_.json["roles"] = roles_;
   }
 
  private:
-  Json& roles() { return draft_.json["roles"]; }
-
-  void AddStore(const ComposeService& service) {
-    StoreOfImage store = StoreOfService(service, &read_.marks, &draft_);
-    if (store.target.empty()) return;
-    roles()[service.name] = {{"target", store.target}};
-    setup_.insert(setup_.end(), store.setup.begin(), store.setup.end());
-    added_.insert(service.name);
-    if (!store.keeps_login) other_logins_.insert(service.name);
+  [[noreturn]] void Fail(const std::string& words) const {
+    throw UsageError(shell_.file + ": " + words);
   }
 
-  /// `path` has the services that wait for this one.
-  void AddCommand(const ComposeService& service, std::vector<std::string> path) {
-    if (std::ranges::contains(path, service.name)) in_.Fail(Join(path) + " depend on each other");
-    if (added_.contains(service.name)) return;
-    path.push_back(service.name);
-    for (const std::string& name : service.needs) {
-      const auto needed = std::ranges::find(services_, name, &ComposeService::name);
-      if (needed == services_.end())
-        in_.Fail(service.name + " depends on " + name + ", which does not run");
-      AddCommand(*needed, path);
+  void Choose(const std::string& name) try {
+    const ComposeService service = ReadComposeService(model_, name, file_.parent_path());
+    // A store's image also serves for its clients, as in a job that fills the store.
+    const bool job = IsJob(name);
+    if (Json role = job ? Json() : RoleOfStore(service, &shell_, &setup_, &next_);
+        !role.is_null()) {
+      roles_[name] = role;
+      if (ReplicasOfService(service.json) > 1) NoteDifference(name, "it has one node.", &draft_);
+    } else if (const std::string why = WhyServiceCannotRun(service); why.empty()) {
+      waiting_.emplace(name, service);
+    } else {
+      NoteDifference(name, std::format("it is left out, because {}.", why_not_[name] = why),
+                     &draft_);
     }
-    added_.insert(service.name);
-    if (service.command.empty()) {
-      in_.Fail(service.name + ": " +
-               (service.built ? "its Dockerfile has no CMD"
-                              : "Cleave does not know the image " + service.image) +
-               ", and runs no containers. In a copy of the file, give the service a \"command\" "
-               "that runs on this machine, or leave it out");
+  } catch (const UsageError& error) {
+    Fail(std::format("{}: {}", name, error.what()));
+  }
+
+  bool IsJob(const std::string& name) const {
+    return std::ranges::any_of(model_.json["services"], [&](const Json& other) {
+      return At(At(At(other, "depends_on"), name), "condition") == "service_completed_successfully";
+    });
+  }
+
+  /// Compose has refused any cycle.
+  void AddCommand(std::string name) {
+    const auto entry = waiting_.extract(name);
+    if (!entry) return;
+    const ComposeService& service = entry.mapped();
+    for (const auto& [needed, how] : At(service.json, "depends_on").items()) {
+      AddCommand(needed);
+      if (!why_not_.contains(needed) || At(how, "required") == false) continue;
+      Fail(
+          std::format("{0} needs {1}, which Cleave cannot run, because {2}. Give {1} a command "
+                      "that runs on this machine, or use --without {1} or --without {0}",
+                      name, needed, why_not_.at(needed)));
     }
-    draft_.Note(service.name +
-                ": its command runs on this machine, without its image. Install what it needs, and "
-                "activate its environment.");
+    draft_.Note(name + ": its command runs on this machine, without its image. Install what it " +
+                "needs, and activate its environment.");
     if (!service.unused.empty())
-      draft_.Note(service.name + ": not used: " + Join(service.unused) + ".");
-    const auto completes = [&service](const ComposeService& other) {
-      return std::ranges::contains(other.needs_completed, service.name);
-    };
-    if (std::ranges::none_of(services_, completes)) return AddRole(service);
-    draft_.Note(service.name + R"( ends by itself, so it is part of a "setup".)");
-    if (!service.env_files.empty())
-      draft_.Note(service.name + ": it gets the env_file of the role whose \"setup\" it is.");
-    std::vector<std::string> words = {"env"};
-    for (const auto& [name, value] : service.environment) words.push_back(name + "=" + value);
-    words.insert(words.end(), service.command.begin(), service.command.end());
-    setup_.push_back("(" + LineOf(service, words) + ")");
+      NoteDifference(name, "not used: " + Join(service.unused) + ".", &draft_);
+    NoteSharedVolumes(service);
+    if (IsJob(name)) {
+      draft_.Note(name + R"( ends by itself, so it is part of a "setup".)");
+      return setup_.push_back(shell_.Setup(service, "", &next_));
+    }
+    Json role = {{"nodes", ReplicasOfService(service.json)}, {"start", nullptr}};
+    Json start = shell_.Start(service, &role);
+    role["start"] = std::move(start);
+    AddPort(service, &role);
+    const Json& policy = At(At(service.json, "deploy"), "restart_policy");
+    const std::string restart =
+        policy.is_null() ? TextAt(service.json, "restart", "no") : TextAt(policy, "condition");
+    if (restart == "no" || restart == "none") {
+      draft_.Note(name + R"( does not restart, so a run is invalid if it exits. Give the role )"
+                         R"("exits": true if that is by design.)");
+    } else {
+      role["exits"] = true;
+    }
+    if (restart.starts_with("on-failure"))
+      NoteDifference(name, "it also starts again after a success.", &draft_);
+    AddRole(name, role);
   }
 
-  void AddRole(const ComposeService& service) {
-    Json role = {{"nodes", service.replicas}, {"start", Json::array()}};
-    for (const std::string& word : service.command)
-      role["start"].push_back(OnThisMachine(service, word));
-    if (PathOf(service, service.folder) != "{dir}" ||
-        std::ranges::any_of(service.command, VariableMarks::HasUnquoted))
-      role["start"] = ShellLineOfRole(LineOf(service, service.command));
-    AddSetupOfStack(std::exchange(setup_, {}), &role);
-    if (!service.port.empty()) {
-      const Json port = read_.marks.ReferenceOrText(service.port, draft_.folder);
-      role["ports"]["port"] = port.is_object() ? port : ParseJson(read_.marks.WithValues(port));
-      if (!draft_.json.contains("serves")) draft_.json["serves"] = service.name;
+  void NoteSharedVolumes(const ComposeService& service) {
+    for (const Json& volume : ListAt(service.json, "volumes")) {
+      if (volume["type"] != "volume" || !volume.contains("source")) continue;
+      int64_t& users = users_of_volumes_[volume["source"]];
+      if ((users += ReplicasOfService(service.json)) > 1)
+        NoteDifference(service.name, "it shares no volume with other nodes.", &draft_);
     }
-    for (const auto& [name, value] : service.environment) {
-      role["environment"][name] =
-          read_.marks.ReferenceOrText(OnThisMachine(service, value), draft_.folder);
-    }
-    for (const std::string& name : service.from_caller) {
-      if (std::getenv(name.c_str()) != nullptr) role["environment"][name] = {{"from", name}};
-      if (std::getenv(name.c_str()) == nullptr) read_.unset.insert(name);
-    }
-    if (service.env_files.size() > 1)
-      in_.Fail(service.name + ": a role has only one env_file. Join them in a copy");
-    for (const auto& file : service.env_files)
-      role["env_file"] = file.lexically_relative(draft_.folder);
-    if (service.restarts) role["exits"] = true;
-    if (!service.restarts)
-      draft_.Note(service.name +
-                  R"( has no "restart", so a run is invalid if it exits. Give the role )"
-                  R"("exits": true if that is by design.)");
-    read_.marks.Resolve(&role, draft_.folder);
-    roles()[service.name] = role;
   }
 
-  std::string LineOf(const ComposeService& service, std::vector<std::string> words) {
-    for (std::string& word : words) word = OnThisMachine(service, word);
-    return VariableMarks::ShellWords({"cd", PathOf(service, service.folder)}) + " && exec " +
-           VariableMarks::ShellWords(words);
+  void AddPort(const ComposeService& service, Json* role) {
+    for (const std::string key : {"ports", "expose"}) {
+      for (const auto& [index, entry] : ListAt(service.json, key).items()) {
+        const std::string list = service.place + "/" + key, own = list + "/" + index;
+        int port = entry.is_object() ? entry.value("target", 0) : 0;
+        if (entry.is_string())
+          RE2::FullMatch(std::string(entry), R"((\d+)(?:-\d+)?(?:/tcp)?)", &port);
+        if (port == 0 || TextAt(entry, "protocol", "tcp") != "tcp") continue;
+        (*role)["ports"]["port"] =
+            model_.IsWritten(list) ? Json(port)
+                                   : shell_.Reference(entry.is_object() ? own + "/target" : own);
+        if (!draft_.json.contains("serves")) draft_.json["serves"] = service.name;
+        return;
+      }
+    }
   }
 
-  std::string PathOf(const ComposeService& service, const std::filesystem::path& path) const {
-    for (const auto& [place, marked] : service.marked_paths) {
-      if (!LiesIn(path, place.native())) continue;
-      const bool whole = read_.marks.WithValues(marked).starts_with('/');
-      return (whole ? "" : PathInDraft(folder_, draft_) + "/") +
-             WithoutPlaceholders(marked + path.native().substr(place.native().size()));
-    }
-    return PathInDraft(path, draft_);
+  /// What ends by itself runs before the next role with commands.
+  void AddRole(const std::string& name, Json role) {
+    if (!setup_.empty()) role["setup"] = {"bash", "-c", Join(std::exchange(setup_, {}), " && ")};
+    if (!next_.is_null()) role.update(std::exchange(next_, nullptr), true);
+    roles_[name] = role;
   }
 
-  /// The draft cannot change the value of a variable, but it can do without one that is a URL.
-  std::string OnThisMachine(const ComposeService& service, const std::string& word) {
-    const std::string text = Translated(service, word);
-    const std::string of_values = Translated(service, read_.marks.WithValues(word));
-    if (RE2::FullMatch(of_values, R"(\{[\w-]+\.url\})")) return of_values;
-    if (WithoutPlaceholders(word) == text &&
-        WithoutPlaceholders(read_.marks.WithValues(word)) != of_values) {
-      draft_.Note(service.name + ": " + read_.marks.WithNames(word) +
-                  " has a path or a login of a container. Give it a value for this machine.");
-    }
-    return text;
-  }
-
-  /// Replaces the paths of the container, and the logins that the shipped stores lack.
-  std::string Translated(const ComposeService& service, const std::string& word) {
-    std::string text = WithoutPlaceholders(word);
-    for (auto mount = service.mounts.rbegin(); mount != service.mounts.rend(); ++mount) {
-      std::string here = PathOf(service, mount->second);
-      RE2::GlobalReplace(&here, R"(\\)", R"(\\\\)");
-      RE2::GlobalReplace(&text, R"((^|[\s=]))" + RE2::QuoteMeta(mount->first) + R"((/|\s|$))",
-                         R"(\1)" + here + R"(\2)");
-    }
-    for (const std::string& store : other_logins_) {
-      const RE2 url(R"([\w+]+://[^/@\s]*@)" + RE2::QuoteMeta(store) + R"((:\d+)?(/\S*)?(\s|$))");
-      if (RE2::GlobalReplace(&text, url, "{" + store + R"(.url}\3)") == 0) continue;
-      draft_.Note(service.name + ": {" + store +
-                  ".url} takes the place of a URL with a login that Cleave's server lacks.");
-    }
-    return text;
-  }
-
-  const std::filesystem::path folder_;  // of the Compose file
-  ComposeFile read_;
-  const JsonReader in_;
+  const fs::path file_;
+  const ComposeModel& model_;
+  ComposeShell shell_;
   Draft& draft_;
-  std::vector<ComposeService> services_;
-  std::set<std::string> added_, other_logins_;
+  Json roles_ = Json::object();
+  std::map<std::string, ComposeService> waiting_;
+  std::map<std::string, std::string> why_not_;  // of the services that cannot run
+  std::map<std::string, int64_t> users_of_volumes_;
   std::vector<std::string> setup_;  // for the next role with commands
+  Json next_;                       // the variables that `setup_` needs
 };
+
+/// Returns the first port, as foreman chooses it.
+int ReadVariablesOfProcfile(const fs::path& file, Draft* draft) {
+  const std::string text = is_regular_file(file) ? ReadUserText(file) : "";
+  std::map<std::string, std::string> variables = ParseForemanEnv(text);
+  if (is_regular_file(file))
+    draft->json["env_file"] = {{"foreman", file.lexically_relative(draft->folder)}};
+  for (const auto& [name, value] : ParseDotEnv(text)) {
+    if (!variables.contains(name))
+      draft->Note(name + " in .env is not set, because foreman reads only lines NAME=VALUE.");
+  }
+  variables.emplace("PORT", EnvironmentVariable("PORT"));
+  int port = 0;
+  return RE2::PartialMatch(variables["PORT"], R"(^\s*(\d{1,5}))", &port) ? port : 5000;
+}
 
 }  // namespace
 
-void DraftFromCompose(const std::filesystem::path& file, Draft* draft) {
-  ComposeDraft(file, draft).Write();
+void DraftFromCompose(const fs::path& file, const std::vector<std::string>& without, Draft* draft) {
+  ComposeDraft(file, draft).Write(without);
 }
 
-void DraftFromProcfile(const std::filesystem::path& file, Draft* draft) {
-  constexpr int kFirstPortOfProcfile = 5000, kPortsOfLine = 100;  // as foreman counts
+void DraftFromProcfile(const fs::path& file, Draft* draft) {
+  constexpr int kPortsOfLine = 100;  // as foreman counts
   const Procfile lines = ReadProcfile(file);
+  const fs::path folder = absolute(file).lexically_normal().parent_path();
   draft->json["localhost"] = true;
-  if (std::filesystem::is_regular_file(".env")) draft->json["env_file"] = ".env";
+  const int first_port = ReadVariablesOfProcfile(folder / ".env", draft);
   draft->json["exits"] = true;
   draft->comments["exits"] = "A process that exits starts again, as on most platforms.";
-  std::vector<std::string> setup;
-  Json roles = Json::object(), web;
-  for (size_t i = 0; i < lines.names.size(); ++i) {
-    const std::string line = WithoutPlaceholders(lines.commands[i]);
-    if (lines.names[i] == "release") {
-      setup.push_back(line);
-      draft->Note(R"(release ends by itself, so it is a "setup".)");
-      continue;
-    }
-    const int port = kFirstPortOfProcfile + kPortsOfLine * static_cast<int>(i);
-    Json role = {{"nodes", 1}, {"start", ShellLineOfRole(line)}};
-    role["environment"]["PORT"] = lines.names[i] == "web" ? "{port}" : std::to_string(port);
-    if (lines.names[i] == "web") role["ports"]["port"] = port;
-    (lines.names[i] == "web" ? web : roles[lines.names[i]]) = role;
+  Json roles = Json::object(), web, setup;
+  for (const auto& [i, name] : std::views::enumerate(lines.names)) {
+    std::string line = lines.commands[i];
+    if (line.contains('{')) line = "eval " + ShellWordInDraft(line);
+    if (exists(folder / "package.json")) line.insert(0, R"(PATH="$PWD/node_modules/.bin:$PATH"; )");
+    if (folder != draft->folder)
+      line.insert(0, std::format("cd {} || exit; ", PathInDraft(folder, *draft, &draft->json)));
+    const int64_t port = first_port + kPortsOfLine * i;
+    Json role = {{"nodes", 1}, {"start", {"sh", "-c", line}}};
+    role["environment"]["PORT"] = name == "web" ? "{port}" : std::to_string(port);
+    if (name == "web") role["ports"]["port"] = port;
+    (name == "web" ? web : name == "release" ? setup : roles[name]) = role;
   }
   // It may need any of the others, such as a database.
   if (!web.is_null()) roles["web"] = web;
   if (roles.empty()) throw UsageError(file.string() + " has no process that keeps running");
-  AddSetupOfStack(setup, &roles.back());
+  if (!setup.is_null()) {
+    roles.back()["setup"] = setup["start"];
+    draft->Note(R"(release ends by itself, so it is a "setup".)");
+  }
   draft->json["serves"] = std::prev(roles.end()).key();
   draft->json["roles"] = roles;
   draft->Note(R"(if your application needs a store that the Procfile lacks, put a role such as )"

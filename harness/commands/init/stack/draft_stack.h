@@ -6,8 +6,9 @@
 namespace cleave {
 
 /// Both set "roles" and what goes with them, and note whatever has no effect. They throw UsageError
-/// with the name of an entry that Cleave cannot run.
-void DraftFromCompose(const std::filesystem::path& file, Draft* draft);
+/// if nothing is left to test, or if a service needs one that Cleave cannot run.
+void DraftFromCompose(const std::filesystem::path& file, const std::vector<std::string>& without,
+                      Draft* draft);
 void DraftFromProcfile(const std::filesystem::path& file, Draft* draft);
 
 }  // namespace cleave

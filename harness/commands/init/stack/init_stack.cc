@@ -21,7 +21,9 @@ Draft DraftOfStack(const std::string& name, const ReadmeCommands& commands) {
   draft.comments["private_files"] =
       "The commands run in your folder, but change none of your files.";
   commands.compose.empty() ? DraftFromProcfile(commands.procfile, &draft)
-                           : DraftFromCompose(commands.compose, &draft);
+                           : DraftFromCompose(commands.compose, commands.without, &draft);
+  draft.comments["data_paths"] = "The commands link these paths of the containers to your files.";
+  draft.comments["differences"] = "Each verdict repeats these.";
   draft.comments["roles"] =
       "They start in this order. With two nodes, one can take over from the other.";
   draft.offers = {
@@ -42,13 +44,16 @@ int InitStack(const std::string& name, const ReadmeCommands& commands,
   for (const std::string& note : draft.notes) std::cout << Wrapped("note:  " + note + "\n");
   AssumeDescriptionFile(file, draft.json);
   const Plan plan = plan_of(file);
+  // `cleave install` needs the file if a store is missing.
+  SaveDraft(file, draft.Text(), false);
+  std::cout << "wrote " << file << std::endl;
   RequireMachine(plan);
   std::cout << "Starting all roles, for a dry run of the file." << std::endl;
   return OnRehearsalStage([&](const std::filesystem::path& folder) {
     const Rehearsal seen = Rehearse(plan, folder);
     SaveDraft(file, draft.Text(), seen.Fits());
     const std::string cleave = "\n  " + CleaveAsCalled();
-    std::cout << "\n" << ScreenOf(seen) << "\nwrote " << file << "\n";
+    std::cout << "\n" << ScreenOf(seen) << "\n";
     if (!seen.Fits()) {
       std::cout << "Fix the problem there, and make a dry run:" << cleave << " doctor " << file
                 << std::endl;

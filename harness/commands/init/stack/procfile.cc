@@ -13,7 +13,9 @@ namespace cleave {
 
 Procfile ReadProcfile(const std::filesystem::path& file) {
   if (!std::ifstream(file)) throw UsageError("cannot read the Procfile " + file.string());
-  std::istringstream in(ReadUserText(file));
+  std::string text = ReadUserText(file);
+  RE2::GlobalReplace(&text, R"(\r\n?)", "\n");
+  std::istringstream in(text);
   Procfile lines;
   int number = 0;
   for (std::string line; std::getline(in, line);) {
