@@ -38,6 +38,14 @@ bool LoseOvertakenWrite(const CrashPoint& point, const LossVisitor& visit) {
   return overtaken.empty() || visit({{overtaken.front()}});
 }
 
+/// Keeps the removal of a file, and loses the rename that has made that file obsolete.
+bool LoseOvertakenRename(const CrashPoint& point, const LossVisitor& visit) {
+  const auto overtaken = std::ranges::find_last_if(point.pending(), [&](size_t place) {
+    return point.recording().calls()[place].kind == LoggedCall::kRename;
+  });
+  return overtaken.empty() || visit({{overtaken.front()}});
+}
+
 bool EachWholeOrNearLoss(const CrashPoint& point, const LossVisitor& visit) {
   return EachWholeLoss(point, visit) && EachNearLoss(point, visit);
 }
@@ -88,9 +96,13 @@ void Explorer::AddPoints() {
     const bool line = run_->calls()[point - 1].kind == LoggedCall::kLine;
     if (line && round < kRoundsOfPromises) promises.emplace(round, point);
     const bool writes = run_->calls()[point - 1].kind == LoggedCall::kWrite;
-    if (writes && round <= 1 && !run_->LinesAt(point).empty() && !faults_.rules.empty()) {
+    const bool removes = run_->calls()[point - 1].kind == LoggedCall::kRemove;
+    if ((writes || removes) && round <= 1 && !run_->LinesAt(point).empty() &&
+        !faults_.rules.empty()) {
       agenda_.Add({0, Agenda::kOvertakes}, [=, this](Workspace& workspace, Turn turn) {
-        return TryLosses(workspace, turn, {run_, faults_.rules.front(), point}, LoseOvertakenWrite);
+        const CrashRules rules = writes ? faults_.rules.front() : faults_.rules.back();
+        return TryLosses(workspace, turn, {run_, rules, point},
+                         writes ? LoseOvertakenWrite : LoseOvertakenRename);
       });
     }
     for (const CrashRules rules : faults_.rules) {

@@ -370,6 +370,15 @@ class Verdicts(Case):
                        "--nemesis", "crash-point")
         self.assertIn(("missing-sync", "sync / before a line"), self.causes())
 
+    def test_a_removal_overtakes_a_rename_before_anything_is_torn(self):
+        line = "cd {data}; echo saved; mv new head; rm old; sync .; echo 1 >> head"
+        check = ("echo $(ls {data} | tr -d '\\n')$(tr '\\0' z < {data}/head) >> asked; "
+                 "test -e {data}/head")
+        self.directory(0, line, check, "--setup", "cd {data}; touch new head old",
+                       "--concurrency", "1", "--nemesis", "crash-point")
+        asked = (self.folder / "asked").read_text().split()
+        self.assertLess(asked.index("headnew"), asked.index("headzz"))
+
     def test_the_last_sync_of_a_kind_fails_before_any_write_does(self):
         line = ("for n in 1 2 3 4; do echo $n >> {data}/f || { echo write >> failed; exit 1; }; "
                 "sync {data}/f || { echo $n >> failed; exit 1; }; echo saved; done")
