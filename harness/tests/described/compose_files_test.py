@@ -88,23 +88,25 @@ class Values(Project):
 
     def test_compose_reads_the_variables_and_the_draft_has_none_of_their_values(self):
         self.write(".env", "PROJECT=planted1\nTOKEN=planted2\nFLAVOUR=planted3\nPLACE=./planted4\n"
-                           "COMPOSE_PROFILES=on\nKEY='planted5\nmore'\n")
+                           "COMPOSE_PROFILES=on\nCODE=.:/code\nKEY='planted5\nmore'\n")
         self.write("planted4/file", "mounted")
         self.write("first.env", "MODE=first\nDB=${UNSET:-5432}\nLINES=\"1\\n2\"\nCOLOUR=#ff0000\n"
                                 "WORD=pa$$word\nNAME=${PROJECT}_test\nQUOTE='it\\'s'\nCOLON: yes\n")
         self.write("second.env", "MODE=test\n")
         self.write("password.txt", "planted6")
-        self.write("Dockerfile", "FROM python\nARG FLAVOUR\nENV MODE=production TASTE=a$FLAVOUR\n")
+        self.write("Dockerfile", "FROM python\nARG FLAVOUR\nENV MODE=production TASTE=a$FLAVOUR\n"
+                                 "WORKDIR /code\n")
         self.write("compose.override.yaml", {"services": {"web": {"environment": {"OVER": "1"}}}})
         self.expect(
             variables={"MODE": "test", "DB": "5432", "LINES": "1\n2", "COLOUR": "#ff0000",
                        "WORD": "pa$word", "NAME": "planted1_test", "QUOTE": "it's", "COLON": "yes",
                        "TOKEN": "planted2", "TASTE": "aplanted3", "OVER": "1", "DEEP": "x"},
             answers={"cat /mounted/file": "mounted", "cat /run/secrets/db": "planted6",
-                     "cat /run/secrets/key": "planted5\nmore", "cat /motd": "hi planted1"})
+                     "cat /run/secrets/key": "planted5\nmore", "cat /motd": "hi planted1",
+                     "cat /code/password.txt": "planted6"})
         self.init(0, {"web": WEB | {
             "build": {"context": ".", "args": ["FLAVOUR"]}, "profiles": ["on"],
-            "env_file": ["first.env", "second.env"], "volumes": ["${PLACE}:/mounted"],
+            "env_file": ["first.env", "second.env"], "volumes": ["${PLACE}:/mounted", "${CODE}"],
             "environment": ["TOKEN", "DEEP=${A:-${B:-${C:-x}}}"],
             "secrets": ["db", "key"], "configs": ["motd"]}},
             secrets={"db": {"file": "password.txt"}, "key": {"environment": "KEY"}},

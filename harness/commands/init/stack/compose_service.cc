@@ -47,12 +47,14 @@ void ReadFilesOfService(const ComposeModel& model, ComposeService* service) {
   for (const auto& [index, volume] : ListAt(service->json, "volumes").items()) {
     const std::string place = std::format("{}/volumes/{}", service->place, index);
     const fs::path there = (fs::path(TextAt(volume, "target")) / "").parent_path();
-    ComposeService::File file = {.named = model.IsWritten(place + "/target")};
+    // A path of the Dockerfile is no secret, even if a variable names it too.
+    ComposeService::File file = {.named = model.IsWritten(place + "/target") ||
+                                          service->files.contains(there)};
     if (volume["type"] == "bind" && exists(fs::path(TextAt(volume, "source")))) {
       file.source = TextAt(volume, "source");
       file.place = place + "/source";
       std::erase_if(service->files, [&](const auto& other) {
-        return other.second.copied && LiesIn(other.first, there.native());
+        return file.named && other.second.copied && LiesIn(other.first, there.native());
       });
     }
     // A new volume has the files of the image.
