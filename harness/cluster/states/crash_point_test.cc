@@ -65,7 +65,17 @@ TEST_F(CrashStates, EachRandomPowerLossIsAmongThem) {
     std::erase_if(total, [&](const LostPart& part) {
       return recording.NameSettledAt(part.call) != Recording::kNever;
     });
-    EXPECT_TRUE(loss.torn ? CanLeave(point, left) : !differs(total)) << story << TreeInWords(left);
+    // A node's disk also lets a later name overtake that of a new file after its sync.
+    const auto is_synced_new_file = [&](size_t place) {
+      const LoggedCall& made = recording.calls()[place];
+      return made.kind == LoggedCall::kCreate &&
+             std::ranges::any_of(recording.calls(), [&](const LoggedCall& call) {
+               return call.kind == LoggedCall::kSync && call.file == made.file;
+             });
+    };
+    const bool may_differ = loss.strict && std::ranges::any_of(point.pending(), is_synced_new_file);
+    EXPECT_TRUE(loss.torn ? may_differ || CanLeave(point, left) : !differs(total))
+        << story << TreeInWords(left);
     changed += differs({});
   }
   EXPECT_GT(changed, 240);

@@ -383,8 +383,9 @@ class Verdicts(Case):
         line = ("for n in 1 2 3 4; do echo $n >> {data}/f || { echo write >> failed; exit 1; }; "
                 "sync {data}/f || { echo $n >> failed; exit 1; }; echo saved; done")
         self.directory(0, line, KEPT, "--concurrency", "1", "--nemesis", "error-point:eio")
-        self.assertEqual((self.folder / "failed").read_text().split()[:5],
-                         ["2", "2", "4", "4", "write"])
+        # A sync fails in a second run too, if the kernel has closed its file in time for the first.
+        failed = dict.fromkeys((self.folder / "failed").read_text().split())
+        self.assertEqual(list(failed)[:3], ["2", "4", "write"])
 
     def test_the_first_state_loses_everything_at_a_line(self):
         line = "cd {data}; for f in a b c d e f; do seq 999 > $f; done; echo saved"
