@@ -25,8 +25,8 @@ class TableClients {
   /// The requests with "retry" whose outcome has stayed unknown.
   size_t Undecided() const;
   /// Sends the one that has waited longest again. Returns "" if it has ended, or else the answer.
-  /// A service may refuse what it has done already. So a request has also ended if a read of the set
-  /// or `shows` finds its value. If neither can tell, a definite refusal ends it.
+  /// A service may refuse what it has done already. So a request has also ended if a read of the
+  /// set or `shows` finds its value. If neither can tell, a definite refusal ends it.
   asio::awaitable<std::string> RepeatOne(std::function<bool(const Json& value)> shows) const;
 
   struct State;
