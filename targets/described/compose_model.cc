@@ -81,6 +81,11 @@ Json VariablesOfLines(const std::vector<std::string>& lines) {
   return variables;
 }
 
+/// A mount may be the project's folder, which messages and results must be able to name.
+void HideValueOfVariable(const std::string& text) {
+  if (std::error_code none; !text.starts_with('/') || !fs::exists(text, none)) AddSecret(text);
+}
+
 ComposeModel ReadComposeModel(const fs::path& file) {
   if (!is_regular_file(file)) throw UsageError("there is no Compose file " + file.string());
   const std::vector<std::string> command = CommandOfCompose(file);
@@ -150,12 +155,14 @@ Json ComposeModel::Take(const std::string& place) const {
                            : value.is_string() ? value.get<std::string>()
                                                : "";
   for (const std::string& part : SecretsIn(text)) AddSecret(part);
-  if (!value.is_array() && (!IsWritten(place) || IsSecretName(pointer.back()))) AddSecret(text);
+  if (!value.is_array() && (!IsWritten(place) || IsSecretName(pointer.back())))
+    HideValueOfVariable(text);
   if (IsWritten(place)) return value;
   const std::string file = DumpJson(written);
   for (const auto& [name, variable] : json["environment"].items()) {
     const auto& part = variable.get_ref<const std::string&>();
-    if (text.contains(part) && (written.is_null() || HasWholeWord(file, name))) AddSecret(part);
+    if (text.contains(part) && (written.is_null() || HasWholeWord(file, name)))
+      HideValueOfVariable(part);
   }
   return value;
 }

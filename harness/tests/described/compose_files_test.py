@@ -14,7 +14,7 @@ from scripted_test import needs_compose, needs_namespaces, run_and_report
 
 # It serves only if it is as expected.json says, so the dry run of `init` fails otherwise.
 APP = """\
-    import json, os, socket, subprocess, sys
+    import contextlib, json, os, socket, subprocess, sys
     right = json.load(open(os.path.dirname(os.path.realpath(__file__)) + "/expected.json"))
     seen = {"words": sys.argv[1:], "folder": os.path.basename(os.getcwd()),
             "variables": {name: os.environ.get(name) for name in right.get("variables", ())},
@@ -24,10 +24,12 @@ APP = """\
             sys.exit(f"wrong {key}: {seen[key]}")
     server = socket.create_server(("", int(os.environ.get("PORT", 8000))))
     while True:
-        server.accept()[0].close()
+        with server.accept()[0] as client, contextlib.suppress(OSError):
+            client.sendall(b"hello")
     """
 PYTHON = [sys.executable, "-S"]
 WEB = {"image": "mine", "command": [*PYTHON, "app.py"], "ports": ["8000"]}
+CONNECT = "bash -c 'exec 3<>/dev/tcp/$STORE_HOST/8000; cat <&3'"
 PIECES = ["{dir}", "{web.port}", "{request.url}", "{{a}}", "{", "}", "'", '"', "$HOME", "${A}",
           "\\", "`id`", " ", "\n", "#", "*", "/api/login", "/api", "é", ";", "=", "%s", "~"]
 
@@ -112,6 +114,9 @@ class Values(Project):
             secrets={"db": {"file": "password.txt"}, "key": {"environment": "KEY"}},
             configs={"motd": {"content": "hi ${PROJECT}"}})
         self.assertNotIn("planted", json.dumps(self.draft()))
+        self.assertIn(f"{self.folder}/store/",
+                      self.cleave((0, 2), "test", "shop.json", "--nemesis", "none", "--time-limit",
+                                  "1s", "--run", CONNECT))
         self.assertFalse(os.path.lexists("/mounted") or os.path.lexists("/run/secrets/db"))
 
     def test_a_role_gets_its_own_stage_of_the_dockerfile(self):
@@ -174,9 +179,8 @@ class Choices(Project):
             self.assertIn(words, said)
         self.assertEqual({name: role.get("exits") for name, role in self.draft()["roles"].items()},
                          {"web": True, "once": None})
-        connect = "import os, socket; socket.create_connection((os.environ['STORE_HOST'], 8000))"
         said = self.cleave((0, 2), "test", "shop.json", "--nemesis", "none", "--time-limit", "1s",
-                           "--quiet", "--run", f'{" ".join(PYTHON)} -c "{connect}"')
+                           "--quiet", "--run", CONNECT)
         for words in ("admin: it is left out", "proxy: it is left out", "cron: it is left out",
                       "web: not used: user", "web: it also starts again after a success"):
             self.assertIn("unlike in Compose, " + words, " ".join(said.split()))

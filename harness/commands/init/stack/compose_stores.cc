@@ -13,32 +13,47 @@
 namespace cleave {
 namespace {
 
-/// By the last part of the image's name; "" if it is not known.
-std::string TargetOfImage(const std::string& image) {
-  static const std::map<std::string, std::string> kOtherNames = {
-      {"postgresql", "postgres"}, {"mongo", "mongodb"}, {"cp-kafka", "kafka"}};
-  static const std::set<std::string> kTargets = {
-      "postgres", "redis", "valkey", "mariadb",   "mysql",     "mongodb", "rabbitmq", "nats",
-      "etcd",     "minio", "kafka",  "zookeeper", "cassandra", "couchdb", "consul",   "vault"};
+struct KnownImage {
+  enum Family : uint8_t { kOther, kPostgres, kMysql, kRedis, kValkey };
+
+  std::string target;  // "": the image is not known
+  Family family = kOther;
+  const char* login = nullptr;  // of the shipped store, if it takes the place of that in a URL
+};
+
+/// By the last part of the image's name.
+KnownImage ImageNamed(const std::string& image) {
+  using enum KnownImage::Family;
+  // clang-format off
+  static const std::map<std::string, KnownImage> kImages = {
+      {"postgres", {"postgres", kPostgres}}, {"postgresql", {"postgres", kPostgres}},
+      {"mariadb", {"mariadb", kMysql}}, {"mysql", {"mysql", kMysql}},
+      {"redis", {"redis", kRedis}}, {"valkey", {"valkey", kValkey}},
+      {"mongo", {"mongodb", kOther, ""}}, {"mongodb", {"mongodb", kOther, ""}},
+      {"rabbitmq", {"rabbitmq", kOther, "guest:guest@"}}, {"nats", {"nats", kOther, ""}},
+      {"etcd", {"etcd"}}, {"minio", {"minio"}}, {"kafka", {"kafka"}}, {"cp-kafka", {"kafka"}},
+      {"zookeeper", {"zookeeper"}}, {"cassandra", {"cassandra"}}, {"couchdb", {"couchdb"}},
+      {"consul", {"consul"}}, {"vault", {"vault"}}};
+  // clang-format on
   std::string name;
   RE2::FullMatch(image, "(?:[^:@]*(?::\\d+)?[^:@]*/)?([^/:@]+)(?:[:@].*)?", &name);
-  if (kOtherNames.contains(name)) return kOtherNames.at(name);
-  return kTargets.contains(name) ? name : "";
+  return kImages.contains(name) ? kImages.at(name) : KnownImage();
 }
 
 /// The shipped server has no password and no file of settings. So with other options, or for
 /// Valkey, the machine's server runs with the service's own command.
-Json RoleOfRedis(const std::string& target, ComposeService* service, const ComposeShell& shell) {
+Json RoleOfRedis(const KnownImage& image, ComposeService* service, const ComposeShell& shell) {
   static const RE2 kOfShipped(
       "(?: redis-server)?((?: --appendonly (?:yes|no)| --appendfsync (?:always|everysec|no))*) ?");
-  const std::string server = target + "-server";
+  const std::string server = image.target + "-server";
+  const bool shipped = image.family == KnownImage::kRedis;
   const std::vector<std::string> words = service->Command();
   const bool has_program =
       !words.empty() && !words[0].starts_with('-') && !words[0].ends_with(".conf");
   std::string options;
-  if (target == "redis" && service->command.back().place.empty() &&
+  if (shipped && service->command.back().place.empty() &&
       RE2::FullMatch(" " + Join(words, " "), kOfShipped, &options)) {
-    return {{"target", target + options}};
+    return {{"target", image.target + options}};
   }
   if (!has_program) service->command.insert(service->command.begin(), {{server}});
   // The image's build has no protected mode, and it starts in the folder of its volume.
@@ -50,7 +65,7 @@ Json RoleOfRedis(const std::string& target, ComposeService* service, const Compo
   const std::string line = shell.Setup(*service, "", &role);
   role["environment"]["CLEAVE_DATA"] = "{data}";
   role["start"] = {"bash", "-c", "cd \"$CLEAVE_DATA\" && " + line.substr(1, line.size() - 2)};
-  shell.draft.json[target == "redis" ? "packages" : "conda"] = {server};
+  shell.draft.json[shipped ? "packages" : "conda"] = {server};
   return role;
 }
 
@@ -96,32 +111,32 @@ Json RoleOfStore(ComposeService service, ComposeShell* shell, std::vector<std::s
   static const RE2 kUsedVariable(
       "PGDATA|(POSTGRES(QL)?|MYSQL|MARIADB)_(USER(NAME)?|(ROOT_)?PASSWORD|DB|DATABASE|AUTO_UPGRADE|"
       "HOST_AUTH_METHOD|ALLOW_EMPTY_(ROOT_)?PASSWORD)(_FILE)?");
-  const std::string target = TargetOfImage(service.image.image);
+  const KnownImage image = ImageNamed(service.image.image);
+  const std::string& target = image.target;
   std::vector<std::string> words = service.Command();
   if (target.empty()) return nullptr;
   Json role = {{"target", target}};
-  const bool sql = target == "postgres" || target == "mariadb" || target == "mysql";
+  const bool postgres = image.family == KnownImage::kPostgres;
+  const bool sql = postgres || image.family == KnownImage::kMysql;
   if (sql) {
-    setup->push_back(
-        FirstStartOfSql(&service, target == "postgres" ? target : "mysql", *shell, next));
+    setup->push_back(FirstStartOfSql(&service, postgres ? target : "mysql", *shell, next));
   }
-  if (target == "postgres" && service.command.back().place.empty()) {
+  if (postgres && service.command.back().place.empty()) {
     if (const std::string settings = SettingsOfPostgres(&words); !settings.empty()) {
       setup->push_back(
           std::format("psql -Xq -h {{{}.host}} -U postgres{} -c 'SELECT pg_reload_conf()'",
                       service.name, settings));
     }
   }
-  if (target == "redis" || target == "valkey") {
+  if (image.family == KnownImage::kRedis || image.family == KnownImage::kValkey) {
     // Bitnami's images keep an append-only file by default.
     if (words.empty() && service.image.image.contains("bitnami"))
       service.command.push_back({{"--appendonly", "yes"}});
     service.folder = {shell->draft.folder};
-    role = RoleOfRedis(target, &service, *shell);
+    role = RoleOfRedis(image, &service, *shell);
     words.clear();
   }
-  if (target == "rabbitmq") shell->logins[service.name] = "guest:guest@";
-  if (target == "mongodb" || target == "nats") shell->logins[service.name] = "";
+  if (image.login != nullptr) shell->logins[service.name] = image.login;
 
   shell->draft.Note(std::format("{}: Cleave starts the installed {} in place of the image.",
                                 service.name, target));
