@@ -173,7 +173,8 @@ class Markers(Project):
                 environment: {URL: "a/${NAME}/b", OUT: "${OUT}"}""")
         os.environ["OUT"] = str(self.top / "out")
         self.cleave(0, "init", "app", "--compose", "compose.yaml")
-        self.assertNotRegex(json.dumps(self.drafted("app.json")), r"-a -b|\bold\b|(?<!services)/app\b")
+        self.assertNotRegex(json.dumps(self.drafted("app.json")),
+                            r"-a -b|\bold\b|(?<!services)/app\b")
         os.environ["NAME"] = value = "it's {node} $HOME; q"
         self.write("app.json", self.drafted("app.json") | {"shared_paths": [os.environ["OUT"]]})
         (self.top / "out").touch()
