@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/history/faster_time.h"
 #include "harness/history/run_course.h"
 
 namespace cleave {
@@ -19,6 +20,10 @@ std::vector<std::pair<Position, Position>> TimesOfWrongClocks(const History& his
     if (marked || (span.fault == "clock" && !span.action)) {
       times.emplace_back(span.asked.position, span.last());
     }
+  }
+  const FasterTime faster(history);
+  for (const FasterSpan& span : faster.spans()) {
+    times.emplace_back(span.begin.position, span.end.position);
   }
   const auto of_jepsen = history.course().Marks({"bump-clock", "strobe-clock", "scramble-clock"});
   if (!of_jepsen.empty()) times.emplace_back(of_jepsen.front().get().position, kNever);

@@ -31,6 +31,7 @@
 #include "harness/plan/controller_faults.h"
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan_actions.h"
+#include "harness/plan/plan_clocks.h"
 #include "harness/plan/plan_failovers.h"
 #include "harness/plan/plan_files.h"
 #include "harness/plan/plan_points.h"
@@ -48,6 +49,7 @@
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/asio.h"
+#include "harness/run/faults/nodes_time.h"
 #include "harness/run/nodes/part_of_cluster.h"
 #include "harness/run/nodes/published_logs.h"
 #include "harness/run/workload_error.h"
@@ -92,6 +94,10 @@ void RequireMechanisms(const Plan& plan) {
       !why.empty()) {
     throw std::runtime_error("the target directory is impossible on this machine: " + why);
   }
+  if (!HasFasterTime(plan) && plan.options.time_rate > 1) {  // This order tries the machine now.
+    throw std::runtime_error("--time-rate is impossible on this machine: " +
+                             WhyMachineLacks(kClocksMechanism));
+  }
   for (const std::string& word : FaultsWithIngredients(plan)) {
     const FaultInfo& fault = *ResolveFault(word);
     const std::string why = WhyImpossible(fault), no_disk = WhyMachineLacks(fault.also_needs);
@@ -109,6 +115,7 @@ std::shared_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
   if (remote) return remote;
   if (plan.options.running) return MakeConnectedCluster(plan.options.connect, home);
   LocalClusterOptions nodes = ClusterFor(FaultsWithIngredients(plan), plan.options.nodes, home);
+  nodes.clocks = nodes.clocks || HasFasterTime(plan);
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
   nodes.core_files = plan.options.core_files;

@@ -124,6 +124,7 @@ inline constexpr CheckInfo kCheckInfos[] = {
     {"revived-writes", 0, "applied a write that a read had ruled out"},
     {"responses", CheckInfo::kLimitsAll},
     {"servers", CheckInfo::kLimitsAll},
+    {"time", CheckInfo::kUnfair | CheckInfo::kAlwaysShown},
     {"fault-model", CheckInfo::kUnfair},
     {"automatic-keys"},
     {"changed-files"},

@@ -344,6 +344,7 @@ Plan MakePlan(const TestOptions& options_given) {
   RequireLeaderStorm(plan);
   RequireKeysForSequences(plan);
   HasClientClocks(plan);  // throws
+  RequireTimeRate(plan);
   RequireAudit(plan);
   PlanPoints(&plan);
   RequireFaultCommands(options);

@@ -2,11 +2,14 @@
 #include "harness/plan/plan_clocks.h"
 
 #include <algorithm>
+#include <format>
 
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
+#include "harness/plan/mechanisms.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/clients/client_clocks.h"
+#include "harness/run/faults/nodes_time.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 #include "targets/described/own_workloads.h"
@@ -42,6 +45,29 @@ bool HasClientClocks(const Plan& plan) {
   const std::string why = WhyNoClientClocks(plan);
   if (asked && !why.empty()) throw UsageError("a skew of the clients is impossible: " + why);
   return why.empty();
+}
+
+std::string WhyNoFasterTime(const Plan& plan) {
+  if (!IsLocal(plan.options) || TestsDirectory(plan.options)) {
+    return "it needs nodes on this machine";
+  }
+  return plan.options.run.empty() ? "" : "it cannot be combined with --run";
+}
+
+bool WantsFasterTime(const Plan& plan) { return plan.options.time_rate > 1; }
+
+bool HasFasterTime(const Plan& plan) {
+  return WantsFasterTime(plan) && WhyNoFasterTime(plan).empty() &&
+         WhyMachineLacks(kClocksMechanism).empty();
+}
+
+void RequireTimeRate(const Plan& plan) {
+  const int rate = plan.options.time_rate;
+  if (rate < 1 || rate > kHighestTimeRate) {
+    throw UsageError(std::format("--time-rate must be between 1 and {}", kHighestTimeRate));
+  }
+  const std::string why = WhyNoFasterTime(plan);
+  if (rate > 1 && !why.empty()) throw UsageError("--time-rate is impossible: " + why);
 }
 
 }  // namespace cleave

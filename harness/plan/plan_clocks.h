@@ -1,4 +1,4 @@
-// Whether the clients of a run get clocks that the fault clock can change.
+// Which clocks of a run Cleave can change: those of the clients, and the rate of all.
 #pragma once
 
 #include "harness/plan/plan.h"
@@ -8,5 +8,14 @@ namespace cleave {
 /// Throws UsageError if --nemesis or the schedule asks for them, and they are impossible. A
 /// sequence then skews only the servers.
 bool HasClientClocks(const Plan& plan);
+
+/// Why the nodes' time cannot run faster in this plan, on any machine; "" if it can.
+std::string WhyNoFasterTime(const Plan& plan);
+/// Whether the run has a use for that.
+bool WantsFasterTime(const Plan& plan);
+/// Whether it gets it on this machine. See WhyMachineLacks for the first call.
+bool HasFasterTime(const Plan& plan);
+/// Throws UsageError if --time-rate is impossible.
+void RequireTimeRate(const Plan& plan);
 
 }  // namespace cleave

@@ -28,6 +28,7 @@ TestRecord Unusual() {
   o.rate = 12.5;
   o.time_limit = 60'000'000'000;
   o.ops = 5;
+  o.time_rate = 4;
   o.nemesis_interval = 6;
   o.calm = 11;
   o.op_timeout = 7;

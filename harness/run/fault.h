@@ -22,6 +22,7 @@ class ClientClocks;
 class ClientRelay;
 class CommandGuard;
 class NodeClients;
+class NodesTime;
 struct LeaderStormStage;
 class StoreView;
 struct StrikeStage;
@@ -64,6 +65,7 @@ struct FaultContext {
   LeaderStormStage* leader_storm = nullptr;  // only in a run with a fault that kSendsRequests
   ClientClocks* client_clocks = nullptr;     // only in a run that skews them
   StrikeStage* strikes = nullptr;            // only in a run with a fault that kStrikesRequests
+  NodesTime* time = nullptr;                 // nullptr outside a test
   /// Healing starts servers only through this.
   ServerHolds holds = {};
 

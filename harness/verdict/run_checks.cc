@@ -14,6 +14,7 @@
 #include "harness/verdict/judge_run.h"
 #include "harness/verdict/judge_steps.h"
 #include "harness/verdict/judge_storm.h"
+#include "harness/verdict/judge_time.h"
 #include "harness/verdict/keys_on_disks.h"
 #include "harness/verdict/last_write.h"
 #include "harness/verdict/other_keys.h"
@@ -107,6 +108,7 @@ constexpr RunCheck kRunChecks[] = {
     {"servers", NoteInseparableServers},
     {"private-files", JudgePrivateFiles},
     {"changed-files", JudgeChangedBuild},
+    {.name = "time", .judge = JudgeFasterTime, .needs_record = false},
     {.name = "fault-model", .judge = JudgeUnmodelled, .needs_record = false},
 };
 static_assert(std::ranges::all_of(kRunChecks, IsDeclaredCheck),

@@ -8,6 +8,7 @@
 
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
+#include "harness/history/faster_time.h"
 #include "harness/history/faults/storm_steps.h"
 #include "harness/history/run_course.h"
 #include "harness/history/store_shape.h"
@@ -86,6 +87,13 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   }
   for (const auto& [phase, begin] : history.course().phases.all) {
     lines.push_back({clock.At(begin), LineKind::kPhase, "", "phase " + phase});
+  }
+  const FasterTime faster(history);
+  for (const FasterSpan& span : faster.spans()) {
+    lines.push_back({span.begin.time, LineKind::kPhase, "", "the nodes' time runs faster"});
+    if (!span.end) continue;
+    lines.push_back({span.end.time, LineKind::kPhase, "",
+                     TimePassedWords(span.end.time - span.begin.time, span.gained)});
   }
   for (const RunMark& event : history.course().Marks({"term"})) {
     if (At(event.value, "leads") != true) continue;

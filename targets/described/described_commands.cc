@@ -9,6 +9,7 @@
 #include "harness/base/child_mounts.h"
 #include "harness/base/environment.h"
 #include "harness/base/unprivileged.h"
+#include "harness/run/clients/client_clocks.h"
 #include "harness/run/nodes/command.h"
 #include "harness/run/store_missing.h"
 #include "targets/described/requests/send_probe.h"
@@ -35,7 +36,11 @@ void DescribedCommands::SendRequests(std::map<std::string, std::string> variable
   const auto setting = [commands = *this](const std::string& field, Command words,
                                           const Placeholders& node) {
     for (std::string& word : words) word = WithoutPlaceholders(word);
-    return commands.OnController(field, words, node);
+    ChildOptions child = commands.OnController(field, words, node);
+    if (field.starts_with("client") && node.contains("logs")) {
+      GiveClientItsClock(node.at("logs"), &child);
+    }
+    return child;
   };
   sender_ = std::make_shared<RequestSender>(file_.parent_path(), setting);
 }

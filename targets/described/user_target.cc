@@ -319,7 +319,7 @@ class User : public DescribedStore, public MembershipRules, public ShardMover {
       throw EnvironmentError(description_->file.string() + ": \"client\" is missing");
     }
     ChildOptions child = commands_.OnController("client", description_->client, values);
-    GiveClientItsClock(node, &child);
+    GiveClientItsClock(node.log_directory(), &child);
     if (UserFunctions(values.at("interface")).empty()) child.environment["CLEAVE_OWN_FUNCTIONS"];
     std::map<std::string, std::string> hosts;
     for (const auto& other : cluster_->nodes()) {

@@ -117,7 +117,7 @@ class OwnClient : public Client {
     ChildOptions child = clients_->CommandFor("client", *node);
     // A container may have come back at another address.
     if (inner_ && node == node_ && child.environment == environment_) return;
-    GiveClientItsClock(*node, &child);
+    GiveClientItsClock(node->log_directory(), &child);
     node_ = node;
     environment_ = child.environment;
     prefix_ = child.environment.at("STORE_PREFIX");

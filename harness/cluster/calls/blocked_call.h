@@ -20,6 +20,15 @@ inline std::string ReadProcFile(int directory, const std::string& path) {
   return {text, size > 0 ? static_cast<size_t>(size) : 0};
 }
 
+/// All of it.
+inline std::string ReadLongProcFile(int directory, const std::string& path) {
+  const ScopedFd file(openat(directory, path.c_str(), O_RDONLY | O_CLOEXEC));
+  std::string text;
+  char part[4096];
+  for (ssize_t size = 0; (size = read(file.get(), part, sizeof part)) > 0;) text.append(part, size);
+  return text;
+}
+
 /// The number after a label in a file of /proc, or -1.
 inline long ProcField(const std::string& text, const std::string& label) {
   const size_t at = text.find(label);

@@ -97,14 +97,23 @@ bool HeldCall::AnyWasInterrupted() { return any_call_interrupted; }
 
 bool HeldCall::foreign() const { return notice_.data.arch != kNativeCalls; }
 
-bool HeldCall::Read(uint64_t address, void* to, size_t size) const {
+bool ReadMemoryOf(pid_t thread, uint64_t address, void* to, size_t size) {
   const iovec local = {to, size}, remote = RemoteMemory(address, size);
-  return process_vm_readv(thread(), &local, 1, &remote, 1, 0) == static_cast<ssize_t>(size);
+  return process_vm_readv(thread, &local, 1, &remote, 1, 0) == static_cast<ssize_t>(size);
 }
 
-bool HeldCall::Write(uint64_t address, const void* from, size_t size) const {
+bool WriteMemoryOf(pid_t thread, uint64_t address, const void* from, size_t size) {
   const iovec local = {const_cast<void*>(from), size}, remote = RemoteMemory(address, size);
-  return process_vm_writev(thread(), &local, 1, &remote, 1, 0) == static_cast<ssize_t>(size);
+  return process_vm_writev(thread, &local, 1, &remote, 1, 0) == static_cast<ssize_t>(size);
+}
+
+ScopedFd OpenProcess(pid_t process) {
+  return ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, process, 0)));
+}
+
+ScopedFd CopyDescriptorOf(pid_t process, int descriptor) {
+  const ScopedFd owner = OpenProcess(process);
+  return ScopedFd(static_cast<int>(syscall(SYS_pidfd_getfd, owner.get(), descriptor, 0)));
 }
 
 bool HeldCall::Waits() const {

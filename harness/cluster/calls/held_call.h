@@ -8,6 +8,8 @@
 #include <optional>
 #include <vector>
 
+#include "harness/base/scoped_fd.h"
+
 namespace cleave {
 
 /// A call with this in the upper half of its sixth argument is not held. No call that is held uses
@@ -31,6 +33,13 @@ struct CallRule {
 /// Returns the descriptor that tells of them, or -1 with errno if the kernel refuses.
 int HoldCalls(const std::vector<CallRule>& rules);
 
+// These reach into another process. The first two return whether they could, and the others -1 if
+// they could not.
+bool ReadMemoryOf(pid_t thread, uint64_t address, void* to, size_t size);
+bool WriteMemoryOf(pid_t thread, uint64_t address, const void* from, size_t size);
+ScopedFd OpenProcess(pid_t process);
+ScopedFd CopyDescriptorOf(pid_t process, int descriptor);
+
 class HeldCall {
  public:
   /// Waits for the next call. Nothing if its thread was interrupted meanwhile.
@@ -46,8 +55,12 @@ class HeldCall {
   bool foreign() const;
 
   // The memory of its process. These return whether they could.
-  bool Read(uint64_t address, void* to, size_t size) const;
-  bool Write(uint64_t address, const void* from, size_t size) const;
+  bool Read(uint64_t address, void* to, size_t size) const {
+    return ReadMemoryOf(thread(), address, to, size);
+  }
+  bool Write(uint64_t address, const void* from, size_t size) const {
+    return WriteMemoryOf(thread(), address, from, size);
+  }
 
   /// Whether the thread still waits for the answer.
   bool Waits() const;

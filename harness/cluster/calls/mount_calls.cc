@@ -44,9 +44,9 @@ std::string MountOfPath(const std::vector<std::string>& mounts, const std::strin
 
 }  // namespace
 
-bool NoteRenamesAcrossMounts(const std::filesystem::path& data_directory, NodeCalls& calls) {
+void NoteRenamesAcrossMounts(const std::filesystem::path& data_directory, NodeCalls& calls) {
   const std::optional<ViewRecord> view = ViewRecord::Read(data_directory.parent_path());
-  if (!view) return false;
+  if (!view) return;
   const std::string run = data_directory.parent_path().parent_path().parent_path();
   std::vector<std::string> mounts = view->on_disk;
   mounts.insert(mounts.end(), {run, kRunInView});
@@ -67,7 +67,6 @@ bool NoteRenamesAcrossMounts(const std::filesystem::path& data_directory, NodeCa
   for (const int number : {SYS_renameat, SYS_renameat2}) {
     calls.On({number}, [answer](const HeldCall& call) { answer(call, true); });
   }
-  return true;
 }
 
 }  // namespace cleave

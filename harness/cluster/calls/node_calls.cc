@@ -24,7 +24,7 @@ int NodeCalls::Hold(const std::filesystem::path& data_directory, const std::stri
   try {
     AnswerDiskCalls(data_directory, *this);
     has_disk = !rules_.empty();
-    holds_renames_ = NoteRenamesAcrossMounts(data_directory, *this);
+    NoteRenamesAcrossMounts(data_directory, *this);
     if (!clock.empty()) AnswerClockCalls(clock, *this);
     if (board >= 0) WatchPoints(data_directory, board, *this);
     if (rules_.empty()) return 0;
@@ -55,7 +55,7 @@ void NodeCalls::AnswerAll() const {
   for (bool noted = false;;) {
     const std::optional<HeldCall> call = HeldCall::Receive(listener_.get());
     // Before the next answer, because the server may be about to print its error and exit.
-    if ((first_ || holds_renames_) && !noted && HeldCall::AnyWasInterrupted()) {
+    if (!noted && HeldCall::AnyWasInterrupted()) {
       noted = unmodelled_->Append(kInterruptedCallsFile, "a signal interrupted a watched call\n");
     }
     if (call) first_ ? first_(*call) : Pass(*call);

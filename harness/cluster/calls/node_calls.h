@@ -35,6 +35,8 @@ class NodeCalls {
   /// The launcher's /proc. The path leads to the node's, where processes have other numbers.
   int proc() const { return proc_.get(); }
   void Note(const UnmodelledCall& use) { unmodelled_->Note(use); }
+  /// To a file in the node's log directory.
+  void Append(const char* file, const std::string& line) { unmodelled_->Append(file, line); }
 
  private:
   void AnswerAll() const;
@@ -44,7 +46,6 @@ class NodeCalls {
   std::vector<CallRule> rules_;
   std::vector<Answer> answers_;  // one for each rule
   Answer first_;
-  bool holds_renames_ = false;
   std::vector<std::function<void()>> threads_;
 };
 
@@ -54,9 +55,9 @@ std::vector<CallRule> CallsThatSyncAll();
 int SyncNodeDisk(const std::filesystem::path& folder);
 
 // These add their rules, and throw std::system_error. The first adds none for an ordinary folder,
-// and the second returns false without a view.
+// and the second none without a view.
 void AnswerDiskCalls(const std::filesystem::path& data_directory, NodeCalls& calls);
-bool NoteRenamesAcrossMounts(const std::filesystem::path& data_directory, NodeCalls& calls);
+void NoteRenamesAcrossMounts(const std::filesystem::path& data_directory, NodeCalls& calls);
 void AnswerClockCalls(const std::string& clock_file, NodeCalls& calls);
 void WatchPoints(const std::filesystem::path& data_directory, int board, NodeCalls& calls);
 

@@ -14,10 +14,7 @@
 namespace cleave {
 namespace {
 
-// Results that programs never see, because the kernel makes the call again: always; unless a signal
-// handler runs; the same, but with the deadline that it has saved.
-constexpr int64_t kRestartAlways = -513, kRestartUnlessHandled = -514, kRestartSaved = -516;
-constexpr int kCallStop = SIGTRAP | 0x80, kInterruptStop = SIGTRAP | PTRACE_EVENT_STOP << 8;
+constexpr int kCallStop = SIGTRAP | 0x80;
 constexpr uint64_t kRedZone = 128;  // below the stack pointer; the memory below it is free
 
 /// A thread that is traced while this object lives. Any stop but the expected one ends the work:

@@ -1,11 +1,12 @@
-// The system calls that read a node's wall clock or wait for it: see node_calls.h.
+// The system calls that read a node's clocks or wait for them: see node_calls.h.
 #include "harness/cluster/calls/node_calls.h"
 
 #ifdef __x86_64__
 
-#include <linux/futex.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+
+#include <thread>
 
 #include "harness/cluster/clock/clock_waits.h"
 #include "harness/cluster/clock/replace_vdso.h"
@@ -16,15 +17,12 @@ namespace {
 
 constexpr UnmodelledCall kAdjtimex = {"adjtimex under clock skew", "it reports the true time",
                                       true};
-constexpr int kFutexWaitv = 449, kFutexWait = 455;  // older headers lack them
 
 void AnswerClockRead(const NodeClock& clock, const HeldCall& call) {
-  const ClockShift shift = clock.Get();
-  if (!IsSkewed(shift)) return call.Continue();
   const bool any_clock = call.number() == SYS_clock_gettime;
-  const int64_t now =
-      TrueTime(any_clock ? static_cast<clockid_t>(call.argument(0)) : CLOCK_REALTIME);
-  timespec time = ToTimespec(now + OffsetAt(shift, now));
+  const auto id = any_clock ? static_cast<clockid_t>(call.argument(0)) : CLOCK_REALTIME;
+  if (!clock.IsChanged()) return call.Continue();
+  timespec time = ToTimespec(clock.Shows(id));
   if (!call.Waits()) return;  // its memory may serve another purpose by now
   const auto put = [&](int argument, const auto& value) {
     return call.argument(argument) == 0 ||
@@ -38,53 +36,56 @@ void AnswerClockRead(const NodeClock& clock, const HeldCall& call) {
   call.Return(put(0, time) && put(1, zone) ? 0 : -EFAULT);
 }
 
-/// The calls with a deadline on the wall clock. `pointer` is the argument that has it.
-std::vector<CallRule> AbsoluteWaitRules() {
-  constexpr uint32_t kCommand = ~static_cast<uint32_t>(FUTEX_PRIVATE_FLAG);
-  const CallRule::Test absolute = {1, TIMER_ABSTIME, TIMER_ABSTIME};
-  return {
-      {SYS_futex,
-       {{1, FUTEX_CLOCK_REALTIME, FUTEX_CLOCK_REALTIME},
-        {1, kCommand, FUTEX_WAIT | FUTEX_CLOCK_REALTIME, false}},  // its time is relative
-       3},
-      {SYS_futex, {{1, kCommand, FUTEX_LOCK_PI}}, 3},
-      {kFutexWaitv, {{4, ~0u, CLOCK_REALTIME}}, 3},
-      {kFutexWait, {{5, ~0u, CLOCK_REALTIME}}, 4},
-      {SYS_clock_nanosleep, {{0, ~0u, CLOCK_REALTIME}, absolute}, 2},
-      {SYS_clock_nanosleep, {{0, ~0u, CLOCK_TAI}, absolute}, 2},
-      {SYS_mq_timedsend, {}, 4},
-      {SYS_mq_timedreceive, {}, 4},
-      {SYS_timerfd_settime, {absolute}, 2},
-      {SYS_timer_settime, {absolute}, 2},
-  };
-}
+/// The launcher keeps it until its end.
+struct LaunchersClock {
+  LaunchersClock(const std::string& file, NodeCalls& calls)
+      : clock(file),
+        timers(clock, calls),
+        sleeps(clock, calls),
+        waits(clock, calls, timers, sleeps) {}
+
+  NodeClock clock;
+  ClockTimers timers;
+  SleepWatch sleeps;
+  ClockWaits waits;
+};
 
 }  // namespace
 
 void AnswerClockCalls(const std::string& clock_file, NodeCalls& calls) {
-  const auto clock = std::make_shared<NodeClock>(clock_file);
-  const auto waits = std::make_shared<ClockWaits>(*clock, calls);
-  for (const CallRule& rule : AbsoluteWaitRules()) {
-    calls.On(rule, [waits, at = rule.pointer](const HeldCall& call) { waits->Answer(call, at); });
+  const auto own = std::make_shared<LaunchersClock>(clock_file, calls);
+  for (const CallRule& rule : ClockWaits::Rules()) {
+    calls.On(rule, [own, at = rule.pointer](const HeldCall& call) { own->waits.Answer(call, at); });
   }
-  calls.Beside([waits] { waits->FollowChanges(); });
+  for (const CallRule& rule : ClockTimers::Rules()) {
+    calls.On(rule, [own](const HeldCall& call) { own->timers.Answer(call); });
+  }
+  calls.Beside([own] { own->waits.FollowChanges(); });
+  calls.Beside([own] { own->timers.Run(); });
+  calls.Beside([own] { own->sleeps.Run(); });
 
-  const auto read = [clock](const HeldCall& call) { AnswerClockRead(*clock, call); };
-  for (const uint32_t id : {CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_TAI}) {
+  const auto read = [own](const HeldCall& call) { AnswerClockRead(own->clock, call); };
+  for (const uint32_t id : {CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_TAI, CLOCK_MONOTONIC,
+                            CLOCK_MONOTONIC_COARSE, CLOCK_MONOTONIC_RAW, CLOCK_BOOTTIME}) {
     calls.On({SYS_clock_gettime, {{0, ~0u, id}, {1, 7, TrueTimeRoom::kMark, false}}, 1}, read);
   }
   calls.On({SYS_gettimeofday, {}, 0}, read);
   calls.On({SYS_time}, read);
 
   for (const int number : {SYS_adjtimex, SYS_clock_adjtime}) {
-    calls.On({number}, [clock, &calls](const HeldCall& call) {
-      if (IsSkewed(clock->Get())) calls.Note(kAdjtimex);
+    calls.On({number}, [own, &calls](const HeldCall& call) {
+      if (own->clock.IsChanged()) calls.Note(kAdjtimex);
       call.Continue();
     });
   }
   for (const int number : {SYS_execve, SYS_execveat}) {
-    calls.On({number}, [clock](const HeldCall& call) {
-      WatchProgram(call, [&](TracedProcess& program) { ReplaceVdso(program, *clock); });
+    calls.On({number}, [own](const HeldCall& call) {
+      const auto give_clock = [own](TracedProcess& program) {
+        ReplaceVdso(program, own->clock);
+        own->sleeps.Executed(program.pid());
+      };
+      // It takes long on a slow disk, and the calls of other programs must not wait for it.
+      std::thread([=] { WatchProgram(call, give_clock); }).detach();
     });
   }
 }

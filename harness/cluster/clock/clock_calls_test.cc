@@ -133,10 +133,15 @@ TEST(TrueDeadline, AgreesWithWatchingTheClock) {
     if (i % 3 == 1) shift.period = random.Between(1, 50);
     if (i % 3 == 2) shift.drift = random.Between(-500'000, 2'000'000);
     const int64_t now = random.Between(1000, 1300), deadline = random.Between(900, 1600);
+    const ClockLead lead = i < 1000 ? ClockLead() : ClockLead{random.Between(0, 99), i % 7 + 1};
+    const auto shown = [&](int64_t time) {
+      return time + OffsetAt(shift, time) + lead.lead + (time - now) * (lead.rate - 1);
+    };
     int64_t reached = now;
-    while (reached + OffsetAt(shift, reached) < deadline) ++reached;
+    while (shown(reached) < deadline) ++reached;
     // A drifting clock is rounded to nanoseconds.
-    ASSERT_LE(std::abs(TrueDeadline(shift, deadline, now) - reached), shift.drift != 0 ? 2 : 0);
+    ASSERT_LE(std::abs(TrueDeadline(shift, deadline, now, lead) - reached),
+              shift.drift != 0 ? 2 : 0);
   }
 }
 

@@ -3,9 +3,9 @@
 
 #ifdef __x86_64__
 
+#include <linux/futex.h>
 #include <signal.h>
 #include <sys/syscall.h>
-#include <sys/timerfd.h>
 
 #include <thread>
 
@@ -19,63 +19,60 @@ constexpr UnmodelledCall kUntraceable = {"an absolute wait of a thread that cann
                                          "it follows the true time", true};
 constexpr int kWakeTracer = SIGURG;
 
-bool SetsTimer(const HeldCall& call) {
-  return call.number() == SYS_timerfd_settime || call.number() == SYS_timer_settime;
-}
-
-/// Other times mean "disarm" or "never", or the kernel refuses them.
-bool IsDeadline(const timespec& time) {
-  return time.tv_sec > 0 && time.tv_sec < 7'000'000'000 && time.tv_nsec >= 0 &&
-         time.tv_nsec < 1'000'000'000;
-}
-
 /// Whether RepeatCall has the thread. Its call is then interrupted, and held again.
 bool TracedHere(int proc, pid_t thread) {
   const long tracer =
       ProcField(ReadProcFile(proc, std::to_string(thread) + "/status"), "TracerPid:");
-  return tracer > 0 && syscall(SYS_tgkill, getpid(), tracer, 0) == 0;
+  return tracer > 0 && IsOwnThread(tracer);
 }
 
 }  // namespace
 
+std::vector<CallRule> ClockWaits::Rules() {
+  constexpr auto kCommand = static_cast<uint32_t>(FUTEX_CMD_MASK);
+  return {
+      {SYS_futex, {{1, kCommand, FUTEX_WAIT_BITSET}}, 3},
+      {SYS_futex, {{1, kCommand, FUTEX_WAIT_REQUEUE_PI}}, 3},
+      {SYS_futex, {{1, kCommand, FUTEX_LOCK_PI}}, 3},
+      {SYS_futex, {{1, kCommand, kFutexLockPi2}}, 3},
+      {kFutexWaitv, {}, 3},
+      {kFutexWait, {}, 4},
+      {SYS_clock_nanosleep, {{1, TIMER_ABSTIME, TIMER_ABSTIME}}, 2},
+      {SYS_mq_timedsend, {}, 4},
+      {SYS_mq_timedreceive, {}, 4},
+  };
+}
+
 void ClockWaits::Answer(const HeldCall& call, int argument) {
-  itimerspec time = {};
-  const bool timer = SetsTimer(call);
-  const bool read = timer ? call.Read(call.argument(argument), &time, sizeof time)
-                          : call.Read(call.argument(argument), &time.it_value, sizeof(timespec));
-  if (!read && errno == EPERM && IsSkewed(clock_.Get())) calls_.Note(kUntraceable);
-  if (!read || (timer && !timers_.OnWallClock(call))) return call.Continue();
+  BlockedCall blocked = {.number = call.number()};
+  for (int i = 0; i < 6; ++i) blocked.arguments[i] = call.argument(i);
+  errno = 0;
+  const std::optional<TimedWait> wait = TimeoutOf(calls_.proc(), call.thread(), blocked);
+  if (!wait && errno == EPERM && clock_.IsChanged()) calls_.Note(kUntraceable);
+  if (!wait || !wait->clock) return call.Continue();
   const std::lock_guard lock(mutex_);
-  if (!IsDeadline(time.it_value)) {
-    // A timer that never expires is the usual way to learn that the clock was set.
-    const bool watches = timer && (call.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
-    if (watches) timers_.Remember(call, time, INT64_MAX);
-    return call.Continue();
-  }
   // FollowChanges may lag behind a clock that the program has read already.
   const uint32_t version = clock_.Version();
   const ClockShift shift = clock_.Get();
-  const int64_t due = TrueDeadline(shift, FromTimespec(time.it_value), TrueTime());
-  if (timer) timers_.Remember(call, time, due);
-  if (IsSkewed(shift)) {
-    time.it_value = ToTimespec(due);
-    return std::thread([=, this] { Trace(call, argument, time, version); }).detach();
+  const ClockLead lead = clock_.Lead();
+  if (IsWallClock(*wait->clock) && IsSkewed(shift)) {
+    const timespec due = ToTimespec(TrueDeadline(shift, wait->time, TrueTime(*wait->clock), lead));
+    return std::thread([=, this] { Trace(call, argument, due, version); }).detach();
   }
   call.Continue();
-  if (!timer) untraced_[call.thread()] = call;
+  if (lead.lead > 0) sleeps_.Expect(call.thread(), *wait->clock, wait->time);
+  if (IsWallClock(*wait->clock)) untraced_[call.thread()] = call;
   if (untraced_.size() < prune_at_) return;
   std::erase_if(untraced_, [](const auto& wait) { return kill(wait.first, 0) < 0; });
   prune_at_ = 2 * untraced_.size() + 1024;
 }
 
-void ClockWaits::Trace(const HeldCall& call, int argument, itimerspec time, uint32_t version) {
+void ClockWaits::Trace(const HeldCall& call, int argument, timespec time, uint32_t version) {
   std::unique_lock lock(mutex_);
   tracers_[pthread_self()] = version;
   lock.unlock();
   const auto stale = [&] { return clock_.Version() != version; };
-  const bool traced = SetsTimer(call)
-                          ? RepeatCallWith(call, argument, &time, sizeof time, stale)
-                          : RepeatCallWith(call, argument, &time.it_value, sizeof(timespec), stale);
+  const bool traced = RepeatCallWith(call, argument, &time, sizeof time, stale);
   if (!traced && call.Waits() && !TracedHere(calls_.proc(), call.thread())) {
     calls_.Note(kUntraceable);
   }
@@ -108,11 +105,14 @@ void ClockWaits::FollowChanges() {
   struct sigaction interrupt = {};
   interrupt.sa_handler = [](int) {};
   sigaction(kWakeTracer, &interrupt, nullptr);
-  for (;;) {
+  for (ClockShift shift = clock_.Get();;) {
     clock_.AwaitChange(version_);
     std::unique_lock lock(mutex_);
     version_ = clock_.Version();
-    timers_.Follow(clock_.Get());
+    const ClockShift before = std::exchange(shift, clock_.Get());
+    timers_.Follow(before.offset != shift.offset || before.period != shift.period);
+    sleeps_.Wake();
+    if (!IsSkewed(shift) && tracers_.empty()) continue;
     for (const auto& wait : std::exchange(untraced_, {})) {
       std::thread([this, call = wait.second] {
         if (StillWaits(call)) RepeatCall(call);

@@ -1,8 +1,8 @@
-// Makes waits until a point in time follow a node's wall clock. x86-64 only.
+// Makes waits until a point in time follow a node's clocks. x86-64 only.
 //
-// While the clock is right, such a call goes on unchanged. While it is skewed, the call is made
-// with the true time at which the node's clock reaches its deadline. When the clock is set, all
-// waits begin again.
+// Such a call goes on unchanged, and in faster time the SleepWatch ends it. A skewed wall clock may
+// also be behind, so the call is then made with the true time at which that clock reaches its
+// deadline. When the clock is changed, these waits begin again.
 #pragma once
 
 #include <pthread.h>
@@ -11,27 +11,31 @@
 #include <mutex>
 
 #include "harness/cluster/clock/clock_timers.h"
+#include "harness/cluster/clock/sleep_watch.h"
 
 namespace cleave {
 
 class ClockWaits {
  public:
-  ClockWaits(const NodeClock& clock, NodeCalls& calls)
-      : clock_(clock), calls_(calls), timers_(calls), version_(clock.Version()) {}
+  ClockWaits(const NodeClock& clock, NodeCalls& calls, ClockTimers& timers, SleepWatch& sleeps)
+      : clock_(clock), calls_(calls), timers_(timers), sleeps_(sleeps), version_(clock.Version()) {}
 
-  /// `argument` points to the call's deadline, or to the setting of a timer.
+  static std::vector<CallRule> Rules();
+  /// `argument` points to the call's deadline.
   void Answer(const HeldCall& call, int argument);
+  /// Tells the timers and the watch of each change, too.
   [[noreturn]] void FollowChanges();
 
  private:
-  void Trace(const HeldCall& call, int argument, itimerspec time, uint32_t version);
+  void Trace(const HeldCall& call, int argument, timespec time, uint32_t version);
   bool WakeStaleTracers();
   bool StillWaits(const HeldCall& call) const;
 
   const NodeClock& clock_;
   NodeCalls& calls_;
+  ClockTimers& timers_;
+  SleepWatch& sleeps_;
   std::mutex mutex_;  // of all below
-  ClockTimers timers_;
   uint32_t version_;
   std::map<pid_t, HeldCall> untraced_;  // the last wait of each thread; it may be over
   size_t prune_at_ = 0;

@@ -80,10 +80,9 @@ struct DescriptorMessage {
 /// Gives the process a copy of our descriptor, through a pair of sockets that it makes. `scratch`
 /// is writable memory of the process. Returns the number of the copy.
 uint64_t HandOver(TracedProcess& process, uint64_t syscall, uint64_t scratch, int descriptor) {
-  const ScopedFd handle(Checked(static_cast<int>(::syscall(SYS_pidfd_open, process.pid(), 0)), ""));
   process.Call(syscall, SYS_socketpair, {AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, scratch});
   const uint64_t ends = process.ReadWord(scratch), from = ends >> 32, to = ends & UINT32_MAX;
-  const ScopedFd sender(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.get(), from, 0)));
+  const ScopedFd sender = CopyDescriptorOf(process.pid(), static_cast<int>(from));
   process.Call(syscall, SYS_close, {from});
   const DescriptorMessage sent(reinterpret_cast<uint64_t>(&sent), descriptor);
   const bool has_sent = ::syscall(SYS_sendmsg, sender.get(), &sent.header, 0, 0, 0, kPassMark) == 1;

@@ -2,13 +2,16 @@
 #include "harness/cluster/clock/with_clock.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
 #include <csignal>
 #include <cstdio>
+#include <format>
 
 #include "harness/cluster/calls/node_calls.h"
+#include "harness/cluster/processes/preloaded.h"
 #include "harness/run/clients/client_clocks.h"
 
 namespace cleave {
@@ -37,6 +40,9 @@ bool IsWithClock(int argc, char** argv) {
 void WithClockMain(char** argv) {
   const char* const clock = argv[2];
   const int pid_namespace = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
+  // The clients share their /dev/shm with the machine, so the library is kept in memory.
+  const int library = memfd_create("cleave-calls.so", MFD_CLOEXEC);
+  Preload(Preloaded::kRepeatCalls, std::format("/proc/{}/fd/{}", getpid(), library));
   NodeCalls calls;
   // The clock stands in for the data, which gets no rules unless it lies on a disk of Cleave's.
   RequireForClock(calls.Hold(clock, clock), "cleave: giving the client a clock");

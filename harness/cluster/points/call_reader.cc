@@ -11,6 +11,7 @@
 #include <cstring>
 #include <sstream>
 
+#include "harness/cluster/clock/node_clock.h"
 #include "harness/cluster/points/log_write.h"
 #include "harness/cluster/points/point.h"
 #include "harness/run/faults/line_kind.h"
@@ -262,7 +263,7 @@ std::optional<SeenCall> CallReader::OnFile(const HeldCall& call, SeenCall seen) 
 
 std::optional<SeenCall> CallReader::OnDescriptor(const HeldCall& call, int descriptor,
                                                  SeenCall seen, bool exact_sockets) {
-  const auto now = std::chrono::steady_clock::now();
+  const auto now = TrueSteadyTime();
   const uint64_t key =
       static_cast<uint64_t>(ProcessOf(call.thread())) << 32 | static_cast<uint32_t>(descriptor);
   const bool writes = seen.kind == "write";

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/random.h"
+#include "harness/cluster/clock/node_clock.h"
 
 namespace cleave {
 
@@ -49,7 +50,7 @@ bool TrapAim::Springs(const SeenCall& call, const RecentCalls* before, const std
 
 bool TrapAim::IsRipe(const SeenCall& call, const RecentCalls* before,
                      const std::string& point) const {
-  const auto age = std::chrono::steady_clock::now() - since_;
+  const auto age = TrueSteadyTime() - since_;
   if (const auto known = delays_.find(point); known != delays_.end()) {
     return known->second >= 0 && age >= std::chrono::milliseconds(known->second);
   }

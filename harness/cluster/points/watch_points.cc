@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "harness/cluster/clock/node_clock.h"
 #include "harness/cluster/points/board.h"
 #include "harness/cluster/points/fail_call.h"
 #include "harness/cluster/points/trap_aim.h"
@@ -43,7 +44,7 @@ class PointWatcher {
       ReadTraps();
       const bool busy = FinishHits();
       FailHeldCall(lock);
-      if (Clock::now() >= publish_at_) PublishPoints();
+      if (TrueSteadyTime() >= publish_at_) PublishPoints();
       const uint32_t version = version_;
       lock.unlock();
       board_.traps.Await(version, busy ? kWhileBusy : kPublishEvery);
@@ -149,7 +150,7 @@ class PointWatcher {
   void Count(const std::string& point, const SeenCall& seen, const RecentCalls* recent) {
     const bool full = points_.size() >= kMostPoints && !points_.contains(point);
     Counted& counted = full ? points_[kUnlistedPoints] : points_[point];
-    if (publish_at_ == Clock::time_point::max()) publish_at_ = Clock::now() + kPublishCounts;
+    if (publish_at_ == Clock::time_point::max()) publish_at_ = TrueSteadyTime() + kPublishCounts;
     if (counted.count++ > 0) return;
     publish_at_ = {};
     if (recent != nullptr) counted.calls = recent->Named();
@@ -158,7 +159,7 @@ class PointWatcher {
 
   void Spring(const std::string& id, Trap& trap, Held held, const std::string& point) {
     const RecentCalls* recent = RecentOf(held.seen);
-    trap.sprang = Clock::now();
+    trap.sprang = TrueSteadyTime();
     trap.hit = {{"call", held.seen.kind}, {"file", held.seen.file}, {"point", point}};
     if (recent != nullptr) trap.hit["following"] = recent->following();
     if (trap.after) LetGo(held);
@@ -188,7 +189,7 @@ class PointWatcher {
     bool busy = false;
     for (auto& [id, trap] : traps_) {
       if (trap.hit.is_null() || hits_.contains(id)) continue;
-      const auto age = Clock::now() - trap.sprang;
+      const auto age = TrueSteadyTime() - trap.sprang;
       if (age < kAfterCall || (trap.doing && age < kLongestCall && SleepsIn(trap.doing->call))) {
         busy = true;
       } else {

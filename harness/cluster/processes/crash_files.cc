@@ -8,24 +8,14 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "harness/cluster/processes/preloaded.h"
 #include "harness/run/nodes/crash_evidence.h"
 #include "harness/run/nodes/disk_room.h"
 
 namespace cleave {
 namespace {
 
-const unsigned char kBacktraceLibrary[] = {
-#include "backtrace_image.inc"
-};
-
-/// LD_PRELOAD cannot name a path with a space, which the run's directory may have.
-constexpr char kBacktraceLibraryFile[] = "/dev/shm/.cleave-backtrace.so";
 constexpr uint64_t kLargestCoreFile = uint64_t{2} << 30;
-
-void JoinVariable(const char* name, const std::string& more) {
-  const char* before = getenv(name);
-  setenv(name, (before == nullptr ? more : before + (":" + more)).c_str(), 1);
-}
 
 }  // namespace
 
@@ -50,12 +40,7 @@ void PrepareCrashFiles() {
       bytes == nullptr ? 0 : std::min<rlim_t>(core.rlim_max, strtoull(bytes, nullptr, 10));
   setrlimit(RLIMIT_CORE, &core);
   if (bytes == nullptr && getenv("CLEAVE_BACKTRACES") == nullptr) return;
-  std::ofstream library(kBacktraceLibraryFile, std::ios::binary);
-  library.write(reinterpret_cast<const char*>(kBacktraceLibrary), sizeof kBacktraceLibrary);
-  library.close();
-  if (!library) return;  // The machine has no /dev/shm.
-  JoinVariable("LD_PRELOAD", kBacktraceLibraryFile);
-  JoinVariable("ASAN_OPTIONS", "verify_asan_link_order=0");
+  Preload(Preloaded::kBacktrace, "/dev/shm/.cleave-backtrace.so");
 }
 
 void NameFirstProcess() {

@@ -26,6 +26,7 @@
 #include "harness/cluster/clock/with_clock.h"
 #include "harness/cluster/processes/crash_files.h"
 #include "harness/cluster/processes/machine_guards.h"
+#include "harness/cluster/processes/preloaded.h"
 #include "harness/cluster/processes/private_tmp.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/cluster/processes/server_tree.h"
@@ -192,6 +193,7 @@ bool HasLivingOrphans() {
           "sethostname (in a container: --security-opt seccomp=unconfined)");
   Require(chdir(directory.c_str()), report, directory.c_str());
   PrepareCrashFiles();
+  if (*argv[7] != 0) Preload(Preloaded::kRepeatCalls, "/dev/shm/.cleave-calls.so");
   const char* const starts = getenv(kEarlierStarts);
   SkipProcessIds(NodesBefore(hostname), starts != nullptr ? atoi(starts) : 0);
   try {

@@ -27,29 +27,32 @@ long SystemCall(long number, long first, long second) {
   return result;
 }
 
-bool IsWallClock(int clock) {
-  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
-}
-
-void Shift(const cleave::ClockPage* page, Time* time) {
-  const cleave::ClockShift shift = cleave::ReadClockPage(page);
-  if ((shift.offset | shift.drift) == 0) return;
-  const int64_t now = time->seconds * kSecond + time->fraction;
-  const int64_t shifted = now + cleave::OffsetAt(shift, now);
-  time->seconds = shifted / kSecond;
-  time->fraction = shifted % kSecond;
-}
-
 // Volatile, because the compiler must not take it for a constant.
 __attribute__((section(".links"), used)) const volatile cleave::VdsoLinks links asm("links") = {};
 
-int GetTime(int clock, Time* time) {
+int ReadTrueTime(int clock, int64_t* nanoseconds) {
   const auto kernels = links.clock_gettime;
-  if (!IsWallClock(clock)) return kernels(clock, time);
   cleave::TrueTimeRoom room;
   if (const int error = kernels(clock, room.place())) return error;
-  __builtin_memcpy(time, room.place(), sizeof *time);
-  Shift(links.page, time);
+  Time time;
+  __builtin_memcpy(&time, room.place(), sizeof time);
+  *nanoseconds = time.seconds * kSecond + time.fraction;
+  return 0;
+}
+
+int GetTime(int clock, Time* time) {
+  const auto kernels = links.clock_gettime;
+  if (!cleave::FollowsRate(clock)) return kernels(clock, time);
+  int64_t now = 0;
+  if (const int error = ReadTrueTime(clock, &now)) return error;
+  if (cleave::IsWallClock(clock)) now += cleave::OffsetAt(cleave::ReadClockPage(links.page), now);
+  const auto steady = [] {
+    int64_t nanoseconds = 0;
+    ReadTrueTime(CLOCK_MONOTONIC, &nanoseconds);
+    return nanoseconds;
+  };
+  now += cleave::ReadLead(links.page, steady, [] { SystemCall(SYS_sched_yield, 0, 0); }).lead;
+  *time = {now / kSecond, now % kSecond};
   return 0;
 }
 

@@ -12,7 +12,7 @@ class ClientClocksPart : public RunPart, public ClientClocks {
  public:
   explicit ClientClocksPart(const TestSetup& setup) {
     for (const auto& node : setup.cluster.nodes()) {
-      const std::filesystem::path file = ClientClockIn(canonical(HomeOfNodes(*node)), *node);
+      const std::filesystem::path file = ClientClockIn(canonical(HomeOfNodes(*node)), node->name());
       create_directories(file.parent_path());
       clocks_.try_emplace(node->name(), file);
     }
@@ -22,14 +22,11 @@ class ClientClocksPart : public RunPart, public ClientClocks {
     clocks_.at(node).Set(shift);
   }
 
-  /// Cleave's own processes map the clock too, and keep the true time.
   int Readers(const std::string& node) const override {
     int readers = 0;
     for (const auto& process : std::filesystem::directory_iterator("/proc")) {
       const pid_t pid = atoi(process.path().filename().c_str());
-      std::error_code ended;
-      if (pid == 0 || equivalent(process.path() / "exe", "/proc/self/exe", ended)) continue;
-      readers += clocks_.at(node).IsSeenBy(pid);
+      readers += pid > 0 && clocks_.at(node).IsSeenBy(pid);
     }
     return readers;
   }

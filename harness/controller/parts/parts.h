@@ -36,6 +36,7 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
 SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles, SetUpStrikeStorm, SetUpUndecidedRequests;
+SetUpPart SetUpNodesTime;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -75,6 +76,7 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpOwnSpeed,
     SetUpSupervisor,
     SetUpStrikeStorm,
+    SetUpNodesTime,   // proves the time that the parts above have let pass
     SetUpBuildWatch,  // last, because the other parts may use the folder of --bin too
 };
 

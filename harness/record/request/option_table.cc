@@ -15,6 +15,9 @@ const std::vector<TestOption>& TestOptionTable() {
        "length of the main phase, such as 30s or 5m"},
       {"Run", "ops", &O::ops, "0", kEachRun, 25,
        "end the main phase after this many operations; 0: no limit"},
+      {"Run", "time-rate", &O::time_rate, "1", 0, 104,
+       "the clocks and timers of the nodes and of the clients' programs run this many times as "
+       "fast, up to 1000; all other options stay in real time"},
       {"Run", "nodes", &O::nodes, "", kEachRun | kAlways, 21,
        "nodes of the cluster (default: 5, or the only number that the target runs on)"},
       {"Run", "share", &O::share, "", 0, 103,

@@ -50,6 +50,7 @@ struct TestOptions {
   int concurrency = 10;
   double rate = 1000;            // operations a second over all clients; 0: as fast as they answer
   int64_t time_limit = 0;        // nanoseconds of the main phase; 0: until `ops` are done
+  int time_rate = 1;             // how many times as fast the nodes' time runs
   int64_t ops = 0;               // 0: no limit
   int64_t ballast = 0;           // operations at full speed before the main phase
   int64_t burst = 0;             // operations that ignore `rate`, every few seconds

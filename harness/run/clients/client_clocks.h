@@ -25,8 +25,9 @@ class ClientClocks {
   virtual int Readers(const std::string& node) const = 0;
 };
 
-inline std::filesystem::path ClientClockIn(const std::filesystem::path& run, const Node& node) {
-  return run / "clients" / node.name() / "clock";
+inline std::filesystem::path ClientClockIn(const std::filesystem::path& run,
+                                           const std::string& node) {
+  return run / "clients" / node / "clock";
 }
 
 /// The folder that has the nodes' folders and the clients' clocks.
@@ -34,13 +35,13 @@ inline std::filesystem::path HomeOfNodes(const Node& node) {
   return node.log_directory().parent_path().parent_path();
 }
 
-/// Changes nothing unless the run has made a clock for the node's clients.
-inline void GiveClientItsClock(const Node& node, ChildOptions* child) {
-  std::filesystem::path run = HomeOfNodes(node);
-  if (!exists(ClientClockIn(run, node))) return;
+/// Changes nothing unless the run has made a clock for the clients of the node with these logs.
+inline void GiveClientItsClock(const std::filesystem::path& logs, ChildOptions* child) {
+  std::filesystem::path run = logs.parent_path().parent_path();
+  if (!exists(ClientClockIn(run, logs.filename()))) return;
   if (child->environment.contains(kViewVariable)) run = kRunInView;
   child->argv.insert(child->argv.begin(),
-                     {"/proc/self/exe", kWithClockCommand, ClientClockIn(run, node)});
+                     {"/proc/self/exe", kWithClockCommand, ClientClockIn(run, logs.filename())});
 }
 
 }  // namespace cleave

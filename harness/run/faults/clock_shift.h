@@ -28,6 +28,7 @@ inline int64_t OffsetAt(const ClockShift& shift, int64_t true_time) {
 struct ClockReading {
   int64_t true_time = 0;  // nanoseconds since 1970
   int64_t offset = 0;     // the clock was ahead by this many nanoseconds
+  int64_t lead = 0;       // and all clocks by this many more, which faster time had gained
 };
 
 }  // namespace cleave
