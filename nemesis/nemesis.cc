@@ -1,7 +1,10 @@
 // See nemesis.h. Invoke never throws: an exception of a fault becomes part of the history.
 #include "nemesis/nemesis.h"
 
+#include <format>
+
 #include "harness/base/write_file.h"
+#include "harness/history/faster_time.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/sleep.h"
@@ -177,12 +180,17 @@ Nemesis::State* Nemesis::FindState(const FaultOperation& operation) {
 }
 
 asio::awaitable<Json> Nemesis::Choose(State& state, Json parameters) {
+  const Json hurry = TakeMember(kHurryOfFault, &parameters);
+  if (!hurry.is_null() && !(hurry.is_number_integer() && hurry > 0)) {
+    throw FaultError(std::format(R"("{}" must be a positive whole number)", kHurryOfFault));
+  }
   const bool follows_up = cues_ != nullptr && !HealOps().empty();
   const bool named = co_await GiveGroupItsTurn(context_, *state.row, follows_up, &parameters);
   if (!for_audit_) parameters = co_await names_.PutNodes(context_, std::move(parameters));
   if (state.row->strikes == Strikes::kNodes) co_await SettleCluster(cluster_);
   parameters = co_await state.fault->Choose(context_, std::move(parameters));
   NameGroupInTurn(context_, *state.row, named, &parameters);
+  if (!hurry.is_null()) parameters[kHurryOfFault] = hurry;
   if (std::ranges::count(keep_majority_, state.info->name) > 0) {
     // While another fault is active, waiting would only hold up its end.
     const std::chrono::seconds patience(HealOps().empty() ? 5 : 0);

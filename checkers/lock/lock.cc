@@ -9,6 +9,7 @@
 #include "checkers/findings.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/history/faster_time.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -70,7 +71,8 @@ class LockSweep {
       if (!Counts(holding)) continue;
       CompareToken(holding, largest_over);
       ++figures_.held;
-      if (!held.empty()) pairs_.emplace_back(*held.back(), holding);
+      if (!held.empty() && !LostInHurry(*held.back(), holding))
+        pairs_.emplace_back(*held.back(), holding);
       held.push_back(&holding);
     }
   }
@@ -102,6 +104,16 @@ class LockSweep {
     if (times[h.acquire].call == kNoTime)
       throw std::invalid_argument("a lease needs the times of the events");
     return times[next.acquire].ret - times[h.acquire].call >= lease_;
+  }
+  /// Whether only Cleave's faster time, and no fault, can have made it outlast its lease.
+  bool LostInHurry(const Holding& h, const Holding& next) const {
+    return std::ranges::any_of(faster_.hurried(), [&](const FasterSpan& span) {
+      const auto strikes_between = [&](const FaultSpan& fault) {
+        return span.begin.position < fault.asked.position && fault.asked.position < Begin(next);
+      };
+      return Begin(h) < span.end.position && span.begin.position < Begin(next) &&
+             std::ranges::none_of(findings_.history().course().faults, strikes_between);
+    });
   }
   static bool HasToken(const Holding& h) { return h.token != kNoValue; }
   bool Larger(const Holding* a, const Holding* b) const {
@@ -309,6 +321,7 @@ class LockSweep {
   const FunctionId hold_ = FunctionNamed(findings_.history(), kStillHolds);
   const bool only_finished_;
   const int64_t lease_;
+  const FasterTime faster_{findings_.history()};
   LockFigures& figures_;
   const ValueId expired_;
   std::vector<Holding> holdings_;

@@ -11,6 +11,7 @@
 #include "checkers/words.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/faster_time.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/history/work_marks.h"
@@ -45,6 +46,7 @@ class JobSweep {
     } else if (op.function == kDrain) {
       has_jobs_ = true;
       if (ok) drain_ = i;
+      drain_broke_off_ = !ok;
     } else if (op.function != kAcquire && op.function != kRelease && op.function != hold_) {
       UnknownFunction(history_, i, "enqueue, dequeue, drain, acquire, hold and release");
     }
@@ -66,6 +68,13 @@ class JobSweep {
                         {"repeated", repeated_},
                         {"lost", findings_.Count("never-ran")}});
     if (accepted == 0) shown->unknown = "no job was accepted, so there was nothing to judge";
+    if (drain_broke_off_ && !AllowsDuplicates(findings_.options().consistency_models)) {
+      shown->unknown = "a job may still have come again when the test stopped waiting";
+    }
+    if (hurried_repeats_ > 0) {
+      shown->unknown = CountOf(hurried_repeats_, "job") +
+                       " ran again after a run in faster time, which may have outlasted its lease";
+    }
     if (not_awaited > 0) {
       shown->unknown = CountOf(not_awaited, "accepted job") +
                        " had not run when the test stopped waiting for the workers";
@@ -97,6 +106,15 @@ class JobSweep {
             {"time", history_.times()[last].ret}};
   }
 
+  /// Its line comes only at its end, when the time may have slowed down again.
+  bool RanInHurry(const Job& job, uint32_t run) const {
+    constexpr int64_t kTimeOfJob = 5'000'000'000;
+    const int64_t submitted = history_.times()[job.enqueue].call, ran = history_.times()[run].ret;
+    return std::ranges::any_of(faster_.hurried(), [&](const FasterSpan& span) {
+      return submitted < span.end.time && span.begin.time < ran && ran < span.end.time + kTimeOfJob;
+    });
+  }
+
   void Ran(uint32_t run, Job& job) {
     has_jobs_ = true;
     ++runs_;
@@ -118,6 +136,8 @@ class JobSweep {
       });
     } else if (AllowsDuplicates(findings_.options().consistency_models)) {
       ++repeated_;
+    } else if (RanInHurry(job, before)) {
+      ++hurried_repeats_;
     } else {
       findings_.Report("ran-twice", kNoKey, {job.enqueue, before, run}, [&] {
         return explained(" ran more often than it was submitted.\nFirst " + RunOf(before) +
@@ -145,7 +165,7 @@ class JobSweep {
       const std::vector<FaultSpan>& faults = history_.course().faults;
       if (!faults.empty() && faults.back().healed.position < findings_.op(drain_).call)
         began = std::max(faults.back().healed.time, history_.times()[enqueue].ret);
-      const std::string time = began == kNoTime ? "" : " for " + Duration(ended - began);
+      const std::string time = began == kNoTime ? "" : " for " + faster_.Words(began, ended);
       return Explained{"Job " + findings_.Text(number) + " was accepted, and never ran." +
                            OtherReading(enqueue) + "\n" + Capital(findings_.Name(enqueue)) +
                            " succeeded. After the last fault, the test waited for the workers" +
@@ -157,11 +177,12 @@ class JobSweep {
   Findings& findings_;
   const History& history_;
   const FunctionId hold_ = FunctionNamed(history_, kStillHolds);
+  const FasterTime faster_{history_};
   std::vector<Job> jobs_;  // by value
   std::set<std::string> workers_;
-  uint64_t runs_ = 0, repeated_ = 0;
+  uint64_t runs_ = 0, repeated_ = 0, hurried_repeats_ = 0;
   uint32_t drain_ = kNone;
-  bool has_jobs_ = false;
+  bool has_jobs_ = false, drain_broke_off_ = false;
 };
 
 }  // namespace

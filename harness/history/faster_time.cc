@@ -20,6 +20,16 @@ FasterTime::FasterTime(const History& history) {
         static_cast<int64_t>(std::min(CountAt(mark.value, "lead-ms"), kMostLeadMs)) * 1'000'000,
         static_cast<int64_t>(std::clamp<uint64_t>(CountAt(mark.value, "rate"), 1, kMostRate))};
     changes_.push_back(change);
+    const auto is_in_force = [&](const FaultSpan& fault) {
+      return fault.asked.position < mark.position && mark.position < fault.last();
+    };
+    if (!hurried_.empty() && !hurried_.back().end) {
+      const bool goes_on = mark.value.contains("hurries");
+      hurried_.back().end = {goes_on ? kNever : mark.position, change.time};
+    } else if (mark.value.contains("hurries") &&
+               std::ranges::none_of(history.course().faults, is_in_force)) {
+      hurried_.push_back({{mark.position, change.time}, {kNever, change.time}});
+    }
     if (before.rate > 1) {
       spans_.back().gained += change.lead - before.lead;
       spans_.back().end = {change.rate == 1 ? mark.position : kNever, change.time};
@@ -41,6 +51,11 @@ int64_t FasterTime::LeadAt(int64_t time) const {
 
 int64_t FasterTime::Between(int64_t from, int64_t until) const {
   return until - from + LeadAt(until) - LeadAt(from);
+}
+
+std::string FasterTime::Words(int64_t from, int64_t until) const {
+  const int64_t passed = Between(from, until);
+  return Duration(passed) + (passed > until - from ? " of the nodes' time" : "");
 }
 
 std::string TimePassedWords(int64_t real, int64_t gained) {

@@ -8,6 +8,7 @@ namespace cleave {
 /// or the "workers" that have not worked again, or it counts the "requests" that never ended and
 /// has the last "answer". Beside workers it has the number of waiting "jobs", and the others that
 /// Cleave had taken "away". With none of these, only some jobs were missing, or nothing had begun.
+/// A "doubt" says why the wait may have been too short.
 inline constexpr char kWorkStoppedMark[] = "work-stopped";
 
 /// At the end of a run with effects. It has the workers that stayed "unproven", and how many

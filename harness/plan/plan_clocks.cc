@@ -7,6 +7,7 @@
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/plan/mechanisms.h"
+#include "harness/plan/plan_stack.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/nodes_time.h"
@@ -49,12 +50,14 @@ bool HasClientClocks(const Plan& plan) {
 
 std::string WhyNoFasterTime(const Plan& plan) {
   if (!IsLocal(plan.options) || TestsDirectory(plan.options)) {
-    return "it needs nodes on this machine";
+    return "faster time needs nodes on this machine";
   }
-  return plan.options.run.empty() ? "" : "it cannot be combined with --run";
+  return plan.options.run.empty() ? "" : "faster time does not reach the commands of --run";
 }
 
-bool WantsFasterTime(const Plan& plan) { return plan.options.time_rate > 1; }
+bool WantsFasterTime(const Plan& plan) {
+  return plan.options.time_rate > 1 || !plan.target->stack.empty() || RecordsEffects(plan);
+}
 
 bool HasFasterTime(const Plan& plan) {
   return WantsFasterTime(plan) && WhyNoFasterTime(plan).empty() &&

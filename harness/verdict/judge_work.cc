@@ -6,6 +6,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
+#include "harness/history/faster_time.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/history/work_marks.h"
@@ -35,8 +36,8 @@ std::optional<Anomaly> AnomalyOfStop(const History& history, const RunMark& mark
   const uint64_t requests = CountAt(mark.value, "requests");
   if (locks.empty() && workers.empty() && requests == 0) return std::nullopt;
   const std::string fault = FaultBeforeStop(history, mark);
-  const std::string calm =
-      Duration(static_cast<int64_t>(CountAt(mark.value, "waited-ms")) * 1'000'000);
+  const auto waited = static_cast<int64_t>(CountAt(mark.value, "waited-ms")) * 1'000'000;
+  const std::string calm = FasterTime(history).Words(mark.time - waited, mark.time);
   std::string text;
   if (requests > 0) {
     text = std::format(
@@ -115,7 +116,9 @@ void JudgeWork(const RunFacts& facts, std::optional<CheckResult>* recovery) {
     CheckResult& own = *recovery ? **recovery : recovery->emplace();
     own.applies = true;
     own.reason = "did not recover: the work did not resume";
-    if (const auto& excuses = facts.test.recovery.excuses; !excuses.empty()) {
+    std::vector<std::string> excuses = facts.test.recovery.excuses;
+    if (mark.value.contains("doubt")) excuses.push_back(TextAt(mark.value, "doubt"));
+    if (!excuses.empty()) {
       own.verdict = std::max(own.verdict, Verdict::kUnknown);
       own.reason += "; the application may not be to blame: " + Join(excuses);
       continue;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/history/faster_time.h"
 #include "nemesis/choice.h"
 #include "nemesis/group_turns.h"
 
@@ -50,6 +51,7 @@ Json SupposeNodes(const NodeNameRoles& roles, int nodes, Json parameters) {
   PutNames(supposed, &parameters);
   TakeMember(kAsLeader, &parameters);
   TakeMember(kGroupOfFault, &parameters);
+  TakeMember(kHurryOfFault, &parameters);
   std::vector<std::string> all;
   for (int node = 1; node <= nodes; ++node) all.push_back("n" + std::to_string(node));
   NodePool pool = NodePool::InOrder(all);

@@ -52,6 +52,7 @@ class SequenceGuide : public StepGuide {
     } else if (!steps.empty() && stage_.next_turn) {
       BeginTurn(stage_.next_turn(order_.name()));
     }
+    work_.HurryLeases(stage_.lease, &steps);
     work_.AddWaits(role_, &steps);
     if (!disturbed_at_) disturbed_at_ = now;
     return steps;
@@ -84,6 +85,10 @@ class SequenceGuide : public StepGuide {
       elected_ = false;
     } else if (cue.paced == Cue::kLease) {
       cue.delay = pace_.BeyondLease(stage_.lease, now);
+      if (const std::optional<bool> ended = work_.HasLeaseEnded(now)) {
+        cue.delay = std::max(stage_.lease > 0 ? 0 : cue.delay, now - since + (*ended ? 0 : Poll()));
+        if (!*ended) return;
+      }
     } else if (cue.paced == Cue::kActing) {
       cue.delay = pace_.Fit(random_.Between(0, action_time_), now);
     } else if (cue.paced == Cue::kMoving) {

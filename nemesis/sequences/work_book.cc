@@ -39,6 +39,7 @@ void WorkBook::Take(const Event& event, bool calm) {
   if (event.f == "enqueue" && event.value.is_number_integer()) {
     const auto job = event.value.get<int64_t>();
     next_job_ = std::max(next_job_, job + 1);
+    if (event.type == EventType::kInvoke) ++open_runs_[job];
     if (event.type == EventType::kOk && run_early_.erase(job) == 0) waiting_[job] = event.time;
   }
   if (event.type != EventType::kOk) return;
@@ -85,6 +86,7 @@ void WorkBook::TakeJob(const Event& event) {
   }
   if (!waited) run_early_.insert(job);
   newest_run_ = std::max(newest_run_, job);
+  has_repetition_ = --open_runs_[job] < 0 || has_repetition_;
   if (job < first_fresh_job_ && waited) last_progress_ = event.time;
   workers_[event.node].runs_jobs = true;
   if (job < first_fresh_job_ || !(calm_ || probing_)) return;
@@ -196,6 +198,12 @@ WorkBook::Debt WorkBook::Owed(int64_t now) const {
 bool WorkBook::SharesLocks() const {
   const auto is_shared = [this](const std::string& name) { return locks_.at(name).changes_hands; };
   return std::ranges::any_of(expected_locks_, is_shared);
+}
+
+bool WorkBook::IsOnlyHolder(const std::string& node) const {
+  return std::ranges::any_of(locks_ | std::views::values, [&](const Lock& lock) {
+    return lock.holders.contains(node) && lock.last_acquire <= last_fault_;
+  });
 }
 
 std::vector<WorkBook::Holder> WorkBook::Leaders() const {

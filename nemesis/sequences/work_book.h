@@ -53,6 +53,8 @@ class WorkBook {
   const std::set<std::string>& busy(Work work) const { return busy_[work]; }
   /// Whether the workers take turns with a lock. One that is killed may then keep it from others.
   bool SharesLocks() const;
+  /// Whether the node holds a lock that nobody has taken since the last fault began.
+  bool IsOnlyHolder(const std::string& node) const;
   /// Those who keep their lock for as long as nothing fails.
   std::vector<Holder> Leaders() const;
 
@@ -74,6 +76,8 @@ class WorkBook {
   bool HasFreshJob() const { return waiting_.lower_bound(first_fresh_job_) != waiting_.end(); }
   bool HasRun(int64_t job) const { return run_early_.contains(job); }  // if it was not accepted
   int64_t newest_run() const { return newest_run_; }  // the highest number; -1: none has run
+  /// Whether some job has run more often than it was submitted.
+  bool has_repetition() const { return has_repetition_; }
   int64_t next_job() const { return next_job_; }
 
   bool calm() const { return calm_; }
@@ -124,6 +128,8 @@ class WorkBook {
   std::set<int64_t> run_early_;  // jobs that have run before their clients had an answer
   int64_t next_job_ = 0, newest_run_ = -1, first_fresh_job_ = 0;
   int64_t began_ = -1, first_effect_ = -1, last_fault_ = -1, calm_since_ = 0, last_progress_ = 0;
+  std::map<int64_t, int> open_runs_;  // by job: how often it may still run
+  bool has_repetition_ = false;
   bool calm_ = true, probing_ = false, resting_ = false;
 };
 

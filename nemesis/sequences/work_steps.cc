@@ -2,7 +2,9 @@
 #include "nemesis/sequences/work_steps.h"
 
 #include <algorithm>
+#include <ranges>
 
+#include "harness/history/faster_time.h"
 #include "harness/run/target.h"
 #include "nemesis/choice.h"
 
@@ -57,6 +59,18 @@ bool WorkSteps::HasCome(Moment moment, const std::string& old, int64_t now) {
   book.RestUntilFault();
   if (book.Queued() > 0 || empty_since_ < 0) empty_since_ = now;
   return now - empty_since_ >= kToFallAsleep;
+}
+
+void WorkSteps::HurryLeases(int64_t lease, FaultSteps* steps) const {
+  constexpr int64_t kShortLease = 3 * kSecond;
+  if (!rules_.clock || !rules_.clock->can_hurry() || (lease > 0 && lease <= kShortLease)) return;
+  for (const auto& [step, next] : *steps | std::views::pairwise) {
+    if (step.started().empty() || !next.after || next.after->paced != Cue::kLease) continue;
+    // Only after a pause can Cleave see that an unknown lease has ended.
+    if (lease == 0 && step.started() != "pause") continue;
+    step.value[kHurryOfFault] =
+        (lease > 0 ? lease + lease / 5 : kLongestUsualTimeout) / kMillisecond;
+  }
 }
 
 bool WorkSteps::Happened(Cue::Paced wait, const std::string& old, int64_t now) {

@@ -24,6 +24,14 @@ class WorkSteps {
   bool Happened(Cue::Paced wait, const std::string& old, int64_t now);
   void Waited(const Cue& cue, bool happened, FaultSteps* rest);
 
+  /// Lets the nodes' time run faster during each fault that must outlast the lease, which is 0 if
+  /// it is unknown.
+  void HurryLeases(int64_t lease, FaultSteps* steps) const;
+  /// Nothing unless such a fault is in force.
+  std::optional<bool> HasLeaseEnded(int64_t now) const {
+    return rules_.clock ? rules_.clock->HasFaultLastedEnough(now) : std::nullopt;
+  }
+
   /// No further fault may come.
   bool stopped() const { return has_stopped_ && !rules_.goes_on; }
   bool IsWorker(const std::string& node) const {

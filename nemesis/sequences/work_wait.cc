@@ -21,6 +21,13 @@ WorkBook::Debt WorkWait::Owed(int64_t now) {
 }
 
 WorkWait::Advice WorkWait::Look(int64_t now) {
+  awaits_ = false;
+  const Advice advice = Decide(now);
+  if (!awaits_) rules_.clock->Rest(now);
+  return advice;
+}
+
+WorkWait::Advice WorkWait::Decide(int64_t now) {
   WorkBook& book = *rules_.book;
   const WorkBook::Debt debt = Owed(now);
   if (!away_.empty()) return LookAtProbe(debt, now);
@@ -77,9 +84,23 @@ WorkWait::Advice WorkWait::LookAtProbe(const WorkBook::Debt& debt, int64_t now) 
   return kBringBack;
 }
 
-WorkWait::Advice WorkWait::WaitOrBlame(const WorkBook::Debt& debt, int64_t now) const {
+WorkWait::Advice WorkWait::WaitOrBlame(const WorkBook::Debt& debt, int64_t now) {
   const WorkBook& book = *rules_.book;
-  if (now - book.last_progress() < book.patience()) return kWait;
+  const bool has_begun = !book.has_effects() || book.first_effect() >= 0;
+  // A worker that is starting gains nothing from faster time.
+  if (!has_begun && now - book.last_progress() < book.patience()) return kWait;
+  const bool none_idle = debt.idle[work_].empty(), others_work = OthersWork();
+  const WaitClock::Wait wait = {
+      .since = book.calm_since(),
+      .progress = book.last_progress(),
+      .patience = book.patience(),
+      .of_jobs = debt.jobs > 0 && debt.locks.empty() && (none_idle || others_work),
+      .workers_work = !book.busy(WorkBook::kJobs).empty() && none_idle,
+      .holds_clients =
+          debt.idle[WorkBook::kWrites].empty() && (none_idle || others_work || book.HasFreshJob())};
+  const WaitClock::Ending ending = has_begun ? rules_.clock->Await(wait, now) : WaitClock::kOver;
+  awaits_ = true;
+  if (ending == WaitClock::kNotYet) return kWait;
   Json value = {{"waited-ms", (now - book.calm_since()) / kMillisecond},
                 {"fault-ms", book.last_fault() / kMillisecond}};
   // Workers are idle by right if the store takes no job. That is the store's own failure.
@@ -91,6 +112,7 @@ WorkWait::Advice WorkWait::WaitOrBlame(const WorkBook::Debt& debt, int64_t now) 
     if (!away_.empty()) value["away"] = away_;
     if (work_ == WorkBook::kJobs) value["jobs"] = book.waiting().size();
   }
+  if (ending == WaitClock::kUnproven) value["doubt"] = rules_.clock->WhyUnproven();
   rules_.stopped(std::move(value));
   return kStopped;
 }

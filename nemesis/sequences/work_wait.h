@@ -8,12 +8,14 @@
 #include <functional>
 #include <memory>
 
+#include "nemesis/sequences/wait_clock.h"
 #include "nemesis/sequences/work_book.h"
 
 namespace cleave {
 
 struct WorkRules {
   std::shared_ptr<WorkBook> book = nullptr;  // nullptr: the run tests no application
+  std::shared_ptr<WaitClock> clock = nullptr;  // It is there if the book is.
   bool waits = false;                        // --recovery-time is not 0
   bool goes_on = false;                      // --keep-going
   bool may_kill = false;                     // workers are meant to survive a kill
@@ -44,7 +46,8 @@ class WorkWait {
   Advice LookAtIdle(const WorkBook::Debt& debt, int64_t now);
   Advice LookAtProbe(const WorkBook::Debt& debt, int64_t now);
   /// kWait until the patience is over.
-  Advice WaitOrBlame(const WorkBook::Debt& debt, int64_t now) const;
+  Advice WaitOrBlame(const WorkBook::Debt& debt, int64_t now);
+  Advice Decide(int64_t now);
   bool OthersWork() const;
 
   const WorkRules rules_;
@@ -56,6 +59,7 @@ class WorkWait {
   std::set<std::string> able_;  // have done that work, so each further probe takes them away
   std::set<std::string> given_up_;
   size_t probes_ = 0;
+  bool awaits_ = false;  // The last look has left the pace to the clock.
 };
 
 }  // namespace cleave

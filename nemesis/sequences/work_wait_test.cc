@@ -38,6 +38,7 @@ class SimulatedApplication {
   Json Wait() {
     Json blame;
     WorkWait wait({.book = book_,
+                   .clock = std::make_shared<WaitClock>(*book_, 0, true),
                    .may_kill = true,
                    .locks_expire = true,
                    .running = [](const std::string&) { return true; },

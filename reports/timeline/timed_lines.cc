@@ -7,6 +7,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/history/faster_time.h"
 #include "harness/history/run_course.h"
 #include "harness/record/log_times.h"
 #include "harness/record/older_runs.h"
@@ -74,7 +75,9 @@ std::optional<int64_t> OriginOfRun(const ReportInput& input) {
 /// Gives the lines of one log their times, in their order.
 class LogClock {
  public:
-  LogClock(std::optional<int64_t> origin, int64_t end) : origin_(origin), end_(end) {}
+  /// From `faster` on, the nodes' clocks may be days ahead, and their stamps tell nothing.
+  LogClock(std::optional<int64_t> origin, int64_t end, int64_t faster)
+      : origin_(origin), end_(end), faster_(faster) {}
 
   void AddSkew(const FaultSpan& fault) {
     const auto number = [&fault](const char* name) {
@@ -90,7 +93,7 @@ class LogClock {
 
   /// `seen` and the result are kNoTime if they are unknown.
   int64_t TimeOf(const ParsedLogLine& line, int64_t seen) {
-    int64_t time = line.stamp && origin_ ? ByStamp(line, seen) : kNoTime;
+    int64_t time = line.stamp && origin_ && seen < faster_ ? ByStamp(line, seen) : kNoTime;
     // The lines of a stack trace stay together.
     if (time == kNoTime && (line.stamp || seen != last_seen_)) time = seen;
     last_seen_ = seen;
@@ -137,7 +140,7 @@ class LogClock {
   }
 
   const std::optional<int64_t> origin_;
-  const int64_t end_;
+  const int64_t end_, faster_;
   std::vector<Skew> skews_;
   int64_t zone_ = 0, last_ = kNoTime, last_seen_ = kNoTime;
   bool has_zone_ = false;
@@ -218,7 +221,9 @@ TimedLines ReadTimedLines(const ReportInput& input, uint64_t bytes) {
       return f.fault != "clock" || f.refused || f.asked.time == kNoTime || f.begun.time == kNoTime;
     });
     const std::vector<GrownLog> logs = FindGrownLogs(input.run_directory);
-    const LogClock right(OriginOfRun(input), clock.end());
+    const FasterTime faster(input.history);
+    const LogClock right(OriginOfRun(input), clock.end(),
+                         faster.spans().empty() ? INT64_MAX : faster.spans().front().begin.time);
     for (size_t i = 0; i < logs.size(); ++i) {
       LogClock of_node = right;
       const std::string node = logs[i].file.parent_path().filename();

@@ -8,6 +8,7 @@
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/environment.h"
+#include "harness/base/read_file.h"
 #include "harness/base/unprivileged.h"
 #include "harness/run/clients/client_clocks.h"
 #include "harness/run/nodes/command.h"
@@ -28,6 +29,13 @@ asio::awaitable<ProbeAnswer> AnswerOfCommand(asio::awaitable<CommandResult> comm
   co_return answer;
 }
 
+/// The page of a clock that was never changed is all zeros. Until then, a command for one request
+/// is spared the second process that would give it that clock.
+bool HasOwnTime(const std::filesystem::path& logs) {
+  const auto clock = ClientClockIn(logs.parent_path().parent_path(), logs.filename());
+  return ContentOfFile(clock).find_first_not_of('\0') != std::string::npos;
+}
+
 }  // namespace
 
 void DescribedCommands::SendRequests(std::map<std::string, std::string> variables) {
@@ -37,7 +45,7 @@ void DescribedCommands::SendRequests(std::map<std::string, std::string> variable
                                           const Placeholders& node) {
     for (std::string& word : words) word = WithoutPlaceholders(word);
     ChildOptions child = commands.OnController(field, words, node);
-    if (field.starts_with("client") && node.contains("logs")) {
+    if (field.starts_with("client") && node.contains("logs") && HasOwnTime(node.at("logs"))) {
       GiveClientItsClock(node.at("logs"), &child);
     }
     return child;

@@ -55,8 +55,13 @@ void ClockWaits::Answer(const HeldCall& call, int argument) {
   const uint32_t version = clock_.Version();
   const ClockShift shift = clock_.Get();
   const ClockLead lead = clock_.Lead();
-  if (IsWallClock(*wait->clock) && IsSkewed(shift)) {
-    const timespec due = ToTimespec(TrueDeadline(shift, wait->time, TrueTime(*wait->clock), lead));
+  // A true deadline from faster time comes early if the rate falls. So the watch ends such a wait,
+  // unless the clock is so far behind that the program's own deadline would come earlier still.
+  const int64_t now = TrueTime(*wait->clock);
+  const bool is_watched =
+      lead.rate > 1 && TrueDeadline(shift, wait->time, now, {lead.lead, 1}) <= wait->time;
+  if (IsWallClock(*wait->clock) && IsSkewed(shift) && !is_watched) {
+    const timespec due = ToTimespec(TrueDeadline(shift, wait->time, now, lead));
     return std::thread([=, this] { Trace(call, argument, due, version); }).detach();
   }
   call.Continue();

@@ -93,6 +93,7 @@ TEST_F(ClockRate, EndsEveryKindOfWaitThatHasBegun) {
 }
 
 TEST_F(ClockRate, NoWaitEndsEarlyWhileTheRateAndTheWallClockKeepChanging) {
+  Gain(std::chrono::seconds(10));
   Start(kTimedWaits + "each(300); each(300)");
   Random random(1);
   int64_t offset = -5'000'000'000;

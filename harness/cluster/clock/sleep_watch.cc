@@ -79,7 +79,14 @@ void SleepWatch::NameUnreached(pid_t id, std::string_view why) {
 
 void SleepWatch::Look(pid_t id, Thread& thread) {
   const int64_t switches = SwitchesOf(calls_.proc(), id);
-  if (switches == thread.switches) return;
+  if (switches == thread.switches) {
+    constexpr int64_t kHarmlessWait = 2'000'000'000;
+    if (thread.unknown_since < SteadyNow() - kHarmlessWait) {
+      NameUnreached(id, "it was stopped in a wait that Cleave had not seen yet");
+    }
+    return;
+  }
+  thread.unknown_since = INT64_MAX;
   const std::optional<BlockedCall> call = ReadBlockedCall(calls_.proc(), std::to_string(id), 1);
   thread.switches = call ? switches : -1;
   if (!call) return;
@@ -87,7 +94,8 @@ void SleepWatch::Look(pid_t id, Thread& thread) {
   if (call->number == SYS_restart_syscall) {
     if (thread.sleep && HasSamePlace(*call, thread.sleep->call)) return;
     thread.sleep.reset();
-    return NameUnreached(id, "it was stopped in a wait that Cleave had not seen yet");
+    thread.unknown_since = SteadyNow();
+    return;
   }
   thread.sleep.reset();
   std::optional<TimedWait> wait = TimeoutOf(calls_.proc(), threads_.following().at(id), *call);
@@ -136,15 +144,19 @@ void SleepWatch::Release(pid_t id, int status, const Interrupted& interrupted) {
         wait.countdown != 0 && WriteMemoryOf(id, wait.countdown, &kZero, sizeof kZero);
     if (!ends_by_itself) registers.rax = wait.result;
     clock_.CountEndedWait();
-  } else if (unfinished && result == -EINTR) {
-    registers.rax = kRestartUnlessHandled;  // The program must not notice the interrupt.
+  } else if (unfinished && (result == -EINTR || result == kRestartSaved) &&
+             call.number != SYS_restart_syscall) {
+    // The program must not notice the interrupt, and the watch must recognise the call again.
+    registers.rax = kRestartUnlessHandled;
   }
   ptrace(PTRACE_SETREGS, id, nullptr, &registers);
   const long signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
   // It fails if the thread was killed meanwhile. Its tracer must then reap it.
   if (ptrace(PTRACE_DETACH, id, nullptr, signal) == 0) interrupted_.erase(id);
   // Most threads soon wait again, and the length of that wait counts from the next look.
-  if (watched_.contains(id)) watched_[id] = {.look_at = SteadyNow() + kSoon, .patience = kSoon};
+  if (!watched_.contains(id)) return;
+  watched_[id] = {.look_at = SteadyNow() + kSoon, .patience = kSoon};
+  if (!timed_out) watched_[id].sleep = interrupted.sleep;  // The kernel may continue it.
 }
 
 /// Returns the time of the next round.

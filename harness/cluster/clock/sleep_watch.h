@@ -38,8 +38,9 @@ class SleepWatch {
   struct Thread {
     int64_t switches = -1;  // The thread has not run while this number stays the same.
     std::optional<Sleep> sleep = {};
-    int64_t look_at = INT64_MAX;  // a look apart from those at all threads
-    int64_t patience = 0;         // if it is not asleep then, the time until the next one
+    int64_t look_at = INT64_MAX;        // a look apart from those at all threads
+    int64_t patience = 0;               // if it is not asleep then, the time until the next one
+    int64_t unknown_since = INT64_MAX;  // It is in a call whose timeout nobody can tell.
   };
   struct Interrupted {
     Sleep sleep;

@@ -21,13 +21,15 @@ std::string ProgramOf(const ProcessState& process) {
   return std::filesystem::path(process.command.substr(0, process.command.find(' '))).filename();
 }
 
-class NodesTimePart : public RunPart, public NodesTime {
+class NodesTimePart : public RunPart,
+                      public NodesTime,
+                      public std::enable_shared_from_this<NodesTimePart> {
  public:
   explicit NodesTimePart(const LiveRun& run)
-      : setup_(run.setup), cluster_(run.nemesis.context().cluster) {
+      : io_(run.io), setup_(run.setup), cluster_(run.nemesis.context().cluster) {
     if (!HasFasterTime(run.plan)) {
-      obstacle_ = WhyNoFasterTime(run.plan);
-      if (obstacle_.empty()) obstacle_ = "this machine lacks the clocks of nodes";
+      const std::string why = WhyNoFasterTime(run.plan);
+      obstacle_ = why.empty() ? "this machine lacks the clocks of nodes" : why;
       return;
     }
     for (const auto& node : cluster_.nodes()) {
@@ -36,6 +38,7 @@ class NodesTimePart : public RunPart, public NodesTime {
     }
   }
 
+  bool IsPossible() const override { return !clocks_.empty(); }
   bool SetRate(int rate) override {
     rate = std::clamp(rate, setup_.options.time_rate, kHighestTimeRate);
     if (clocks_.empty() || stopped_) return rate == 1;
@@ -70,7 +73,14 @@ class NodesTimePart : public RunPart, public NodesTime {
   void Change(int rate) {
     if (std::exchange(rate_, rate) == rate) return;
     NodeClock::SetRate(all_, rate);
-    setup_.mark(kTimeRateMark, {{"rate", rate}, {"lead-ms", Lead() / kMillisecond}});
+    changes_.push_back({{"rate", rate}, {"lead-ms", Lead() / kMillisecond}});
+    if (rate > setup_.options.time_rate) changes_.back()["hurries"] = true;
+    // The runner may be recording another event now.
+    asio::post(io_, [self = shared_from_this()] { self->RecordChanges(); });
+  }
+
+  void RecordChanges() {
+    for (Json& change : std::exchange(changes_, {})) setup_.mark(kTimeRateMark, std::move(change));
   }
 
   /// A program gets its clock a moment after it begins, so the next call may succeed.
@@ -83,7 +93,7 @@ class NodesTimePart : public RunPart, public NodesTime {
         unreached.insert(std::format("{} on {}", ProgramOf(process), node->name()));
       }
     }
-    obstacle_ = unreached.empty() ? "" : "it does not reach " + *unreached.begin();
+    obstacle_ = unreached.empty() ? "" : "faster time does not reach " + *unreached.begin();
     return unreached.empty();
   }
 
@@ -122,6 +132,7 @@ class NodesTimePart : public RunPart, public NodesTime {
   }
 
   void Record(Json proof) {
+    RecordChanges();
     std::set<std::string> unreached = NamedByLaunchers();
     unreached.insert_range(wrong_);
     uint64_t waits = 0;
@@ -132,12 +143,14 @@ class NodesTimePart : public RunPart, public NodesTime {
     setup_.mark(kTimeProofMark, std::move(proof));
   }
 
+  asio::io_context& io_;
   const TestSetup& setup_;
   Cluster& cluster_;
   std::deque<NodeClock> clocks_;  // empty: the time cannot run faster
   std::vector<NodeClock*> all_;
   std::vector<std::string> owners_;  // of each clock, as words
   std::map<std::string, NodeClock*> of_nodes_;
+  std::vector<Json> changes_;  // that the history still lacks
   std::set<std::string> wrong_;
   std::string obstacle_;
   int rate_ = 1;

@@ -40,12 +40,16 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
       : run_(run),
         book_(std::make_shared<WorkBook>(
             std::max(run.plan.options.recovery_time, 2 * run.plan.target->traits.lease),
-            ServersOfApplication(run.plan), HasJobsOrLocks(run))) {}
+            ServersOfApplication(run.plan), HasJobsOrLocks(run))),
+        clock_(std::make_shared<WaitClock>(
+            *book_, run.plan.target->traits.lease,
+            run.plan.options.recovery_time != TestOptions().recovery_time)) {}
 
   WorkRules Rules() {
     const TargetInfo& target = *run_.plan.target;
     const auto kills = [](const std::string& word) { return RequestedFault(word).fault == "kill"; };
     return {.book = book_,
+            .clock = clock_,
             .waits = run_.plan.options.recovery_time > 0,
             .goes_on = run_.plan.options.keep_going,
             .may_kill = !target.stack.empty() && !IsAvoided(target.avoid, "kill", "one") &&
@@ -59,6 +63,10 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
   void ServerStarts(const Node& node, const Program&) override { book_->Ends(node.name()); }
 
   asio::awaitable<void> BeforeClients() override {
+    clock_->Use(run_.nemesis.context().time);
+    if (clock_->can_hurry()) {
+      Spawn(co_await asio::this_coro::executor, "the clock of waits", Tick(shared_from_this()));
+    }
     if (!book_->has_effects()) co_return;
     watches_ = true;
     Spawn(co_await asio::this_coro::executor, "the watch of leaders", Watch(shared_from_this()));
@@ -70,6 +78,8 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
       NoteCrash(event);
     }
     book_->Take(event, event.process == kNemesis && run_.nemesis.Active().empty());
+    epoch_ = std::min(epoch_, SteadyNanoseconds() - event.time);
+    clock_->Take(event);
   }
 
   asio::awaitable<void> AtRest(const LastPhase&, Rest, TestOutcome*) override {
@@ -150,6 +160,17 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
     }
   }
 
+  static int64_t SteadyNanoseconds() {
+    return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
+  }
+
+  static asio::awaitable<void> Tick(std::shared_ptr<WorkWatch> self) {
+    for (;;) {
+      co_await Sleep(std::chrono::milliseconds(20));
+      if (self->epoch_ != INT64_MAX) self->clock_->Tick(SteadyNanoseconds() - self->epoch_);
+    }
+  }
+
   void RecordSignOfLife(const WorkBook::Holder& holder) const {
     Event event;
     event.process = holder.process;
@@ -163,6 +184,8 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
 
   const LiveRun& run_;
   const std::shared_ptr<WorkBook> book_;
+  const std::shared_ptr<WaitClock> clock_;
+  int64_t epoch_ = INT64_MAX;  // time 0 of the history, on the steady clock
   std::map<std::string, std::pair<int, int>> crashes_;  // by role: those that met work, and all
   std::set<std::string> unproven_, worked_;
   bool watches_ = false, nemesis_works_ = false, had_jobs_ = false, stopped_ = false;

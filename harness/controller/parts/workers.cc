@@ -1,10 +1,12 @@
 // Keeps the clients of the workload jobs at the pace of the workers, and waits for the workers at
 // the end. That wait is the operation `drain`, so that the checker knows whether it took place.
 #include <algorithm>
+#include <ranges>
 
 #include "checkers/promise.h"
 #include "harness/controller/parts/work_watch.h"
 #include "harness/controller/phases/final/last_phase.h"
+#include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/history/work_marks.h"
 #include "harness/run/generators/generator_parts.h"
@@ -39,19 +41,23 @@ class WithPauses : public Generator {
 
 class Workers : public RunPart {
  public:
-  Workers(const TestSetup& setup, WorkRules rules, int64_t lease, bool has_jobs)
-      : setup_(setup), rules_(std::move(rules)), lease_(lease), has_jobs_(has_jobs) {}
+  Workers(const TestSetup& setup, WorkRules rules, bool has_jobs)
+      : setup_(setup), rules_(std::move(rules)), has_jobs_(has_jobs) {}
 
   /// A few jobs always wait, so that a fault meets a busy worker. A job that later ones have
   /// overtaken may be lost, and must not hold the clients up for good.
   int64_t Pause() const {
     constexpr int64_t kWaitingJobs = 8, kPauseForEachMore = 10 * kMillisecond;
     if (book_.resting()) return book_.patience();
+    if (clock_.holds_clients()) return kLongestUsualTimeout;
     const int64_t more = static_cast<int64_t>(book_.Queued()) - kWaitingJobs;
     return std::clamp<int64_t>(more * kPauseForEachMore, 0, kSecond / 2);
   }
 
   void TakeMark(const Event& event) override {
+    if (event.f == kServerExitMark && clock_.hurried() >= 0) {
+      ended_in_hurry_ = ended_in_hurry_ || event.time < clock_.hurried() + kSecond;
+    }
     if (event.f != kWorkStoppedMark) return;
     has_waited_ = !rules_.goes_on;
     has_stopped_ = event.value.contains("workers") || event.value.contains("locks");
@@ -65,6 +71,7 @@ class Workers : public RunPart {
   }
 
   std::string WaitsFor() const override { return waits_for_; }
+  std::vector<std::string> Warnings() const override { return warnings_; }
 
  private:
   asio::awaitable<void> SubmitJob(const LastPhase& last) {
@@ -89,7 +96,8 @@ class Workers : public RunPart {
       }
       // Each worker must find a job, but the clients have ended.
       const size_t enough = 2 * book_.Workers().size();
-      if (has_jobs_ && (!book_.HasFreshJob() || book_.Queued() < enough)) co_await SubmitJob(last);
+      const bool lacks_jobs = !book_.HasFreshJob() || book_.Queued() < enough;
+      if (has_jobs_ && lacks_jobs && !clock_.holds_clients()) co_await SubmitJob(last);
       co_await RestartEnded(last.recovery, last.runner.Now(), away);
       co_await Sleep(kBetweenLooks);
     }
@@ -112,48 +120,102 @@ class Workers : public RunPart {
     rules_.book->BeginAnew(last.runner.Now());
   }
 
-  /// Whether each missing job has had its time, although later ones have run.
-  bool AllAreOverdue(int64_t now) const {
-    return std::ranges::all_of(book_.waiting(), [&](const auto& job) {
-      return job.first < book_.newest_run() && now - job.second >= book_.patience();
-    });
+  /// Returns whether the wait was long enough to judge the jobs before `first_fresh`.
+  asio::awaitable<bool> AwaitJobs(const LastPhase& last, int64_t first_fresh) {
+    const int64_t began = last.runner.Now();
+    const int64_t patience = std::max(last.recovery.limit, book_.patience());
+    const bool only_once = !AllowsDuplicates({setup_.options.consistency});
+    const std::map<int64_t, int64_t>& waiting = book_.waiting();
+    int64_t progress = began;
+    for (size_t left = waiting.size(); !*last.recovery.give_up;) {
+      const int64_t now = last.runner.Now();
+      if (std::exchange(left, waiting.size()) > waiting.size()) progress = now;
+      // A job whose commit was lost comes again only after the end of its lease.
+      const bool may_repeat = only_once && !book_.has_repetition();
+      if (waiting.empty() && !may_repeat) co_return true;
+      const bool overtaken = book_.Queued() == 0;
+      WaitClock::Wait wait = {.since = may_repeat && waiting.empty() ? began : 0,
+                              .patience = patience,
+                              .of_jobs = true,
+                              .workers_work = book_.newest_run() >= first_fresh};
+      for (const int64_t since : waiting | std::views::values) {
+        wait.since = std::max(wait.since, since);
+      }
+      // Jobs that later ones have overtaken may have had their time before the clients ended.
+      wait.progress = overtaken && !waiting.empty() ? wait.since : progress;
+      const WaitClock::Ending ending = clock_.Await(wait, now);
+      if (ending != WaitClock::kNotYet) {
+        if (ending == WaitClock::kUnproven) warnings_.push_back(clock_.WhyUnproven());
+        co_return ending == WaitClock::kOver;
+      }
+      if (now - began > kMostRounds * std::max(patience, 60 * kSecond)) break;
+      waits_for_ = waiting.empty() ? "a job that may come again"
+                                   : "the workers to run " + CountOf(waiting.size(), "job");
+      co_await RestartEnded(last.recovery, now);
+      co_await Sleep(kBetweenLooks);
+    }
+    co_return false;
+  }
+
+  /// Faster time may have stopped the workers, and then no missing job proves anything.
+  asio::awaitable<bool> WorkersStillWork(const LastPhase& last) {
+    const int64_t began = last.runner.Now(), first = book_.next_job();
+    const int64_t patience = std::max({last.recovery.limit, book_.patience(), 30 * kSecond});
+    waits_for_ = "the workers to run a new job";
+    for (int64_t submit_at = began; !*last.recovery.give_up;) {
+      const int64_t now = last.runner.Now();
+      const bool has_run = book_.newest_run() >= first;
+      if (has_run && book_.Queued() == 0) co_return true;
+      if (now - began > patience) break;
+      if (!has_run && now >= submit_at) {
+        submit_at = now + std::max(now - began, 5 * kSecond);
+        co_await SubmitJob(last);
+      }
+      co_await RestartEnded(last.recovery, now);
+      co_await Sleep(kBetweenLooks);
+    }
+    if (!*last.recovery.give_up) warnings_.emplace_back("no new job ran after the faster time");
+    co_return false;
+  }
+
+  /// Workers that exited in faster time have missed a part of it. They now find the jobs that a
+  /// store has handed out again, but a timer of their own would still be running.
+  asio::awaitable<bool> HaveCaughtUp(const LastPhase& last) {
+    const bool only_once = !AllowsDuplicates({setup_.options.consistency});
+    const auto awaits = [&] {
+      return !book_.waiting().empty() || (only_once && !book_.has_repetition());
+    };
+    const int64_t end = last.runner.Now() + 5 * kSecond;
+    while (awaits() && last.runner.Now() < end) co_await Sleep(kBetweenLooks);
+    if (!awaits() || rules_.locks_expire) co_return true;
+    warnings_.emplace_back(
+        "a server exited in faster time, so a job may still come; name its timeout as \"lease\"");
+    co_return false;
   }
 
   asio::awaitable<void> Drain(const LastPhase& last) {
     // A new job shows that the workers work again, also if none is waiting.
+    const int64_t first_fresh = book_.next_job(), began = last.runner.Now();
     co_await SubmitJob(last);
     Event drain;
     drain.process = setup_.new_process();
     drain.f = "drain";
     setup_.record(drain);
-    const int64_t began = last.runner.Now();
-    const int64_t patience = std::max(last.recovery.limit, book_.patience());
-    // A job whose commit was lost comes again only some time after the end of its lease.
-    const int64_t repeats_within = lease_ > 0 ? 2 * lease_ : last.recovery.limit;
-    const int64_t repeats_until =
-        AllowsDuplicates({setup_.options.consistency}) ? 0 : began + repeats_within;
-    int64_t progress = began;
-    const std::map<int64_t, int64_t>& waiting = book_.waiting();
-    for (size_t left = waiting.size(); !*last.recovery.give_up;) {
-      const int64_t now = last.runner.Now();
-      if (std::exchange(left, waiting.size()) > waiting.size()) progress = now;
-      const bool over =
-          waiting.empty() ? now >= repeats_until : now - progress >= patience || AllAreOverdue(now);
-      drain.type = over ? EventType::kOk : EventType::kInfo;
-      if (over || now - began > kMostRounds * patience) break;
-      waits_for_ = "the workers to run " + CountOf(waiting.size(), "job");
-      co_await RestartEnded(last.recovery, now);
-      co_await Sleep(kBetweenLooks);
-    }
+    bool over = co_await AwaitJobs(last, first_fresh);
+    clock_.Rest(last.runner.Now());
+    if (over && clock_.hurried() >= began) over = co_await WorkersStillWork(last);
+    if (over && ended_in_hurry_) over = co_await HaveCaughtUp(last);
     waits_for_.clear();
-    if (drain.type == EventType::kOk) drain.value = Json::array();
-    if (drain.type != EventType::kInvoke) setup_.record(std::move(drain));
+    drain.type = over ? EventType::kOk : EventType::kInfo;
+    if (over) drain.value = Json::array();
+    setup_.record(std::move(drain));
   }
 
   /// A worker may find only now that its connection is dead, and exit.
   asio::awaitable<void> RestartEnded(const RecoveryPhase& recovery, int64_t now,
                                      std::span<const std::string> except = {}) {
-    if (now < restarted_ + kSecond) co_return;
+    // In faster time it would only exit again.
+    if (now < restarted_ + kSecond || clock_.holds_clients()) co_return;
     for (const auto& node : recovery.cluster.nodes()) {
       if (node->Running() || recovery.hopeless(*node) ||
           std::ranges::contains(except, node->name()))
@@ -169,11 +231,12 @@ class Workers : public RunPart {
   const TestSetup& setup_;
   const WorkRules rules_;
   const WorkBook& book_ = *rules_.book;
-  const int64_t lease_;
+  WaitClock& clock_ = *rules_.clock;
   const bool has_jobs_;
   std::string waits_for_;
+  std::vector<std::string> warnings_;
   int64_t restarted_ = 0;
-  bool has_waited_ = false, has_stopped_ = false;
+  bool has_waited_ = false, has_stopped_ = false, ended_in_hurry_ = false;
 };
 
 }  // namespace
@@ -183,8 +246,7 @@ void SetUpWorkers(const LiveRun& run) {
   WorkRules rules = RulesOfWork(run);
   if (rules.book == nullptr || !rules.book->has_effects()) return;
   const bool has_jobs = traits.effects.contains(kRunOfJob);
-  const auto workers =
-      std::make_shared<Workers>(run.setup, std::move(rules), traits.lease, has_jobs);
+  const auto workers = std::make_shared<Workers>(run.setup, std::move(rules), has_jobs);
   GeneratorPtr& clients = run.setup.workload.generator;
   if (has_jobs)
     clients = std::make_shared<WithPauses>([workers] { return workers->Pause(); }, clients);

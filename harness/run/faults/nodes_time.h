@@ -15,6 +15,8 @@ inline constexpr char kClocksMechanism[] = "clocks of nodes";
 class NodesTime {
  public:
   virtual ~NodesTime() = default;
+  /// Whether this run and this machine can have another rate at all.
+  virtual bool IsPossible() const = 0;
   /// From now on it runs so many times as fast, but not slower than --time-rate says. It does not
   /// speed up while there is an Obstacle. Returns whether it has this rate or a higher one.
   virtual bool SetRate(int rate) = 0;

@@ -4,6 +4,8 @@ import shutil
 import subprocess
 import sys
 
+from applications_test import BROKER, CALM, Stack, program, workers
+
 from described_test import Case
 
 from scripted_test import needs_namespaces, run_and_report
@@ -128,7 +130,6 @@ class Runs(Timed):
         self.assertEqual([change["rate"] for change in marks["time-rate"]], [100, 1])
         self.assertGreater(marks["time-proof"][0]["measured-ms"]["n1"], 150_000)
         self.assertTrue(all(proof["effective"] for proof in marks["time-proof"]))
-        self.assertIn("time runs faster", self.stored("report.html"))
 
     def test_a_program_that_keeps_real_time_is_named_and_the_run_does_not_pass(self):
         self.write("timers.py", """
@@ -146,6 +147,30 @@ time.sleep(400); print("end"); time.sleep(1e7)""")
         self.assertIn("between 1 and 1000", self.cleave(254, "test", "raft", "--time-rate", 1001))
         self.assertIn("--time-rate is impossible",
                       self.cleave(254, "test", "etcd", "--time-rate", 2, "--run", "true"))
+
+
+class Waits(Stack):
+    def without_lease(self, mistake, **more):
+        self.write("broker.json", BROKER | {"start": program("broker", "patient")})
+        stack = workers(mistake, **more)
+        del stack["lease"]
+        return stack
+
+    def passed(self):
+        checks = json.loads(self.stored("results.json"))["checkers"]
+        return next(one for one in checks if one["checker"] == "time")["data"]["nodes-ms"] / 1000
+
+    def test_a_job_that_comes_again_after_an_hour_is_not_lost(self):
+        said = self.says(0, self.without_lease("forgets"), *CALM, "--ops", 4)
+        self.assertIn("of the nodes' time passed in", said)
+        self.assertGreater(self.passed(), 3400)
+
+    def test_a_repetition_after_an_hour_is_found(self):
+        stack = self.without_lease("no-commit", promises="exactly-once")
+        said = self.says(1, stack, *CALM, "--ops", 4)
+        self.assertIn("Job 1 ran more often than it was submitted", said)
+        self.assertRegex(self.stored("timeline.txt"),
+                         r"(?s)done job 1.*time runs faster.*done job 1")
 
 
 class Languages(Timed):

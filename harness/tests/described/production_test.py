@@ -8,7 +8,9 @@ from described_test import Case
 
 from scripted_test import needs_namespaces, run_and_report
 
+# The lease lets --recovery-time end the wait for a lost job.
 JOBS = {"serves": "redis", "lines": {"newline": "\r\n"}, "effects": {"dequeue": r"done (\d+)"},
+        "lease": "1s",
         "client": {"queue": {"enqueue": {"url": "tcp://{ip}:6379", "send": "RPUSH jobs {value}",
                                          "expect": "^:"}}}}
 LIGHT = ["--rate", 20, "--concurrency", 2, "--op-timeout", "4s"]

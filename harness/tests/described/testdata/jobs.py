@@ -1,6 +1,7 @@
 """jobs.py ROLE HOST [MISTAKE]: a broker, its workers and a payment service, for a stack.
 
-The broker keeps its jobs in memory, and gives a job out again half a second after it was taken.
+The broker keeps its jobs in memory, and gives a job out again half a second after it was taken. A
+"patient" one does so after an hour.
 """
 import fcntl
 import http.server
@@ -12,12 +13,14 @@ import time
 import urllib.request
 
 ROLE, HOST, MISTAKE = (sys.argv[1:] + [""])[:3]
-LEASE = 0.5
+LEASE = 3600 if MISTAKE == "patient" else 0.5
 jobs, charges, guard = {}, [], threading.Lock()
 
 
 def ask(path):
-    with urllib.request.urlopen(os.environ["BROKER"] + path, timeout=1) as answer:
+    # In faster time, a worker with the short timeout exits.
+    timeout = 3600 if MISTAKE == "no-commit" else 1
+    with urllib.request.urlopen(os.environ["BROKER"] + path, timeout=timeout) as answer:
         return json.load(answer)
 
 
@@ -67,7 +70,11 @@ def work():
             ask(f"/done/{job}")
             continue
         time.sleep(0.1)
+        if MISTAKE == "forgets" and job == 1 and ask("/charge/1").count(1) == 1:
+            continue
         print("done job", job)
+        if MISTAKE == "no-commit" and job == 1 and ask("/charge/1").count(1) == 1:
+            continue
         if MISTAKE == "repeats-late" and job == 0:
             threading.Timer(3, print, ["done job 0"]).start()
         ask(f"/done/{job}")

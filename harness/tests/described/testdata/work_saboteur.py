@@ -41,7 +41,7 @@ def store(verb, number="0"):
         for name in sorted(os.listdir(jobs), key=int):
             try:
                 if (jobs / name).stat().st_mtime < time.time() - 0.5:
-                    os.utime(jobs / name)
+                    os.utime(jobs / name, (time.time(),) * 2)  # The kernel has real time.
                     return name
             except FileNotFoundError:
                 pass
