@@ -8,6 +8,7 @@
 #include "harness/base/suggest.h"
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan_stack.h"
+#include "harness/record/directory_record.h"
 #include "harness/record/request/run_place.h"
 #include "harness/run/clients/client_clocks.h"
 #include "harness/run/faults/nodes_time.h"

@@ -106,7 +106,7 @@ class WorkBook {
     bool recurs = false;                    // One program has taken it again and again.
     int64_t last_acquire = -1;
     std::array<int64_t, 2> gaps = {};  // the last ones between its acquires, without a fault
-    int acquires = 0;  // since the last fault
+    int acquires = 0;                  // since the last fault
   };
 
   void TakeFault(const Event& event);

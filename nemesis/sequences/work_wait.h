@@ -14,11 +14,11 @@
 namespace cleave {
 
 struct WorkRules {
-  std::shared_ptr<WorkBook> book = nullptr;  // nullptr: the run tests no application
+  std::shared_ptr<WorkBook> book = nullptr;    // nullptr: the run tests no application
   std::shared_ptr<WaitClock> clock = nullptr;  // It is there if the book is.
-  bool waits = false;                        // --recovery-time is not 0
-  bool goes_on = false;                      // --keep-going
-  bool may_kill = false;                     // workers are meant to survive a kill
+  bool waits = false;                          // --recovery-time is not 0
+  bool goes_on = false;                        // --keep-going
+  bool may_kill = false;                       // workers are meant to survive a kill
   bool locks_expire = false;
   std::function<bool(const std::string& node)> running = nullptr;
   /// Gets the value of kWorkStoppedMark, once the patience is over.
