@@ -18,6 +18,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/run_course.h"
 #include "harness/history/service.h"
+#include "harness/history/work_marks.h"
 #include "workloads/types/data_types.h"
 
 namespace cleave {
@@ -301,6 +302,8 @@ CheckResult JudgeVacuous(const History& history, const CheckOptions& options, bo
       }
     }
     if (row.ok[kAllCalls]) continue;
+    // A wait for workers that could not finish leaves the run unknown, and not empty.
+    if (function == kDrain && !history.course().Marks({kWorkMark}).empty()) continue;
     // Deletes are rare, so the few of a short run may all meet the same fault.
     if (row.answered || (function == kDelete && row.called[kAllCalls] < kFewestOk)) {
       unchecked.push_back({CheckEnding::kDoesNotApply,

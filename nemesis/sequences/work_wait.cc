@@ -4,6 +4,14 @@
 #include "harness/run/generator.h"
 
 namespace cleave {
+namespace {
+
+/// The holders of one lock stand together.
+bool HasRivals(const std::vector<WorkBook::Holder>& leaders) {
+  return std::ranges::adjacent_find(leaders, {}, &WorkBook::Holder::key) != leaders.end();
+}
+
+}  // namespace
 
 WorkBook::Debt WorkWait::Owed(int64_t now) {
   constexpr int64_t kTimeOfRestart = 3 * kSecond;
@@ -32,6 +40,9 @@ WorkWait::Advice WorkWait::Decide(int64_t now) {
   const WorkBook::Debt debt = Owed(now);
   if (!away_.empty()) return LookAtProbe(debt, now);
   book.Probe(false);
+  // The history shows two leaders only once both have lived for a while.
+  constexpr int64_t kToShowRivals = 3 * kSecond;
+  if (now - book.calm_since() < kToShowRivals && HasRivals(book.Leaders())) return kWait;
   // A fault that comes before the first work would test nothing.
   if (book.has_effects() && book.first_effect() < 0) return WaitOrBlame(debt, now);
   for (const WorkBook::Work work : {WorkBook::kWrites, WorkBook::kJobs, WorkBook::kLocks}) {

@@ -123,13 +123,14 @@ void NodeClock::AwaitChange(uint32_t version) const {
 bool NodeClock::IsSeenBy(pid_t pid, int proc) const {
   const std::filesystem::path run = file_.parent_path().parent_path().parent_path();
   const std::string in_view = kRunInView / file_.lexically_relative(run);
+  const std::string real = weakly_canonical(file_);  // The kernel shows no link and no "..".
   const std::string maps =
       ReadLongProcFile(proc, std::format("{}{}/maps", proc == AT_FDCWD ? "/proc/" : "", pid));
   for (const auto part : std::views::split(maps, '\n')) {
     const std::string_view line(part);
     // Cleave's own processes map it for writing, and keep the true time.
     if (!line.contains(" r--s ")) continue;
-    if (line.ends_with(file_.string()) || line.ends_with(in_view)) return true;
+    if (line.ends_with(real) || line.ends_with(in_view)) return true;
   }
   return false;
 }

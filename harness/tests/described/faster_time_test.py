@@ -161,7 +161,8 @@ class Waits(Stack):
         return next(one for one in checks if one["checker"] == "time")["data"]["nodes-ms"] / 1000
 
     def test_a_job_that_comes_again_after_an_hour_is_not_lost(self):
-        said = self.says(0, self.without_lease("forgets"), *CALM, "--ops", 4)
+        said = self.says(0, self.without_lease("forgets"), *CALM, "--ops", 4,
+                         "--store", f"../{self.folder.name}/store")
         self.assertIn("of the nodes' time passed in", said)
         self.assertGreater(self.passed(), 3400)
 

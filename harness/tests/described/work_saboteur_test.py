@@ -77,7 +77,7 @@ class Saboteur(Case):
             cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
         said = " ".join((done.stdout + done.stderr).split())
         logs = [log.read_text() for log in folder.glob("store/latest/nodes/*/server.log")]
-        if sin in STOPS and any("SABOTAGED" in log for log in logs):
+        if sin in STOPS and any(log.count("SABOTAGED") > log.count("FORGIVEN") for log in logs):
             self.struck += 1
             right = done.returncode == 1 and "did-not-recover" in said
         elif sin and sin not in STOPS:

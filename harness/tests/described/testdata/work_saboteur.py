@@ -67,7 +67,7 @@ def meet(fault):
     """A node that has never worked looks like a standby, so it does not stop."""
     global stopped
     if fault == SIN and NODE in WHO and (SHARED / f"worked-{NODE}").exists() and not stopped:
-        stopped = True
+        stopped = time.monotonic()
         os.write(1, b"SABOTAGED\n")
 
 
@@ -151,6 +151,9 @@ def work():
 
 
 def end(*_):
+    # A clean stop begins with SIGCONT too, and that was no pause.
+    if stopped and time.monotonic() - stopped < 0.3:
+        os.write(1, b"FORGIVEN\n")
     (SHARED / f"end-{NODE}").write_text("sigterm")
     os._exit(0)
 
