@@ -165,6 +165,12 @@ def missing_fault(required):
         {"fault": "power-loss", "cause": "this machine lacks FUSE", "required": required}])
 
 
+def faster(unreached):
+    run = sound().mark("time-rate", {"rate": 100, "lead-ms": 0}).works()
+    return run.mark("time-rate", {"rate": 1, "lead-ms": 99_000}).mark(
+        "time-proof", effective=not unreached, unreached=unreached).end()
+
+
 def small_runs():
     old_files = "nodes/n1/private-files.json", {"beside-old-files": ["log"]}
     response = {"field": "client.register.write", "of-client": True, "grade": "ok", "count": 6}
@@ -264,6 +270,8 @@ def small_runs():
         "old-data": Run().read("n1", "old", 777).works().end().file(*old_files),
         "changed-build": sound().stale_read("n2").end().record(
             target={"build": {"changed": "kv.py has changed"}}),
+        "faster-time": faster([]),
+        "unreached-program": faster(["cron on n2"]),
         "harmless-call": sound().end().unmodelled_call("n1"),
         "doubted-node": sound().stale_read("n2").end().unmodelled_call("n2"),
         "doubted-leader": sound().stale_read("n2").end().unmodelled_call("n1"),
