@@ -182,12 +182,13 @@ import signal
 signal.signal(signal.SIGURG, lambda *a: None)
 victim = getpid(); f = libc.timerfd_create(1, 0); t = (c_long * 4)(0, 0, 999, 0)
 i = c_void_p(); libc.timer_create(1, None, byref(i)); words = (c_char_p * 2)(b'x')
-if fork() == 0:
+if (child := fork()) == 0:
     while True: kill(victim, signal.SIGURG)
 for n in range(300):
     assert libc.setitimer(0, t, None) == 0 and libc.alarm(0) > 0, get_errno()
     assert libc.timerfd_settime(f, 0, t, None) == 0 == libc.timer_settime(i, 0, t, None)
-    assert libc.execv(b'/nowhere', words) == -1 and get_errno() == 2, get_errno())");
+    assert libc.execv(b'/nowhere', words) == -1 and get_errno() == 2, get_errno()
+kill(child, signal.SIGKILL))");
   EXPECT_EQ(Finish(), "");
 }
 

@@ -19,11 +19,12 @@ class BlameEndToEnd : public testing::Test {
     return RunShell("cd '" + folder_.path().string() + "' && c=" + kProgram + " ledger='" + ledger +
                     "' timeout 120 bash script");
   }
-  /// Runs a correct store on a small disk, which `fill` fills as soon as the clients work.
+  /// Runs a correct store on a small disk, which `fill` fills as soon as the clients work. Its
+  /// private files may need an inode for each entry of /tmp.
   ProgramResult WithDiskFilledBy(const std::string& fill,
                                  const std::string& store = "disk/store") const {
     folder_.Write("inner", "store=" + store + R"(; export XDG_STATE_HOME=$PWD/disk/state
-      mount -t tmpfs -o size=64m,nr_inodes=500 none disk
+      mount -t tmpfs -o size=64m,nr_inodes=20000 none disk
       "$c" test "$ledger" --workload set --nemesis none --rate 50 --time-limit 100s --quiet \
         --store $store &
       until grep -qs '"ok"' $store/latest/history.jsonl; do sleep 0.1; done
@@ -47,7 +48,7 @@ TEST_F(BlameEndToEnd, SoIsAFullDiskOfTheServersData) {
 }
 
 TEST_F(BlameEndToEnd, SoIsALackOfInodes) {
-  const ProgramResult run = WithDiskFilledBy("while touch disk/$((++n)); do :; done");
+  const ProgramResult run = WithDiskFilledBy("while true >disk/$((++n)); do :; done");
   EXPECT_EQ(run.exit_code, 255) << run.output;
   EXPECT_THAT(run.output, testing::HasSubstr("the disk of the results has no inodes left"));
 }
