@@ -8,6 +8,7 @@
 #include "harness/history/anomalies.h"
 #include "harness/history/checks.h"
 #include "harness/history/run_course.h"
+#include "harness/history/work_marks.h"
 #include "harness/run/nodes/private_files.h"
 #include "harness/verdict/judge_run.h"
 #include "harness/verdict/run_checks.h"
@@ -101,7 +102,8 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
     has_views = true;
     places.insert(view->beside_old_files.begin(), view->beside_old_files.end());
   }
-  if (!has_views) return std::nullopt;
+  // Workers find old jobs in the files that they share too.
+  if (!has_views && facts.run.history.course().Marks({kWorkMark}).empty()) return std::nullopt;
   std::vector<std::string> names(places.begin(), places.end());
   names.resize(std::min(names.size(), kMostNamed));
 

@@ -102,7 +102,8 @@ class Some(Saboteur):
     def test_a_later_kill_cures_no_stop_and_no_habit_is_blamed(self):
         stopping = [("jobs", "store", "n2 n3", "second-log"), ("jobs", "store", "n3", ""),
                     ("lock", "store", "n2 n3", ""), ("service", "store", "n3", "")]
-        right = [("jobs", "", "", "standby"), ("leader", "", "", "second-log")]
+        right = [("jobs", "", "", "standby"), ("leader", "", "", "second-log"),
+                 ("jobs", "", "", "old-jobs")]
         self.expect_right(stopping + right, lambda case: [
             "--sequences", "pause-instance,store-outage,restart-container"])
         self.assertGreaterEqual(self.struck, 2)
