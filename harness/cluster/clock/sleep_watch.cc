@@ -151,12 +151,13 @@ void SleepWatch::Release(pid_t id, int status, const Interrupted& interrupted) {
   }
   ptrace(PTRACE_SETREGS, id, nullptr, &registers);
   const long signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
+  const Sleep sleep = interrupted.sleep;  // `interrupted` may be erased below.
   // It fails if the thread was killed meanwhile. Its tracer must then reap it.
   if (ptrace(PTRACE_DETACH, id, nullptr, signal) == 0) interrupted_.erase(id);
   // Most threads soon wait again, and the length of that wait counts from the next look.
   if (!watched_.contains(id)) return;
   watched_[id] = {.look_at = SteadyNow() + kSoon, .patience = kSoon};
-  if (!timed_out) watched_[id].sleep = interrupted.sleep;  // The kernel may continue it.
+  if (!timed_out) watched_[id].sleep = sleep;  // The kernel may continue it.
 }
 
 /// Returns the time of the next round.
