@@ -38,12 +38,13 @@ function(cleave_preloaded name)
             -Wl,-z,defs ${ARGN} ${CMAKE_CURRENT_SOURCE_DIR}/preload/${name}.cc -o ${preload}.so
     COMMAND ${CMAKE_COMMAND} -DIMAGE=${preload}.so -DOUTPUT=${preload}_image.inc
             -P ${CMAKE_CURRENT_SOURCE_DIR}/vdso/embed.cmake
-    DEPENDS preload/${name}.cc preload/fork_messages.h vdso/embed.cmake
+    DEPENDS preload/${name}.cc preload/file_times.cc preload/fork_messages.h vdso/clock_page.h
+            vdso/embed.cmake
     VERBATIM)
   target_sources(cleave_preload PRIVATE ${preload}_image.inc)
 endfunction()
 cleave_preloaded(backtrace)
-cleave_preloaded(repeat_calls)
+cleave_preloaded(repeat_calls ${CMAKE_CURRENT_SOURCE_DIR}/preload/file_times.cc)
 cleave_preloaded(fork_server -Wl,-z,initfirst)
 add_dependencies(cleave_cluster cleave_preload)
 add_dependencies(cleave_generated cleave_preload)

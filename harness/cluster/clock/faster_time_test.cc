@@ -175,6 +175,36 @@ fails(libc.setitimer(0, (c_long * 4)(0, 0, 0, 10**6), 0), 22))");
   EXPECT_EQ(Finish(), "0 waiting\n7 True True (0.0, 0.0)\n");
 }
 
+TEST_F(ClockRate, AFileKeepsTheTimeThatTheClockShowedWhenItWasWritten) {
+  // The kernel stamps files with its coarse clock, whose tick lasts up to 30 s at these rates.
+  Start(R"(
+import time, struct
+def by_call(call, at):
+    room = create_string_buffer(256); assert call(room) == 0
+    return struct.unpack_from('q', room, at)[0]
+def times(name):
+    yield from (int(stat(name).st_mtime), int(lstat(name).st_ctime))
+    yield by_call(lambda room: libc.syscall(332, -100, name, 0, 4095, room), 112)
+    yield by_call(lambda room: getattr(libc, '__xstat64')(1, name, room), 88)
+files, began = {}, time.time(); say('waiting')
+while time.time() < began + 3000:
+    name, before = b'/dev/shm/%d' % len(files), time.time()
+    close(open(name, O_CREAT)); files[name] = before, time.time(); time.sleep(.01)
+for name, (before, after) in files.items():
+    assert all(before - 99 < one < after + 1 for one in times(name)), (before, *times(name))
+utime(name, (7, now := int(time.time())))
+assert (stat(name).st_atime, stat(name).st_mtime) == (7, now)
+assert libc.stat(b'/nowhere', None) == -1 and get_errno() == 2)");
+  AwaitOutput("waiting");
+  Random random(1);
+  Eventually(io_, [&] {
+    SetRate(random.Below(2) == 0 ? 1 : static_cast<int>(random.Between(2, kHurried)));
+    usleep(3000);
+    return !node().Running();
+  });
+  EXPECT_EQ(Finish(), "waiting\n");
+}
+
 TEST_F(ClockRate, ASignalFailsNoCallThatItCannotFailElsewhere) {
   // Python's handlers have no SA_RESTART.
   Start(R"(

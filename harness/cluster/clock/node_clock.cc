@@ -25,7 +25,6 @@
 namespace cleave {
 namespace {
 
-constexpr size_t kPageSize = 4096;
 constexpr int kReadings = 32;  // in a span
 constexpr int kAttempts = 20;  // for each reading
 
@@ -59,14 +58,14 @@ ClockReading ReadOnce() {
 
 NodeClock::NodeClock(std::filesystem::path file) : file_(std::move(file)) {
   const ScopedFd fd(Checked(open(file_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644), file_));
-  Checked(ftruncate(fd.get(), kPageSize), file_);
+  Checked(ftruncate(fd.get(), kClockFileSize), file_);
   readable_ = ScopedFd(Checked(open(file_.c_str(), O_RDONLY | O_CLOEXEC), file_));
-  void* page = mmap(nullptr, kPageSize, PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0);
+  void* page = mmap(nullptr, kClockFileSize, PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0);
   if (page == MAP_FAILED) ThrowErrno("mapping " + file_.string());
   page_ = static_cast<ClockPage*>(page);
 }
 
-NodeClock::~NodeClock() { munmap(page_, kPageSize); }
+NodeClock::~NodeClock() { munmap(page_, kClockFileSize); }
 
 void NodeClock::Set(const ClockShift& shift) {
   SetClockPage(page_, shift);
@@ -81,9 +80,14 @@ void NodeClock::SetRate(std::span<NodeClock* const> clocks, int rate) {
   };
   next_version();
   const ClockGain old = clocks.front()->page_->gain;
-  const int64_t now = TrueTime(CLOCK_MONOTONIC);
+  const int64_t now = TrueTime(CLOCK_MONOTONIC), wall_time = TrueTime();
   for (NodeClock* one : clocks) {
-    one->page_->gain = {now, old.lead + (now - old.begin) * old.more, rate - 1};
+    ClockPage& page = *one->page_;
+    page.gain = {now, old.lead + (now - old.begin) * old.more, rate - 1};
+    // A full list forgets its newest gain, so that old files keep their times.
+    const uint32_t place = std::min(page.gains, ClockPage::kMostGains - 1);
+    page.past[place] = {wall_time, page.gain.lead, page.gain.more};
+    __atomic_store_n(&page.gains, place + 1, __ATOMIC_RELEASE);
   }
   next_version();
   for (NodeClock* one : clocks) one->Set(one->Get());

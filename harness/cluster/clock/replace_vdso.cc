@@ -116,11 +116,12 @@ uint64_t Map(TracedProcess& process, uint64_t kernels_vdso, const NodeClock& clo
   const uint64_t syscall = kernels_vdso + instruction;
   const uint64_t size = (Image().size() + kPage - 1) / kPage * kPage;
   const uint64_t image = process.Call(syscall, SYS_mmap,
-                                      {0, size + kPage, PROT_READ | PROT_WRITE,
+                                      {0, size + kClockFileSize, PROT_READ | PROT_WRITE,
                                        MAP_PRIVATE | MAP_ANONYMOUS, static_cast<uint64_t>(-1), 0});
   const uint64_t page = image + size;
   const uint64_t file = OpenClock(process, syscall, image, clock);
-  process.Call(syscall, SYS_mmap, {page, kPage, PROT_READ, MAP_SHARED | MAP_FIXED, file, 0});
+  process.Call(syscall, SYS_mmap,
+               {page, kClockFileSize, PROT_READ, MAP_SHARED | MAP_FIXED, file, 0});
   process.Call(syscall, SYS_close, {file});
 
   const auto address = [&](const char* name) { return kernels_vdso + ElfSymbol(kernels, name); };

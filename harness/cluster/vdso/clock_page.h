@@ -31,6 +31,11 @@ inline bool FollowsRate(int clock) {
          clock != CLOCK_THREAD_CPUTIME_ID;
 }
 
+/// The file of a ClockPage has this size. Only the part that is in use takes memory.
+inline constexpr long kClockFileSize = 1 << 18;
+/// With this id, the vDSO's clock_gettime turns the true time in its argument into the nodes' time.
+inline constexpr int kClockOfFiles = 0x66696c65;
+
 /// Readers of the shift never wait for its writer: it fills the slot that nobody reads, and then
 /// publishes it with a new version. Readers of the gain do wait. Otherwise one could apply a high
 /// rate to a moment after its end, and its next reading would go back.
@@ -40,7 +45,26 @@ struct ClockPage {
   uint32_t gain_version;  // odd while the gain changes
   ClockGain gain;
   uint64_t ended_waits;  // that launchers have ended before the kernel would have
+  /// Each gain so far, with `begin` on the true wall clock, by which the kernel stamps files.
+  static constexpr uint32_t kMostGains = 10'000;
+  uint32_t gains;
+  ClockGain past[kMostGains];
 };
+static_assert(sizeof(ClockPage) <= kClockFileSize);
+
+/// The lead that the clocks had at this true time.
+inline int64_t LeadAt(const ClockPage* page, int64_t wall_time) {
+  const uint32_t gains = __atomic_load_n(&page->gains, __ATOMIC_ACQUIRE);
+  uint32_t before = 0;  // how many gains began before it
+  for (uint32_t end = gains; before < end;) {
+    const uint32_t middle = (before + end) / 2;
+    page->past[middle].begin <= wall_time ? before = middle + 1 : end = middle;
+  }
+  if (before == 0) return 0;
+  const ClockGain& gain = page->past[before - 1];
+  const int64_t lead = gain.lead + (wall_time - gain.begin) * gain.more;
+  return before < gains && page->past[before].lead < lead ? page->past[before].lead : lead;
+}
 
 /// Room for a timespec that clock_gettime(2) fills with the true time, even on a node. The node's
 /// seccomp filter knows it by its odd address. No other mark would pass through the kernel's vDSO,

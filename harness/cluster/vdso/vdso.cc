@@ -40,8 +40,17 @@ int ReadTrueTime(int clock, int64_t* nanoseconds) {
   return 0;
 }
 
+int AddLeadOfFile(Time* time) {
+  const int64_t stamp = time->seconds * kSecond + time->fraction;
+  if (const int64_t lead = cleave::LeadAt(links.page, stamp); lead > 0) {
+    *time = {(stamp + lead) / kSecond, (stamp + lead) % kSecond};
+  }
+  return 0;
+}
+
 int GetTime(int clock, Time* time) {
   const auto kernels = links.clock_gettime;
+  if (clock == cleave::kClockOfFiles) return AddLeadOfFile(time);
   if (!cleave::FollowsRate(clock)) return kernels(clock, time);
   int64_t now = 0;
   if (const int error = ReadTrueTime(clock, &now)) return error;
