@@ -90,13 +90,16 @@ void NoteGapsOfWork(const History& history, const Json& work, CheckResult* resul
 }
 
 /// The work may have come after all, but the faults behind it were never tried.
-void NoteLateWork(const RunFacts& facts, std::optional<CheckResult>* recovery) {
+void NoteLateWork(const RunFacts& facts, const RunMark& mark,
+                  std::optional<CheckResult>* recovery) {
   if (WorstOf(facts.earlier.results) == Verdict::kInvalid) return;
   CheckResult& own = *recovery ? **recovery : recovery->emplace();
   if (own.verdict != Verdict::kValid) return;
   own.applies = true;
   own.verdict = Verdict::kUnknown;
-  own.reason = "some work came only after the test had given up on it: raise --recovery-time";
+  own.reason = mark.value.contains("doubt")
+                   ? "the test gave up waiting for some work: " + TextAt(mark.value, "doubt")
+                   : "the test gave up waiting for some work: raise --recovery-time";
 }
 
 }  // namespace
@@ -111,7 +114,7 @@ void JudgeWork(const RunFacts& facts, std::optional<CheckResult>* recovery) {
   for (const RunMark& mark : history.course().Marks({kWorkStoppedMark, kWorkMark})) {
     std::optional<Anomaly> stop = AnomalyOfStop(history, mark);
     if (*recovery && mark.name == kWorkMark) NoteGapsOfWork(history, mark.value, &**recovery);
-    if (mark.name == kWorkStoppedMark && !stop) NoteLateWork(facts, recovery);
+    if (mark.name == kWorkStoppedMark && !stop) NoteLateWork(facts, mark, recovery);
     if (!stop) continue;
     CheckResult& own = *recovery ? **recovery : recovery->emplace();
     own.applies = true;

@@ -71,8 +71,14 @@ class Cues {
   /// When the next fault is due, or nothing if its event has not happened yet.
   std::optional<int64_t> Due(int64_t now);
   CallCue& calls() { return calls_; }
-  /// For how long the steps have waited for service.
-  int64_t waited() const { return service_.waited(); }
+  bool AwaitsEvent() const { return Next() != nullptr && Next()->HasEvent(); }
+  /// Moves the rest of the round.
+  void Delay(int64_t time) {
+    postponed_ += time;
+    delayed_ += time;
+  }
+  /// For how long the steps have waited for service, or were delayed.
+  int64_t waited() const { return service_.waited() + delayed_; }
   /// The main phase has ended, so no call may be held any more.
   void End();
   /// Says which fault still waits for its event; "" if none does.
@@ -125,6 +131,7 @@ class Cues {
   int64_t round_began_ = 0;  // the times of the present round count from here
   const PointBook* points_ = nullptr;
   int64_t postponed_ = 0, late_ = 0;  // in this round, whose later times move; of the next step
+  int64_t delayed_ = 0;
   bool ended_ = false;
   LeaderWatch* watch_ = nullptr;
   std::string cause_;  // of the failover that is under way

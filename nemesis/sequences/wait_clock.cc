@@ -32,8 +32,13 @@ void WaitClock::TakeFault(const Event& event) {
   const auto ms = static_cast<int64_t>(std::min(CountAt(event.value, kHurryOfFault), kMostMs));
   if (ms == 0 || !operation->starts || !can_hurry()) return;
   fault_ = {event.time, ms * kMillisecond, {}, first_job_of_calm_};
-  if (operation->fault != "pause") return;
-  for (const Json& node : ListAt(event.value, "nodes")) fault_->paused.push_back(node);
+  const auto nodes = ListAt(event.value, "nodes").get<std::vector<std::string>>();
+  if (operation->fault == "pause") fault_->paused = nodes;
+  // A crash in faster time proves nothing, so usual drivers must give up at the normal rate.
+  constexpr int64_t kRetriesOfDrivers = 11 * kSecond;
+  const bool is_outage = operation->fault == "kill" &&
+                         std::ranges::none_of(nodes, std::bind_front(&WorkBook::IsWorker, &book_));
+  if (is_outage) fault_->began += kRetriesOfDrivers;
 }
 
 /// A job that waits may be in the hands of a paused worker.
@@ -57,7 +62,7 @@ void WaitClock::Tick(int64_t now) {
   if (time_ != nullptr && (leads_.empty() || leads_.rbegin()->second != time_->Lead())) {
     leads_[now] = time_->Lead();
   }
-  if (!fault_ || fault_->done >= 0) {
+  if (!fault_ || fault_->done >= 0 || now < fault_->began) {
     if (now - asked_ > kLongestGap) Rest(now);
     return;
   }

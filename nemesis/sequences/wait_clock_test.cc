@@ -110,6 +110,16 @@ TEST(WaitClock, TheTimeSlowsDownIfNobodyWaitsAnyMore) {
   EXPECT_FALSE(run.clock.holds_clients());
 }
 
+TEST(WaitClock, AnOutageOfAStoreBeginsAtTheNormalRateAndThenLastsMinutes) {
+  SimulatedWait run;
+  run.Record("start-kill", {{"nodes", {"n1"}}, {kHurryOfFault, 600'000}});
+  while (run.now < 11 * kSecond) run.Step();
+  EXPECT_EQ(run.lead, 0);
+  while (run.now < 22 * kSecond) run.Step();
+  EXPECT_GE(run.now + run.lead, 600 * kSecond);
+  EXPECT_EQ(run.rate, 1);
+}
+
 TEST(WaitClock, APauseLastsUntilAnotherWorkerHasTakenOver) {
   constexpr int64_t kHour = 3600 * kSecond;
   SimulatedWait run;

@@ -3,6 +3,7 @@
 
 #include "harness/base/folders.h"
 #include "harness/controller/parts/parts.h"
+#include "harness/controller/parts/work_watch.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/repeat_command.h"
 #include "harness/plan/running/remote_plan.h"
@@ -89,7 +90,7 @@ std::shared_ptr<RunPart> FirstElectionPart(FaultContext* context) {
 
 void SetUpFaults(const LiveRun& run) {
   const TestOptions& options = run.plan.options;
-  run.setup.nemesis_generator = NemesisGeneratorOf(run);
+  run.setup.nemesis_generator = AfterWork(run, NemesisGeneratorOf(run));
   run.setup.faults_from_start = run.plan.schedule.from_start;
   if (run.plan.schedule.from_start) run.nemesis.RecordFromStart();
   if (!run.plan.schedule.faults.empty()) {

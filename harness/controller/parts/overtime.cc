@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/controller/parts/parts.h"
+#include "harness/controller/parts/work_watch.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/repeat_command.h"
 #include "nemesis/actions/action.h"
@@ -49,7 +50,9 @@ void SetUpOvertime(const LiveRun& run) {
   Nemesis& nemesis = run.nemesis;
   if (MustEndOnTime(plan)) return;
   if (!plan.options.schedule.empty()) {
-    const auto rest_of_schedule = [&run](int64_t now) { return ReplayOvertime(&run.cues, now); };
+    const auto rest_of_schedule = [&run](int64_t now) {
+      return AfterWork(run, ReplayOvertime(&run.cues, now));
+    };
     run.setup.parts.push_back(PartOf({.at_time_limit = rest_of_schedule}));
     return;
   }
@@ -93,7 +96,8 @@ void SetUpOvertime(const LiveRun& run) {
   const auto overtime = std::make_shared<Overtime>(std::move(stage));
   run.setup.parts.push_back(
       PartOf({.take = [overtime](const Event& event) { overtime->Take(event); },
-              .at_time_limit = [overtime](int64_t now) { return overtime->Begin(now); },
+              .at_time_limit =
+                  [&run, overtime](int64_t now) { return AfterWork(run, overtime->Begin(now)); },
               .note = [overtime] { return overtime->Words(); }}));
 }
 

@@ -13,6 +13,7 @@
 #include "nemesis/choice.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
+#include "nemesis/sequences/work_gate.h"
 #include "workloads/built_in.h"
 
 namespace cleave {
@@ -43,7 +44,12 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
             ServersOfApplication(run.plan), HasJobsOrLocks(run))),
         clock_(std::make_shared<WaitClock>(
             *book_, run.plan.target->traits.lease,
-            run.plan.options.recovery_time != TestOptions().recovery_time)) {}
+            run.plan.options.recovery_time != TestOptions().recovery_time)),
+        gate_(run.plan.options.schedule.empty()
+                  ? std::make_shared<WorkGate>(Rules(), 2 * run.plan.options.nemesis_interval)
+                  : std::make_shared<WorkGate>(Rules(), &run.cues)) {}
+
+  WorkGate& gate() { return *gate_; }
 
   WorkRules Rules() {
     const TargetInfo& target = *run_.plan.target;
@@ -80,6 +86,7 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
     book_->Take(event, event.process == kNemesis && run_.nemesis.Active().empty());
     epoch_ = std::min(epoch_, SteadyNanoseconds() - event.time);
     clock_->Take(event);
+    gate_->Take(event);
   }
 
   asio::awaitable<void> AtRest(const LastPhase&, Rest, TestOutcome*) override {
@@ -185,22 +192,36 @@ class WorkWatch : public RunPart, public std::enable_shared_from_this<WorkWatch>
   const LiveRun& run_;
   const std::shared_ptr<WorkBook> book_;
   const std::shared_ptr<WaitClock> clock_;
+  const std::shared_ptr<WorkGate> gate_;
   int64_t epoch_ = INT64_MAX;  // time 0 of the history, on the steady clock
   std::map<std::string, std::pair<int, int>> crashes_;  // by role: those that met work, and all
   std::set<std::string> unproven_, worked_;
   bool watches_ = false, nemesis_works_ = false, had_jobs_ = false, stopped_ = false;
 };
 
-}  // namespace
-
-WorkRules RulesOfWork(const LiveRun& run) {
-  if (run.plan.target->stack.empty() && !HasJobsOrLocks(run)) return {};
+/// nullptr if the run tests no application.
+WorkWatch* WatchOfWork(const LiveRun& run) {
+  if (run.plan.target->stack.empty() && !HasJobsOrLocks(run)) return nullptr;
   for (const auto& part : run.setup.parts) {
-    if (auto* const watch = dynamic_cast<WorkWatch*>(part.get())) return watch->Rules();
+    if (auto* const watch = dynamic_cast<WorkWatch*>(part.get())) return watch;
   }
   const auto watch = std::make_shared<WorkWatch>(run);
   run.setup.parts.push_back(watch);
-  return watch->Rules();
+  return watch.get();
+}
+
+}  // namespace
+
+WorkRules RulesOfWork(const LiveRun& run) {
+  WorkWatch* const watch = WatchOfWork(run);
+  return watch == nullptr ? WorkRules() : watch->Rules();
+}
+
+GeneratorPtr AfterWork(const LiveRun& run, GeneratorPtr faults) {
+  WorkWatch* const watch = WatchOfWork(run);
+  const TestOptions& options = run.plan.options;
+  if (watch == nullptr || options.recovery_time == 0 || options.failovers > 0) return faults;
+  return watch->gate().Before(std::move(faults));
 }
 
 }  // namespace cleave

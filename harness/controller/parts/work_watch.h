@@ -10,4 +10,7 @@ namespace cleave {
 /// stack or has the workload `jobs`.
 WorkRules RulesOfWork(const LiveRun& run);
 
+/// Lets random faults, or the run's schedule, wait for the work: see work_gate.h.
+GeneratorPtr AfterWork(const LiveRun& run, GeneratorPtr faults);
+
 }  // namespace cleave

@@ -54,6 +54,11 @@ class Workers : public RunPart {
     return std::clamp<int64_t>(more * kPauseForEachMore, 0, kSecond / 2);
   }
 
+  /// Each wait for a job begins anew with the last fault.
+  void Take(const Event& event, RunPhase) override {
+    if (event.process == kNemesis) ended_in_hurry_ = false;
+  }
+
   void TakeMark(const Event& event) override {
     if (event.f == kServerExitMark && clock_.hurried() >= 0) {
       ended_in_hurry_ = ended_in_hurry_ || event.time < clock_.hurried() + kSecond;

@@ -108,6 +108,19 @@ class Some(Saboteur):
             "--sequences", "pause-instance,store-outage,restart-container"])
         self.assertGreaterEqual(self.struck, 2)
 
+    def test_random_faults_and_schedules_wait_for_the_work_too(self):
+        faults = [{"at": at, "f": f, "value": {"nodes": [role]}} for at, f, role in [
+            (2, "start-kill", "db"), (3, "stop-kill", "db"),
+            (5, "start-kill", "app"), (6, "stop-kill", "app")]]
+        schedule = self.folder / "schedule.json"
+        schedule.write_text(json.dumps({"faults": faults}))
+        ways = {"": ["--schedule", schedule, "--time-limit", "8s"],
+                "second-log": ["--nemesis", "kill:db,kill:app", "--time-limit", "12s"]}
+        cases = [("jobs", sin, who, habit) for habit in ways
+                 for sin, who in [("store", "n2 n3"), ("store", "n3"), ("", "")]]
+        self.expect_right(cases, lambda case: ways[case[3]])
+        self.assertGreaterEqual(self.struck, 2)
+
     def test_two_living_leaders_are_found(self):
         self.expect_right([("leader", "overlaps", "", "")],
                           lambda case: ["--sequences", "pause-instance", "--rounds", "2"])
