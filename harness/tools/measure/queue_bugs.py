@@ -21,8 +21,8 @@ from pathlib import Path
 
 PROGRAMS = Path(__file__).resolve().with_name("queues")
 VERDICTS = {0: "valid", 1: "invalid", 2: "undecided"}
-WORKERS = {"bull": ["node", "{dir}/bull_tasks.js", "worker"],
-           "celery": ["celery", "-A", "celery_tasks", "worker", "-c", "2", "-l", "warning"],
+ON_POSTGRES = {"dbos", "graphile", "saq"}
+WORKERS = {"celery": ["celery", "-A", "celery_tasks", "worker", "-c", "2", "-l", "warning"],
            "taskiq": ["taskiq", "worker", "taskiq_tasks:broker", "--workers", "1"]}
 
 
@@ -33,11 +33,16 @@ class Row:
     packages: str
     signature: str = ""
     variables: dict[str, str] = field(default_factory=dict)
+    lease: str = ""
+    words: str = ""
+
+    def program(self) -> Path:
+        return next(PROGRAMS.glob(self.app + "_tasks.*"))
 
 
 def install(row: Row, folder: Path, python: str) -> None:
     packages = row.packages.split()
-    if row.app == "bull":
+    if row.program().suffix == ".js":
         subprocess.check_call(["npm", "install", "--silent", "--prefix", folder, *packages])
     else:
         subprocess.check_call([python, "-m", "venv", folder])
@@ -48,12 +53,13 @@ def stack_of(row: Row, program: Path) -> dict[str, object]:
     start = ["node" if program.suffix == ".js" else "python3", "{dir}/" + program.name]
     worker = {"nodes": 2, "exits": True, "start": WORKERS.get(row.app, [*start, "worker"])}
     variables = {"PYTHONPATH": "{dir}", **row.variables}
-    if row.app == "dbos":
-        store, timeouts = "postgres", {}
+    timeouts = {"lease": row.lease} if row.lease else {}
+    if row.app in ON_POSTGRES:
+        store = "postgres"
         variables["DATABASE_URL"] = "postgresql://postgres:unused@{db.host}:5432/postgres"
         worker |= {"setup": [*start, "migrate"], "environment": {"DBOS__VMID": "{node}"}}
     else:
-        store, timeouts = "redis --appendonly yes --appendfsync always", {"lease": "5s"}
+        store = "redis --appendonly yes --appendfsync always"
         variables["REDIS_URL"] = "{db.url}"
     return {"name": row.app, "serves": "db", "environment": variables, **timeouts,
             "roles": {"db": {"target": store}, "worker": worker}, "client": [*start, "client"],
@@ -64,11 +70,12 @@ def measure(row: Row, options: argparse.Namespace) -> bool:
     folder = options.output / re.sub(r"\W+", "-", row.packages)
     if not folder.exists():
         install(row, folder, options.python)
-    program = Path(shutil.copy(next(PROGRAMS.glob(row.app + "_tasks.*")), folder))
+    program = Path(shutil.copy(row.program(), folder))
     name = re.sub(r"\W+", "-", row.name)
     (folder / f"{name}.json").write_text(json.dumps(stack_of(row, program)))
     began = time.monotonic()
-    done = subprocess.run([options.cleave, "test", f"{name}.json", "--store", name, *options.words],
+    words = ["--store", name, *row.words.split(), *options.words]
+    done = subprocess.run([options.cleave, "test", f"{name}.json", *words],
                           cwd=folder, env=os.environ | {"VIRTUAL_ENV": str(folder)}, text=True,
                           capture_output=True)
     if done.returncode not in VERDICTS:
@@ -90,6 +97,7 @@ def main() -> int:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("cleave", type=lambda path: Path(path).resolve(), help="the program")
     parser.add_argument("--only", default="", help="a regular expression for the names of rows")
+    parser.add_argument("--times", type=int, default=1, help="the runs of each row")
     parser.add_argument("--python", default="/usr/bin/python3.11", help="the old releases need it")
     parser.add_argument("--output", type=lambda path: Path(path).resolve(),
                         help="for the releases, which it reuses, and for the results")
@@ -100,6 +108,7 @@ def main() -> int:
     good = True
     for group, all_rows in json.loads(Path(__file__).with_suffix(".json").read_text()).items():
         rows = [Row(**row) for row in all_rows if re.search(options.only, row["name"])]
+        rows *= options.times
         right = sum(measure(row, options) for row in rows)
         good = good and right == len(rows)
         if rows:

@@ -7,7 +7,9 @@ from celery import Celery
 ACKS = os.environ["ACKS"]
 app = Celery("tasks", broker=os.environ["REDIS_URL"])
 app.conf.update(task_acks_late=ACKS == "late", task_reject_on_worker_lost=ACKS == "late",
-                broker_transport_options={"visibility_timeout": 5}, worker_redirect_stdouts=False)
+                worker_redirect_stdouts=False)
+if "DEFAULT_TIMEOUT" not in os.environ:
+    app.conf.broker_transport_options = {"visibility_timeout": 5}
 
 
 def mail(job: int) -> None:
