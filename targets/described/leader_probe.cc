@@ -96,8 +96,15 @@ asio::awaitable<std::optional<std::string>> LeaderProbe::Leader(Cluster& cluster
     }
   }
   if (checks && !claims.empty()) NoteRivals(std::move(rivals));
+  // Without terms, the successor is the node that has claimed to lead for the shortest time.
+  const std::vector<std::string> leaders = WithHighestTerm(claims);
+  std::erase_if(claimants_,
+                [&](const auto& node) { return !std::ranges::contains(leaders, node); });
+  for (const std::string& node : leaders) {
+    if (!std::ranges::contains(claimants_, node)) claimants_.push_back(node);
+  }
   if (claims.empty() || !rivals_.empty()) co_return std::nullopt;
-  co_return WithHighestTerm(claims).front();
+  co_return claimants_.back();
 }
 
 asio::awaitable<void> LeaderProbe::FindLeadersOf(std::vector<ReplicaGroup>* groups,

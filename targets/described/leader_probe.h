@@ -48,11 +48,12 @@ class LeaderProbe {
   void NoteRivals(std::vector<std::string> rivals);
 
   const Ask ask_;
-  std::shared_ptr<TermRecorder> terms_;       // may be null
-  std::string failure_;                       // the last one
-  std::vector<std::string> rivals_;           // on which it succeeds alike in a calm cluster
-  bool checked_ = false;                      // some node has claimed to lead in Leader
-  bool led_ = false;                          // the command has succeeded at least once
+  std::shared_ptr<TermRecorder> terms_;  // may be null
+  std::string failure_;                  // the last one
+  std::vector<std::string> claimants_;   // of the highest term, in the order of their first claims
+  std::vector<std::string> rivals_;      // on which it succeeds alike in a calm cluster
+  bool checked_ = false;                 // some node has claimed to lead in Leader
+  bool led_ = false;                     // the command has succeeded at least once
 };
 
 }  // namespace cleave

@@ -38,6 +38,17 @@ std::span<uint8_t> Payload(std::span<uint8_t> frame) {
 }
 
 constexpr size_t kTcpHeader = 20;  // without options
+constexpr size_t kTcpFlags = 13;
+constexpr uint8_t kFin = 1, kSyn = 2, kReset = 4, kAck = 16;
+
+/// Empty for a packet of another kind.
+std::span<uint8_t> TcpHeader(std::span<uint8_t> frame) {
+  const IpLayout layout = LayoutOf(frame);
+  if (frame.size() < kEthernetHeader + layout.header + kTcpHeader) return {};
+  const std::span<uint8_t> ip = frame.subspan(kEthernetHeader);
+  if ((ip[0] != 0x45 && !IsIpv6(frame)) || ip[layout.protocol] != IPPROTO_TCP) return {};
+  return ip.subspan(layout.header, kTcpHeader);
+}
 
 void Write16(uint8_t* to, uint32_t value) {
   to[0] = static_cast<uint8_t>(value >> 8);
@@ -55,17 +66,19 @@ uint32_t Checksum(std::span<const uint8_t> bytes, uint32_t sum) {
 
 size_t PayloadSize(std::span<uint8_t> frame) { return Payload(frame).size(); }
 
+bool IsBareAcknowledgement(std::span<uint8_t> frame) {
+  const std::span<uint8_t> tcp = TcpHeader(frame);
+  return !tcp.empty() && (tcp[kTcpFlags] & (kFin | kSyn | kReset)) == 0 && Payload(frame).empty();
+}
+
 bool TurnIntoReset(std::vector<uint8_t>& frame) {
-  constexpr uint8_t kSyn = 2, kReset = 4, kAck = 16;
+  uint8_t* const tcp = TcpHeader(frame).data();
+  if (tcp == nullptr || (tcp[kTcpFlags] & (kSyn | kReset)) != 0) return false;
   const IpLayout layout = LayoutOf(frame);
-  if (frame.size() < kEthernetHeader + layout.header + kTcpHeader) return false;
   uint8_t* const ip = &frame[kEthernetHeader];
-  uint8_t* const tcp = ip + layout.header;
-  if ((ip[0] != 0x45 && !IsIpv6(frame)) || ip[layout.protocol] != IPPROTO_TCP) return false;
-  if ((tcp[13] & (kSyn | kReset)) != 0) return false;
   frame.resize(kEthernetHeader + layout.header + kTcpHeader);
   tcp[12] = kTcpHeader / 4 << 4;
-  tcp[13] = kReset | kAck;
+  tcp[kTcpFlags] = kReset | kAck;
   if (IsIpv6(frame)) {
     Write16(ip + 4, kTcpHeader);
   } else {

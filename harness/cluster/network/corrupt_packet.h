@@ -13,6 +13,8 @@ inline constexpr size_t kEthernetHeader = 14;
 
 /// How many bytes a TCP segment or UDP datagram carries; 0 for a packet of another kind.
 size_t PayloadSize(std::span<uint8_t> frame);
+/// Whether it is a TCP segment without data that neither opens nor ends its connection.
+bool IsBareAcknowledgement(std::span<uint8_t> frame);
 
 /// Flips one bit behind the Ethernet header. The checksum no longer fits, so the receiver drops the
 /// packet.

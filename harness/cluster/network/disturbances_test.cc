@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <format>
 #include <fstream>
 #include <set>
 #include <sstream>
@@ -12,6 +13,7 @@
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/network/packet_socket.h"
 #include "harness/run/eventually_test.h"
+#include "harness/run/faults/link_gate.h"
 
 namespace cleave {
 namespace {
@@ -248,6 +250,90 @@ TEST_F(Disturbances, TcpGoesOnAfterAHold) {
   Eventually(io_, [&] { return Held() > 1; });  // TCP repeats itself
   Calm(Disturbance::kHold);
   EXPECT_THAT(Rest(), StartsWith("begun 0 "));  // no byte was changed
+}
+
+// Once the file exists, sends data, a FIN, a reset, a keepalive, a SYN and an empty datagram.
+constexpr const char* kSendEachKind = R"(
+  use IO::Socket::INET; use Socket ':all'; $| = 1;
+  my @to = (PeerAddr => 'n1', PeerPort => 7);
+  my ($data, $fin, $reset, $idle) = map { IO::Socket::INET->new(@to) or die $! } 1 .. 4;
+  print 'ready';
+  select undef, undef, undef, 0.01 until -e $file;
+  syswrite $data, 'hello';
+  shutdown $fin, 1;
+  $reset->setsockopt(SOL_SOCKET, SO_LINGER, pack 'ii', 1, 0); close $reset;
+  $idle->setsockopt(IPPROTO_TCP, TCP_KEEPIDLE, 1); $idle->setsockopt(SOL_SOCKET, SO_KEEPALIVE, 1);
+  IO::Socket::INET->new(@to, Proto => 'udp')->send('');
+  print IO::Socket::INET->new(@to, Timeout => 1.5) ? ' connected' : ' waited';
+)";
+
+class OneOpenLink : public LinkGate {
+ public:
+  explicit OneOpenLink(Link open) : open_(std::move(open)) {}
+  int64_t Advance(int64_t now) override { return now + 10'000'000; }
+  bool Admit(Link link, size_t, int64_t, int64_t) override { return link == open_; }
+
+ private:
+  const Link open_;
+};
+
+/// kKinds stands for a cut.
+class ClosedLinks : public Disturbances, public testing::WithParamInterface<Disturbance::Kind> {
+ protected:
+  /// How many packets IP has passed on to the protocols of n1.
+  int64_t Delivered() {
+    constexpr int kColumnOfInDelivers = 9;
+    const pid_t server = cluster_->nodes()[0]->Processes().at(0).pid;
+    std::istringstream counters(Read(std::format("/proc/{}/net/snmp", server)));
+    std::string word;
+    std::getline(counters, word);
+    for (int i = 0; i <= kColumnOfInDelivers; ++i) counters >> word;
+    return std::stoll(word);
+  }
+};
+
+TEST_P(ClosedLinks, NoKindOfPacketGetsThrough) {
+  const std::filesystem::path file = cluster_->nodes()[1]->log_directory() / "closed";
+  Run(1, std::format("my $file = '{}';{}", file.native(), kSendEachKind).c_str(), "ready");
+  const std::vector<Link> links = {{1, 0}, {0, 1}};
+  if (GetParam() == Disturbance::kKinds) {
+    network().Cut(links);
+  } else {
+    network().Disturb({.kind = GetParam(), .gate = std::make_shared<OneOpenLink>(Link(0, 1))},
+                      links);
+  }
+  const int64_t before = Delivered();
+  EXPECT_GT(before, 0);
+  std::ofstream{file};
+  EXPECT_EQ(Rest(), "ready waited");
+  EXPECT_EQ(Delivered(), before);
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, ClosedLinks,
+                         testing::Values(Disturbance::kKinds, Disturbance::kLoss,
+                                         Disturbance::kHold, Disturbance::kGate));
+
+TEST_F(Disturbances, AClosedGateAcknowledgesWhatItsOppositeLinkCarries) {
+  const std::filesystem::path file = cluster_->nodes()[1]->log_directory() / "closed";
+  // The server's echo stays at the gate. 21521 asks how many bytes lack their acknowledgement.
+  Run(1,
+      std::format("my $file = '{}';{}", file.native(), R"(
+    use IO::Socket::INET; $| = 1;
+    my $tcp = IO::Socket::INET->new(PeerAddr => 'n1', PeerPort => 7) or die $!;
+    print 'ready';
+    select undef, undef, undef, 0.01 until -e $file;
+    syswrite $tcp, 'hello';
+    my $left = pack 'i', 1;
+    ioctl $tcp, 21521, $left while unpack 'i', $left;
+    $tcp->blocking(0);
+    print sysread($tcp, my $echo, 9) ? ' echoed' : ' acknowledged';
+  )")
+          .c_str(),
+      "ready");
+  network().Disturb({.kind = Disturbance::kGate, .gate = std::make_shared<OneOpenLink>(Link(1, 0))},
+                    std::vector<Link>{{1, 0}, {0, 1}});
+  std::ofstream{file};
+  EXPECT_EQ(Rest(), "ready acknowledged");
 }
 
 TEST_F(Disturbances, KindsAddUpAndEndOneByOne) {

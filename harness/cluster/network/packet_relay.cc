@@ -257,9 +257,14 @@ void PacketRelay::Release() {
   held_ = std::move(still);
 }
 
-/// Bare acknowledgements always pass, so that a link can be closed in one direction.
+/// What the opposite link has just carried is acknowledged at once, so that a link can be closed in
+/// one direction. Handshakes and keepalives wait like data.
 void PacketRelay::QueueAtGate(Packet packet) {
-  if (PayloadSize(packet.frame) == 0) return Send(packet);
+  constexpr int64_t kLatestAcknowledgement = kSecond / 2;  // RFC 1122
+  const auto back = links_.find({packet.link.second, packet.link.first});
+  const bool answers = back == links_.end() || !back->second.rules[Disturbance::kGate] ||
+                       Now() - back->second.admitted < kLatestAcknowledgement;
+  if (answers && IsBareAcknowledgement(packet.frame)) return Send(packet);
   if (held_bytes_ + packet.frame.size() > kMostHeld) {
     ++lost_[packet.link];
     return;
@@ -277,9 +282,10 @@ void PacketRelay::PassGate() {
     for (auto& [link, state] : links_) {
       for (; !state.at_gate.empty(); state.at_gate.pop_front()) {
         Packet& packet = state.at_gate.front();
-        const bool dropped = gate_ && gate_->Drops(link, packet.due);
-        if (gate_ && !dropped && !gate_->Admit(link, PayloadSize(packet.frame), packet.due, Now()))
-          break;
+        const size_t bytes = PayloadSize(packet.frame);
+        const bool dropped = gate_ && bytes > 0 && gate_->Drops(link, packet.due);
+        if (gate_ && !dropped && !gate_->Admit(link, bytes, packet.due, Now())) break;
+        state.admitted = Now();
         held_bytes_ -= packet.frame.size();
         if (dropped) ++lost_[link];
         if (!dropped || Reset(packet)) Send(packet);

@@ -65,6 +65,7 @@ class PacketRelay {
     int64_t free = 0;          // kRate: when the link has sent everything before
     int64_t last = 0;          // when the last packet that kept its place is due
     uint64_t newest_sent = 0;  // the largest number of a packet that was sent
+    int64_t admitted = 0;      // when the gate last let a packet pass
     std::deque<Packet> at_gate;
   };
 

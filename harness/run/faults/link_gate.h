@@ -18,7 +18,7 @@ class LinkGate {
   /// Lets time pass. Returns when it wants to be called again at the latest.
   virtual int64_t Advance(int64_t now) = 0;
   /// Whether the first packet of the link may pass now. If so, it is sent. `bytes` is its payload,
-  /// and `came` is when it arrived.
+  /// which is 0 for a handshake or a keepalive, and `came` is when it arrived.
   virtual bool Admit(std::pair<int, int> link, size_t bytes, int64_t came, int64_t now) = 0;
   /// Whether that packet is lost instead. TCP would send it again, so its connection is reset.
   virtual bool Drops(std::pair<int, int> /*link*/, int64_t /*came*/) { return false; }
