@@ -39,19 +39,19 @@ struct AnswerRule {
   std::string text;                           // a part of the response
   std::shared_ptr<const re2::RE2> match;
   std::vector<FieldCondition> where;
-  std::string means;  // "ok", "absent", or a code of errors.h
-  bool shared = false;  // by all requests of a transport
+  std::string means;     // "ok", "absent", or a code of errors.h
+  bool shared = false;   // by all requests of a transport
   bool guessed = false;  // by `cleave init`, and the user has not confirmed it
 };
 
 /// Where the messages of a text protocol end.
 struct LineFraming {
-  std::string newline = "\n";  // follows each line of a request
-  std::string end = "\n";      // of a response; "": the server closes the connection
+  std::string newline = "\n";            // follows each line of a request
+  std::string end = "\n";                // of a response; "": the server closes the connection
   std::shared_ptr<const re2::RE2> more;  // a response that matches goes on to the next `end`
-  std::string greeting;        // the end of what the server says first; "": it says nothing
-  bool closes = false;         // each request needs a connection of its own
-  bool may_close = false;      // the end of the connection may stand for `end`
+  std::string greeting;    // the end of what the server says first; "": it says nothing
+  bool closes = false;     // each request needs a connection of its own
+  bool may_close = false;  // the end of the connection may stand for `end`
 };
 
 /// In its texts, {name:text} has become {name__text}, which is a name to placeholders.h.
@@ -60,7 +60,7 @@ struct RequestForm {
   std::string title;  // "GET http://{ip}:{port}/status", without any value, so without secrets
   Transport transport = Transport::kHttp;
 
-  std::string host, port;  // the port is "" if the URL has none
+  std::string host, port;   // the port is "" if the URL has none
   std::string server_name;  // for the header Host and the certificate; "": the host
   bool encrypted = false;
   TlsFiles tls;
@@ -73,6 +73,7 @@ struct RequestForm {
   std::vector<Json> lines;  // for the server, or for the command's input
   LineFraming framing;
   std::shared_ptr<const GrpcMethod> grpc;
+  bool lists_messages = false;  // of a stream, which are otherwise merged
 
   std::vector<FieldCondition> expect;
   std::shared_ptr<const re2::RE2> expect_text;

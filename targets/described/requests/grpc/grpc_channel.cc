@@ -110,7 +110,7 @@ class Http2Session {
   Call call_;
 };
 
-Response ResponseOfCall(const GrpcMethod& method, Http2Session::Call call) {
+Response ResponseOfCall(const RequestForm& form, Http2Session::Call call) {
   static const std::map<std::string, Response::Sense> kSenses = {
       {"OK", Response::kSuccess},
       {"NOT_FOUND", Response::kNotFound},
@@ -134,7 +134,7 @@ Response ResponseOfCall(const GrpcMethod& method, Http2Session::Call call) {
   response.sense = kSenses.contains(name) ? kSenses.at(name) : Response::kOtherError;
   response.status_in_file = name;
   response.status_words = "status " + name;
-  response.body = response.status == 0 ? method.Decode(call.data)
+  response.body = response.status == 0 ? form.grpc->Decode(call.data, form.lists_messages)
                                        : PercentDecoded(call.headers["grpc-message"]);
   response.headers = std::move(call.headers);
   return response;
@@ -158,7 +158,7 @@ class GrpcChannel : public RequestChannel {
       error.definite = false;  // A later write may fail before its own first byte.
       if (!session.call().ending) throw;
     }
-    co_return ResponseOfCall(*form.grpc, std::move(session.call()));
+    co_return ResponseOfCall(form, std::move(session.call()));
   }
 
  private:

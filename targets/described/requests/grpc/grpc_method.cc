@@ -62,10 +62,10 @@ Json MapProtoBody(const pb::Descriptor& type, const Json& body, const ProtoLeaf&
 }
 
 /// Returns the field at the end of the path; nullptr if the schema cannot tell it.
-const ProtoField* FollowProtoPath(const pb::Descriptor* type, std::vector<Json>* steps) {
+const ProtoField* FollowProtoPath(const pb::Descriptor* type, std::span<Json> steps) {
   const ProtoField* field = nullptr;
   bool several = false;
-  for (Json& step : *steps) {
+  for (Json& step : steps) {
     if (std::exchange(several, false)) {
       if (step.is_string() && !field->is_map())
         throw UsageError(field->name() + " is a list: add [0] or [*]");
@@ -104,14 +104,16 @@ bool HasMisreadField(const pb::Message& message) {
   return false;
 }
 
-/// Some servers compress whatever the client accepts.
-std::string MessageOfFrame(std::string_view frame) {
+/// Takes the first message out of `data`. Some servers compress whatever the client accepts.
+std::string TakeMessage(std::string_view* data) {
   uint32_t length = 0;  // The first byte is shifted out.
-  for (const char byte : frame.substr(0, kBytesBeforeMessage))
+  for (const char byte : data->substr(0, kBytesBeforeMessage))
     length = length << 8 | static_cast<uint8_t>(byte);
-  if (frame.size() != kBytesBeforeMessage + length) {
-    throw StoreError("nonsense", "the response is not one whole message");
+  if (data->size() < kBytesBeforeMessage + length) {
+    throw StoreError("nonsense", "the response has no whole message");
   }
+  const std::string_view frame = data->substr(0, kBytesBeforeMessage + length);
+  data->remove_prefix(frame.size());
   std::string bytes(frame.substr(kBytesBeforeMessage)), message, part(size_t{16} << 10, '\0');
   if (frame.front() == 0) return bytes;
   constexpr int kGzipOrDeflate = MAX_WBITS + 32;
@@ -163,8 +165,19 @@ class DynamicMethod : public GrpcMethod {
     return data + message;
   }
 
-  std::string Decode(std::string_view data) const override {
-    const std::string bytes = MessageOfFrame(data);
+  std::string Decode(std::string_view data, bool as_list) const override {
+    std::vector<std::string> messages;
+    if (!method_->server_streaming()) messages.push_back(TakeMessage(&data));
+    while (method_->server_streaming() && !data.empty()) messages.push_back(TakeMessage(&data));
+    if (!data.empty()) throw StoreError("nonsense", "the response is more than one message");
+    // The parser merges messages that follow each other.
+    if (!as_list) return JsonOfMessage(Join(messages, ""));
+    for (std::string& message : messages) message = JsonOfMessage(message);
+    return "[" + Join(messages, ",") + "]";
+  }
+
+ private:
+  std::string JsonOfMessage(const std::string& bytes) const {
     const pb::LogSilencer quiet;
     const std::unique_ptr<pb::Message> message(response_->New());
     pb::util::JsonPrintOptions options;
@@ -181,7 +194,6 @@ class DynamicMethod : public GrpcMethod {
     return json;
   }
 
- private:
   static std::string UrlOf(const pb::Descriptor& type) {
     return kPrefixOfTypes + ("/" + type.full_name());
   }
@@ -228,40 +240,53 @@ class DynamicMethod : public GrpcMethod {
   }
 
   /// `above` leads to the object within which the path begins.
-  const ProtoField* FitPath(ResponseValue* place, std::vector<Json> above = {}) const {
+  const ProtoField* FitPath(const RequestForm& form, ResponseValue* place,
+                            std::vector<Json> above = {}) const {
     if (!place->header.empty() || place->of_errors) return nullptr;
     const auto skipped = std::ssize(above);
-    above.insert(above.end(), place->steps.begin(), place->steps.end());
-    const ProtoField* const field = FollowProtoPath(method_->output_type(), &above);
+    above.append_range(place->steps);
+    std::span<Json> in_message = above;
+    if (form.lists_messages && !above.empty()) {
+      if (above[0].is_string())
+        throw UsageError("the response is a list of messages: begin with $[0] or $[*]");
+      in_message = in_message.subspan(1);
+    }
+    const ProtoField* const field = FollowProtoPath(method_->output_type(), in_message);
     place->steps.assign(above.begin() + skipped, above.end());
     return field;
   }
 
-  void FitConditions(std::vector<FieldCondition>* conditions) const {
+  void FitConditions(const RequestForm& form, std::vector<FieldCondition>* conditions) const {
     for (FieldCondition& condition : *conditions) {
-      FitPath(&condition.field);
-      if (condition.other) FitPath(&*condition.other);
+      FitPath(form, &condition.field);
+      if (condition.other) FitPath(form, &*condition.other);
     }
   }
 
   void FitPaths(RequestForm* form) const {
-    FitConditions(&form->expect);
-    for (auto& [name, place] : form->values) FitPath(&place);
+    const auto picks_message = [](const auto& one) {
+      return !one.second.steps.empty() && !one.second.steps[0].is_string();
+    };
+    form->lists_messages =
+        method_->server_streaming() && (std::ranges::any_of(form->taken, picks_message) ||
+                                        std::ranges::any_of(form->values, picks_message));
+    FitConditions(*form, &form->expect);
+    for (auto& [name, place] : form->values) FitPath(*form, &place);
     std::vector<Json> each;
     if (form->taken.contains("each")) each = form->taken["each"].steps;
     if (!each.empty() && !each.back().is_null()) each.emplace_back();
     for (auto& [key, place] : form->taken) {
       const bool within = key == "name" || key == "value";
-      const ProtoField* const field = FitPath(&place, within ? each : std::vector<Json>());
+      const ProtoField* const field = FitPath(*form, &place, within ? each : std::vector<Json>());
       if (field == nullptr || field->type() != ProtoField::TYPE_BYTES) continue;
       // The values of a dump may be any bytes, and are only compared.
       if (each.empty() || key == "name") place.base64 = true;
       if (field->is_repeated() && place.steps.back().is_string()) place.steps.emplace_back();
     }
     // A rule that all requests share may be about the fields of other methods.
-    std::erase_if(form->answers, [this](AnswerRule& rule) {
+    std::erase_if(form->answers, [&](AnswerRule& rule) {
       try {
-        FitConditions(&rule.where);
+        FitConditions(*form, &rule.where);
         return false;
       } catch (const UsageError&) {
         if (!rule.shared) throw;

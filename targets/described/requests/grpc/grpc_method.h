@@ -26,9 +26,10 @@ class GrpcMethod {
 
   /// The message with its length before it. Throws the definite StoreError "malformed-request".
   virtual std::string Encode(const RequestForm& form, const RequestFiller& filler) const = 0;
-  /// The JSON of the response's data, which must be one whole message with its length. It also has
-  /// the fields that proto3 leaves out. Throws the StoreError "nonsense".
-  virtual std::string Decode(std::string_view data) const = 0;
+  /// The JSON of the response's data, which has whole messages with their lengths. It also has
+  /// the fields that proto3 leaves out. The messages of a stream are merged, or else listed. Throws
+  /// the StoreError "nonsense".
+  virtual std::string Decode(std::string_view data, bool as_list) const = 0;
 };
 
 /// See FindProtoMethod.

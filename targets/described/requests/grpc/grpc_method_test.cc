@@ -20,7 +20,8 @@ class GrpcMethodsTest : public testing::Test {
         message Item { string key = 1; bytes raw_value = 2; int64 number = 3; bool found = 4;
                        repeated Item parts = 5; google.protobuf.Duration ttl = 6; })");
     directory_.Write("api/kv.proto", R"(syntax = "proto3"; package kv; import "api/item.proto";
-        service Store { rpc Echo(Item) returns (Item); rpc Watch(Item) returns (stream Item); })");
+        service Store { rpc Echo(Item) returns (Item); rpc Scan(Item) returns (stream Item);
+                        rpc Watch(stream Item) returns (stream Item); })");
   }
 
   RequestForm Read(const std::string& keys, const std::string& method = "Echo") {
@@ -36,7 +37,7 @@ class GrpcMethodsTest : public testing::Test {
     const RequestForm form = Read(keys);
     const Json given = {{"key", key}};
     const RequestFiller filler(node_, given);
-    const std::string body = form.grpc->Decode(form.grpc->Encode(form, filler));
+    const std::string body = form.grpc->Decode(form.grpc->Encode(form, filler), false);
     return Interpret(form, filler, {.sense = Response::kSuccess, .body = body});
   }
 
@@ -65,10 +66,31 @@ TEST_F(GrpcMethodsTest, AFieldThatProto3LeavesOutHasItsZeroOrTheDefault) {
   EXPECT_EQ(Echo(body + R"("value": {"path": "$.raw_value", "default": 5})", 1).taken["value"], 5);
 }
 
+TEST_F(GrpcMethodsTest, TheMessagesOfAStreamAreMergedUnlessAPathPicksThem) {
+  const auto value_of = [this](const std::string& value, const std::vector<int>& keys) {
+    const RequestForm form =
+        Read(R"("body": {"raw_value": "{key}", "parts": [{"key": "{key}"}]}, "value": )" + value,
+             "Scan");
+    std::string data;
+    for (const int key : keys)
+      data += form.grpc->Encode(form, RequestFiller(node_, Json{{"key", key}}));
+    const Json given = {{"key", 0}};
+    const std::string body = form.grpc->Decode(data, form.lists_messages);
+    return Interpret(form, RequestFiller(node_, given), {.sense = Response::kSuccess, .body = body})
+        .taken["value"];
+  };
+  EXPECT_EQ(value_of(R"("$.parts[0].key")", {4, 5}), 4);
+  EXPECT_EQ(value_of(R"("$.parts[*].key")", {4, 5}), Json({4, 5}));
+  EXPECT_EQ(value_of(R"("$[1].raw_value")", {4, 5, 6}), 5);
+  EXPECT_EQ(value_of(R"("$[*].raw_value")", {4, 5, 6}), Json({4, 5, 6}));
+  EXPECT_EQ(value_of(R"("$[*].raw_value")", {}), Json::array());
+}
+
 TEST_F(GrpcMethodsTest, MistakesAreRefusedWithTheNearestName) {
   const std::vector<std::array<std::string, 3>> rows = {
       {R"("body": {})", "Ecko", "did you mean 'kv.Store/Echo'?"},
-      {R"("body": {})", "Watch", "kv.Store/Watch is a streaming method"},
+      {R"("body": {})", "Watch", "kv.Store/Watch takes a stream of requests"},
+      {R"("value": "$[0].key", "expect": {"$.found": true})", "Scan", "begin with $[0]"},
       {R"("body": {"parts": [{"kye": "{key}"}]})", "Echo", "did you mean 'key'?"},
       {R"("body": {"found": "perhaps"})", "Echo", "does not fit kv.Item"},
       {R"("value": "$.numbr")", "Echo", "did you mean 'number'?"},
@@ -115,8 +137,8 @@ TEST_F(GrpcMethodsTest, ACompressedResponseIsReadIfItIsWhole) {
   const auto frame = [](const std::string& bytes) {
     return "\1\0\0\0"s + static_cast<char>(bytes.size()) + bytes;
   };
-  EXPECT_EQ(ParseJson(form.grpc->Decode(frame(deflated)))["key"], "k1");
-  EXPECT_THROW(form.grpc->Decode(frame(deflated.substr(0, 3))), StoreError);
+  EXPECT_EQ(ParseJson(form.grpc->Decode(frame(deflated), false))["key"], "k1");
+  EXPECT_THROW(form.grpc->Decode(frame(deflated.substr(0, 3)), false), StoreError);
 }
 
 TEST_F(GrpcMethodsTest, DamagedDataIsRefusedOrIsJson) {
@@ -124,10 +146,10 @@ TEST_F(GrpcMethodsTest, DamagedDataIsRefusedOrIsJson) {
       Read(R"("body": {"key": "{key}", "ttl": "2s", "parts": [{"number": 9}]})");
   const std::string whole = form.grpc->Encode(form, RequestFiller(node_, Json{{"key", "k1"}}));
   for (size_t size = 0; size < whole.size(); ++size) {
-    EXPECT_THROW(form.grpc->Decode(whole.substr(0, size)), StoreError) << size;
+    EXPECT_THROW(form.grpc->Decode(whole.substr(0, size), false), StoreError) << size;
   }
-  EXPECT_THROW(form.grpc->Decode(whole + whole), StoreError);
-  EXPECT_THROW(form.grpc->Decode(std::string("\0\0\0\0\2\10\1", 7)),
+  EXPECT_THROW(form.grpc->Decode(whole + whole, false), StoreError);
+  EXPECT_THROW(form.grpc->Decode(std::string("\0\0\0\0\2\10\1", 7), false),
                StoreError);  // a key as a number
   Random random(1);
   for (int round = 0; round < 20'000; ++round) {
@@ -135,7 +157,7 @@ TEST_F(GrpcMethodsTest, DamagedDataIsRefusedOrIsJson) {
     for (int i = 0; i <= round % 3; ++i)
       data[random.Next() % data.size()] = static_cast<char>(random.Next());
     try {
-      ASSERT_TRUE(TryParseJson(form.grpc->Decode(data)).is_object());
+      ASSERT_TRUE(TryParseJson(form.grpc->Decode(data, false)).is_object());
       ASSERT_EQ(data.substr(0, 5), whole.substr(0, 5));
     } catch (const StoreError& error) {
       ASSERT_FALSE(error.definite);

@@ -114,7 +114,7 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
     }
   }
 
-  std::string error_;  // the first one, from which the others mostly follow
+  std::string error_;    // the first one, from which the others mostly follow
   std::string missing_;  // the first error about a file that is not there
   std::set<const pb::Descriptor*> required_;
   pb::compiler::DiskSourceTree tree_;
@@ -142,8 +142,8 @@ std::shared_ptr<const pb::MethodDescriptor> FindProtoMethod(const JsonReader& re
     request.Fail(UnknownWord("method", name, known));
   }
   const pb::MethodDescriptor* const method = methods.at(name);
-  if (method->client_streaming() || method->server_streaming()) {
-    request.Fail(name + " is a streaming method, and Cleave makes only unary calls");
+  if (method->client_streaming()) {
+    request.Fail(name + " takes a stream of requests, and Cleave sends only one");
   }
   files->RequireType(grpc, *method->input_type());
   files->RequireType(grpc, *method->output_type());
