@@ -72,7 +72,8 @@ void AddDoctor(CLI::App& app, Action* action) {
   rehearsed->excludes("--faults", "--cluster");
   const auto request = std::make_shared<TestRequest>();
   for (const TestOption& row : TestOptionsWithTargets()) {
-    const bool of_store = row.name == "nodes" || row.name == "set" || row.name == "bin";
+    const bool of_store =
+        row.name == "nodes" || row.name == "set" || row.name == "bin" || row.name == "release";
     if (of_store) AddTestOption(command, row, request.get())->needs(rehearsed);
   }
   command->get_option("--bin")->description("look for the file's programs in this folder first");

@@ -267,6 +267,7 @@ std::vector<CLI::Option*> AddReadmeOptions(CLI::App* command, ReadmeCommands* re
           ->add_option("--setup", readme->setup,
                        "runs once when all nodes are up, such as a call to join")
           ->type_name("COMMAND"),
+      command->add_flag("--yes,-y", readme->yes, "do not ask before trials that take minutes"),
       command->add_option("--promises", readme->promises, "the store's consistency model")
           ->type_name("MODEL")};
   for (CLI::Option* option : options)

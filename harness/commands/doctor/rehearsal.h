@@ -20,18 +20,20 @@ struct Rehearsal {
   struct Finding {
     Mark mark;
     std::string subject, words;
+    bool may_be_bug = false;  // A right file could meet this problem too.
   };
 
   void Add(Mark mark, std::string subject, std::string words) {
     findings.push_back({mark, std::move(subject), std::move(words)});
   }
   bool Fits() const { return !std::ranges::contains(findings, kProblem, &Finding::mark); }
+  bool MayBeBug() const { return std::ranges::any_of(findings, &Finding::may_be_bug); }
 
   std::vector<Finding> findings;
   std::vector<ResponseKind> kinds;
   bool started = false, restarted = false;
   bool login_refused = false;  // by every node and for every request, so no other start helps
-  bool apart = false;  // a node that serves reads has not shown the write of another one
+  bool apart = false;          // a node that serves reads has not shown the write of another one
   std::set<std::string> writers, readers;  // the nodes that have served writes, and reads
   std::vector<std::string> more_keys;      // that would let Cleave check more, each with its use
 };
@@ -51,6 +53,7 @@ struct RehearsalOptions {
 Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                    const RehearsalStep& instead = nullptr, const RehearsalOptions& options = {});
 
+std::string ScreenOfResponses(std::vector<ResponseKind> kinds);
 /// The kinds of response, the findings, and what to add.
 std::string ScreenOf(const Rehearsal& rehearsal);
 

@@ -46,15 +46,22 @@ std::string LinesOfKinds(std::vector<ResponseKind> kinds) {
 
 }  // namespace
 
+std::string ScreenOfResponses(std::vector<ResponseKind> kinds) {
+  return Wrapped(Printable(Redact(LinesOfKinds(std::move(kinds)))));
+}
+
 std::string ScreenOf(const Rehearsal& rehearsal) {
   constexpr std::array<const char*, 3> kMarks = {"ok", "note", "PROBLEM"};
   std::string text = LinesOfKinds(rehearsal.kinds);
   std::vector<Rehearsal::Finding> findings = rehearsal.findings;
   std::ranges::stable_sort(findings, {}, &Rehearsal::Finding::mark);
-  for (const auto& [mark, subject, words] : findings) {
+  for (const auto& [mark, subject, words, may_be_bug] : findings) {
     text += Join({InColumn(kMarks.at(mark), 7), subject, ": ", words, "\n"}, "");
   }
-  text += rehearsal.Fits() ? "\nThe file fits the store." : "\nThe file does not fit the store.";
+  text += rehearsal.Fits() ? "\nThe file fits the store."
+          : rehearsal.MayBeBug()
+              ? "\nEither the file does not fit the store, or the store has a bug."
+              : "\nThe file does not fit the store.";
   if (rehearsal.Fits() && !rehearsal.more_keys.empty()) {
     text += " These keys would let Cleave check more:\n  " + Join(rehearsal.more_keys, "\n  ");
   }

@@ -84,6 +84,11 @@ class ClientRehearsal {
     fits_ = false;
     stage_.result.Add(Rehearsal::kProblem, offer_.interface, words);
   }
+  /// The store has understood the requests, and has not done what it has confirmed.
+  void ProblemOrBug(const std::string& words) {
+    Problem(words);
+    stage_.result.findings.back().may_be_bug = true;
+  }
 
   std::unique_ptr<Client> Open(Node& node) {
     std::unique_ptr<Client> client = stage_.store.OpenFor(node, offer_.interface);
@@ -191,8 +196,7 @@ class ClientRehearsal {
       const Completion done = co_await clients_.Ask(*write.first, read);
       const std::string number = DumpJson(write.second.value);
       const std::string said = DumpJson(done.value) + done.text;
-      if (said.contains(number) || said.contains(Base64Encode(number)))
-        co_return true;
+      if (said.contains(number) || said.contains(Base64Encode(number))) co_return true;
     }
     co_return false;
   }
@@ -205,7 +209,7 @@ class ClientRehearsal {
     const bool knows_absence =
         std::ranges::any_of(stage_.store.file().table, [](const TableFunction& one) {
           return std::ranges::contains(one.probe.requests().back().answers, "absent",
-                                    &AnswerRule::means);
+                                       &AnswerRule::means);
         });
     const auto end =
         RehearsalClock::now() + (knows_absence ? kLongestCall : std::chrono::seconds(0));
@@ -248,8 +252,8 @@ class ClientRehearsal {
       stage_.result.Add(Rehearsal::kNote, offer_.interface,
                         lost_ + ". The store seems to lose writes");
     } else {
-      Problem(lost_ + (shown_ ? "" : ". Check the URLs, the bodies and the read's \"value\"") +
-              R"(. If its response was a refusal, "expect" must tell that from a success)");
+      ProblemOrBug(lost_ + (shown_ ? "" : ". Check the URLs, the bodies and the read's \"value\"") +
+                   R"(. If its response was a refusal, "expect" must tell that from a success)");
     }
   }
 
@@ -279,7 +283,7 @@ class ClientRehearsal {
                               ", but no node then showed " + DumpJson(write.value) + ". A read " +
                               CompletionInWords(telling);
     if (write.f == "write" && lost_.empty()) lost_ = words;
-    if (write.f != "write" && fits_) Problem(words);
+    if (write.f != "write" && fits_) ProblemOrBug(words);
     fits_ = false;
   }
 
@@ -296,9 +300,9 @@ class ClientRehearsal {
       const Completion done = co_await AskAsRegister(clients_, node, offer_.interface, read);
       if (done.outcome == Outcome::kOk && done.value == step.at(2)) co_return;
       if (RehearsalClock::now() > end) {
-        co_return Problem(node.name() + " acknowledged a write of " + DumpJson(step.at(2)) +
-                          ", but a read of its key " + CompletionInWords(done) +
-                          R"(. Check "value" and "result")");
+        co_return ProblemOrBug(node.name() + " acknowledged a write of " + DumpJson(step.at(2)) +
+                               ", but a read of its key " + CompletionInWords(done) +
+                               R"(. Check "value" and "result")");
       }
       co_await Sleep(kBetweenTries);
     }
@@ -383,7 +387,7 @@ class ClientRehearsal {
                            (acknowledged_.contains(node) && done.outcome == Outcome::kInfo);
       if (!misread) continue;
       const bool ok = done.outcome == Outcome::kOk;
-      Problem("a cas with a wrong old value " + (ok ? "succeeded" : CompletionInWords(done)));
+      ProblemOrBug("a cas with a wrong old value " + (ok ? "succeeded" : CompletionInWords(done)));
       co_return;
     }
     co_await RequireChange(hits, next);
@@ -440,8 +444,7 @@ asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
   const UserDescription& file = stage.store.file();
   const Workload& workload = stage.plan.workload;
   // A client of its own, or the setup, may be prepared for one data type only.
-  const bool all =
-      !file.table.empty() && !DumpJson(file.json).contains("{interface}");
+  const bool all = !file.table.empty() && !DumpJson(file.json).contains("{interface}");
   std::vector<std::string> left_out;
   for (const Offer& offer : file.offers) {
     const bool usual = offer.interface == workload.interface && workload.write_again;

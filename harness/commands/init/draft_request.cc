@@ -67,12 +67,9 @@ Json CommandForAnyNode(const ShellCommand& command, Draft* draft, std::string* i
         "answered.");
   }
   if (named.size() != 1) return words;
-  const auto generalise = [&](std::string* text) {
-    RE2::GlobalReplace(text, *named.begin(), "{port}");
-    RE2::GlobalReplace(text, R"(\b(localhost|127\.0\.0\.1)\b)", "{ip}");
-  };
-  for (std::string& word : words) generalise(&word);
-  if (input != nullptr) generalise(input);
+  // The host stays, because a server may accept only the name that it advertises.
+  for (std::string& word : words) RE2::GlobalReplace(&word, *named.begin(), "{port}");
+  if (input != nullptr) RE2::GlobalReplace(input, *named.begin(), "{port}");
   return words;
 }
 
@@ -93,8 +90,7 @@ Json RequestWithInput(std::string text, const ShellCommand& client, Draft* draft
   static const RE2 kEnding(R"( -(?:[vn4N]*[wq] ?\d+|[vn4N]+)\b)");
   std::string words = Join(client.words, " ");
   if (whole) RE2::GlobalReplace(&words, kEnding, "");
-  if (words.contains(" -") || (!whole && NameOfProgram(client) == "ncat"))
-    return nullptr;
+  if (words.contains(" -") || (!whole && NameOfProgram(client) == "ncat")) return nullptr;
   Json request = {{"url", "tcp://{ip}:{port}"}, {"send", text}, {"expect", "^"}};
   if (!whole) request["newline"] = "";
   // On one connection, such requests would run together, or get a second response.

@@ -67,23 +67,27 @@ void DraftScript(const StartScript& script, const FirstOptions& once, Draft* dra
       "Each command of Cleave runs this once. Every run gets its servers and its files.";
 }
 
-/// A role takes consecutive nodes, so this moves those with clients together.
 void DraftRoles(std::vector<NodeLayout>* nodes, Draft* draft) {
-  const auto serves = [](const NodeLayout& node) { return node.has_clients; };
-  if (std::ranges::all_of(*nodes, serves)) return;
-  const auto first = std::ranges::find_if(*nodes, serves);
-  const auto rest = std::stable_partition(first, nodes->end(), serves);
+  const std::span<NodeLayout> front = GroupNodesWithClients(nodes);
+  if (front.size() == nodes->size()) return;
+  const auto before = front.data() - nodes->data();
+  const auto after = std::ssize(*nodes) - before - std::ssize(front);
   Json roles;
-  if (first != nodes->begin()) roles["inner"] = first - nodes->begin();
-  roles["front"] = rest - first;
-  if (rest != nodes->end())
-    roles[roles.contains("inner") ? "later" : "inner"] = nodes->end() - rest;
+  if (before > 0) roles["inner"] = before;
+  roles["front"] = front.size();
+  if (after > 0) roles[before > 0 ? "later" : "inner"] = after;
   draft->json["roles"] = roles;
   draft->json["serves"] = "front";
   draft->comments["roles"] = "Only the nodes in front took requests, so only they get clients.";
 }
 
 }  // namespace
+
+std::span<NodeLayout> GroupNodesWithClients(std::vector<NodeLayout>* nodes) {
+  const auto first = std::ranges::find_if(*nodes, &NodeLayout::has_clients);
+  return {first,
+          std::ranges::stable_partition(first, nodes->end(), &NodeLayout::has_clients).begin()};
+}
 
 std::string ProgramOfUser(const std::string& word, const Draft& draft) {
   const bool is_path = word.contains('/');

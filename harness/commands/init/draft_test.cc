@@ -147,7 +147,7 @@ TEST_F(DraftsTest, ProgramsDifferByTheirExecutablesAndScriptsAndNotByNames) {
 
 TEST_F(DraftsTest, APortInTheInputGoesToEachNode) {
   EXPECT_EQ(DraftRequest("echo connect 127.0.0.1 9001 | ./kv", &draft_)["input"],
-            "connect {ip} {port}");
+            "connect 127.0.0.1 {port}");
 }
 
 TEST_F(DraftsTest, ATextWithoutANewlineGetsNone) {
@@ -164,7 +164,7 @@ TEST_F(DraftsTest, BashRunsWhatHasNoExactTranslation) {
         "printf {key} | ./kv ", R"(printf '%s\n' {key} | nc )", "echo {key} | nc -u ",
         "echo {value} | curl -d @- ", "echo >v{client_number}; ./kv v{client_number} "}) {
     EXPECT_THAT(TextAt(DraftRequest(line + "localhost:9001", &draft_), "command"),
-                testing::EndsWith(line + "{ip}:{port}"));
+                testing::EndsWith(line + "localhost:{port}"));
   }
 }
 
@@ -187,9 +187,11 @@ TEST_F(DraftsTest, AClientsCommandBecomesARequest) {
            {"curl -G localhost:9001/a?b -d k={key} -H 'X-A: b'",
             R"({"url": "http://localhost:{port}/a?b&k={key}", "headers": {"x-a": "b"}})"},
            {"./kv -s localhost:9001 {key}",
-            R"({"command": ["./kv", "-s", "{ip}:{port}", "{key}"]})"},
+            R"({"command": ["./kv", "-s", "localhost:{port}", "{key}"]})"},
            {R"(grpcurl -plaintext -proto=kv.proto -d '{"v": {value}}' :9001 kv.Store.Put)",
             R"({"url": "grpc://{ip}:{port}/kv.Store/Put", "body": {"v": "{value}"}})"},
+           {"grpcurl -plaintext -proto=kv.proto localhost:9001 kv.Store.Put",
+            R"({"url": "grpc://localhost:{port}/kv.Store/Put"})"},
            {"echo GET {key} | nc localhost 9001",
             R"({"url": "tcp://{ip}:{port}", "send": "GET {key}", "expect": "^"})"}}) {
     EXPECT_EQ(DraftRequest(line, &draft_), ParseJson(request));

@@ -60,10 +60,9 @@ Json RequestOfGrpcurl(const std::vector<std::string>& words, Draft* draft) {
     for (Json& file : shared["proto"]) file = PathOfProto(file, shared["imports"], *draft);
   }
   draft->json["grpc"] = shared;
-  // The certificate knows only the README's name.
+  // The server and its certificate may know only the README's name.
   std::string host = "{ip}";
-  if (scheme == "grpcs")
-    RE2::PartialMatch(words[words.size() - 2], R"(^(localhost|127\.0\.0\.1):)", &host);
+  RE2::PartialMatch(words[words.size() - 2], R"(^(localhost|127\.0\.0\.1):)", &host);
   request["url"] = scheme + "://" + host + ":{port}/" + service + "/" + method;
   return request;
 }

@@ -117,7 +117,9 @@ class DraftRehearsals {
 
   Rehearsal Try(const Draft& draft, const RehearsalStep& instead = nullptr) {
     latest_.Set(TextToSave(draft));
-    return Rehearse(PlanOf(draft), NextFolder(), instead);
+    Rehearsal seen = Rehearse(PlanOf(draft), NextFolder(), instead);
+    latest_kinds_ = seen.kinds;
+    return seen;
   }
 
   Attempt Survey(const StoreLayout& layout) {
@@ -286,7 +288,9 @@ class DraftRehearsals {
   void ChooseFirstOptions(Draft* draft,
                           const std::function<Comeback(const Draft&, bool)>& restart) {
     if (!layout_.once.empty()) return;
+    TrialBudget budget(commands_.yes);
     const auto trial = [&](const FirstOptions& once, bool without_first) {
+      if (!once.empty() && !budget.AllowsMore()) return Comeback::kUntried;
       std::cout << "Starting it again, to try a restart"
                 << (once.empty() ? "" : " without " + NamesOfOptions(once)) << "." << std::endl;
       StoreLayout layout = layout_;
@@ -294,7 +298,8 @@ class DraftRehearsals {
       Draft tried = *draft;
       DraftStart(layout, &tried);
       const Comeback seen = restart(tried, without_first);
-      TellComeback(seen);
+      TellComeback(seen, latest_kinds_);
+      budget.CountTrial();
       return seen;
     };
     layout_.once = LearnFirstOptions(layout_.nodes, trial);
@@ -363,6 +368,11 @@ class DraftRehearsals {
              "and try them in a dry run:" +
              cleave + " doctor " + file_ + "\n";
     }
+    if (last.MayBeBug()) {
+      return "If the file is wrong, fix it there, and make a dry run:" + cleave + " doctor " +
+             file_ + "\nIf it is right, a test will show the bug:" + cleave + " test " + file_ +
+             "\n";
+    }
     if (!last.Fits())
       return "Fix the problem there, and make a dry run:" + cleave + " doctor " + file_ + "\n";
     // The store's sources may have a folder of that name.
@@ -384,10 +394,11 @@ class DraftRehearsals {
   std::filesystem::path folder_;
   StoreLayout layout_;
   SharedText latest_;
+  std::vector<ResponseKind> latest_kinds_;
   int starts_ = 0;
   bool client_is_broken_ = false;  // so no other way to start the store helps
-  bool needs_old_data_ = false;  // the script has not started the store without some of it
-  bool stores_data_ = false;  // also if the survey could not tell
+  bool needs_old_data_ = false;    // the script has not started the store without some of it
+  bool stores_data_ = false;       // also if the survey could not tell
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <set>
+#include <span>
 
 #include "harness/commands/init/draft.h"
 #include "harness/commands/init/watch/program_kind.h"
@@ -26,8 +27,8 @@ struct StoreLayout {
   std::vector<NodeLayout> nodes = {};
   std::optional<StartScript> script = {};  // starts the nodes, so the file lacks their words
   std::vector<std::string> setup = {};     // lines of a shell
-  std::set<std::string> secrets = {};                          // variables that each run needs
-  std::set<int> inseparable = {};  // the ports of what may be several servers in one node
+  std::set<std::string> secrets = {};      // variables that each run needs
+  std::set<int> inseparable = {};          // the ports of what may be several servers in one node
   std::set<std::filesystem::path> inputs = {};  // files that the command reads, and no server
   std::set<std::filesystem::path> made = {};    // by `script`, and by no server
   std::vector<std::string> notes = {};
@@ -35,6 +36,9 @@ struct StoreLayout {
   bool needs_dot_env = false;  // a variable is left out, because .env has it
   FirstOptions once = {};
 };
+
+/// A role takes consecutive nodes, so this moves those with clients together, and returns them.
+std::span<NodeLayout> GroupNodesWithClients(std::vector<NodeLayout>* nodes);
 
 /// Replaces what the draft says of the nodes.
 void DraftStart(StoreLayout layout, Draft* draft);

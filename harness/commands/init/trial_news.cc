@@ -4,8 +4,11 @@
 #include <re2/re2.h>
 
 #include <array>
+#include <format>
 #include <iostream>
 
+#include "harness/base/consent.h"
+#include "harness/history/verdict_words.h"
 #include "reports/screen/wrapped.h"
 
 namespace cleave {
@@ -26,13 +29,34 @@ void TellProblem(const Rehearsal& seen) {
   std::cout << Wrapped("  " + problem->subject + ": " + words + "\n") << std::flush;
 }
 
-void TellComeback(Comeback seen) {
+void TellComeback(Comeback seen, std::vector<ResponseKind> kinds) {
   constexpr std::array kWords = {
       "The store did not work before the restart.", "A server refused to start again.",
       "After it, the nodes took no write, or did not share it.", "The store lost a write.",
       "The last node could not start while the first one was down."};
   if (seen == Comeback::kWhole) return;
-  std::cout << "  " << kWords.at(static_cast<size_t>(seen)) << std::endl;
+  std::cout << "  " << kWords.at(static_cast<size_t>(seen)) << "\n";
+  std::erase_if(kinds, [](const ResponseKind& kind) {
+    return !kind.of_client || kind.understood.grade <= Understanding::kExplained;
+  });
+  std::cout << ScreenOfResponses(std::move(kinds)) << std::flush;
+}
+
+bool TrialBudget::AllowsMore() {
+  const auto spent = std::chrono::steady_clock::now() - began_;
+  const auto each = spent / std::max(1, trials_);
+  if (agreed_ || spent + each < std::chrono::minutes(2)) return agreed_.value_or(true);
+  std::cout << Wrapped(std::format(
+                   "Cleave can try restarts without further options, at about {} each.\n",
+                   Duration(std::chrono::nanoseconds(each).count())))
+            << std::flush;
+  agreed_ = UserAgrees();
+  if (!*agreed_) {
+    std::cout << Wrapped(
+        "It leaves these trials out. Give --yes for them, or move an option that only a first "
+        "start may have under \"first\".\n");
+  }
+  return *agreed_;
 }
 
 }  // namespace cleave

@@ -154,7 +154,7 @@ class Scripts(Watched):
             serve(Client)""")
         file = self.init(0, "--start", f"{KV} 9001",
                          client=["--client", "/usr/bin/python3 client.py localhost:9001"])
-        self.assertEqual(file["client"], ["/usr/bin/python3", "client.py", "{ip}:{port}"])
+        self.assertEqual(file["client"], ["/usr/bin/python3", "client.py", "localhost:{port}"])
         self.verdict()
         for url, words in ("redis://db.test:1", "on localhost"), ("ftp://localhost:9001", "URLs"):
             self.assertIn(words, self.cleave(254, "init", "x", "--start", "true", "--client", url))

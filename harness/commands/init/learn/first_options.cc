@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "harness/project/build/code_files.h"
+
 namespace cleave {
 namespace {
 
@@ -20,6 +22,20 @@ bool IsOwnAddress(const NodeLayout& node, const std::string& word) {
   static const RE2 kAddress(R"((?:[^,]*[:=])?(\d{2,5})/?)");
   int port = 0;
   return RE2::FullMatch(word, kAddress, &port) && node.own_ports.contains(port);
+}
+
+/// How many words come before the program's own, as in `python3 -B server.py` or
+/// `java -cp kv.jar -Xmx1g Main`.
+size_t WordsOfRuntime(const std::vector<std::string>& words) {
+  for (size_t i = 1; i < words.size(); ++i) {
+    if (!RE2::FullMatch(words[i - 1], "-cp|-classpath|--class-path")) {
+      if (!words[i].starts_with('-') && HasEndingOfCode(words[i])) return i;
+      continue;
+    }
+    for (++i; i < words.size() && words[i].starts_with('-');) ++i;
+    return i;
+  }
+  return 0;
 }
 
 struct OptionsOfStore {
@@ -45,6 +61,8 @@ OptionsOfStore OptionsOfNodes(const std::vector<NodeLayout>& nodes) {
       if (!words[i].starts_with('-') || node.paths.contains(words[i])) continue;
       const std::string name = NameOfOption(words[i]);
       const bool whole = name == words[i];
+      // A runtime's flag means nothing to the store, unlike a property that it passes on.
+      if (whole && i < WordsOfRuntime(words)) continue;
       const bool followed = whole && i + 1 < words.size() && !words[i + 1].starts_with('-');
       // The address may be an operand after a flag, or tell the first node to found the cluster.
       const bool may_be_operand = followed && (i + 2 == words.size() || words[i + 2][0] != '-');

@@ -52,6 +52,21 @@ TEST(FirstOptions, AreNoPathAndNoSettingThatLeadsToTheData) {
   EXPECT_EQ(ChosenOptions(kExits, {{"--dir+", kWhole}, {"--id+", kLosesData}}), "");
 }
 
+TEST(FirstOptions, AreNoFlagsOfTheRuntime) {
+  for (const std::vector<std::string>& words : std::vector<std::vector<std::string>>{
+           {"python3", "-B", "-s", "kv.py", "--new"},
+           {"java", "-Xmx1g", "-jar", "kv.jar", "--new"},
+           {"java", "-XX:+UseSerialGC", "-cp", "lib/*", "-ea", "Main", "--new"},
+           {"kv", "--new"}}) {
+    std::string tried;
+    LearnFirstOptions({{9001, words}}, [&](const FirstOptions& once, bool) {
+      tried += OptionsInText(once);
+      return kExits;
+    });
+    EXPECT_EQ(tried, "--new") << words[1];
+  }
+}
+
 TEST(FirstOptions, AreNotTheNodesOwnAddresses) {
   NodeLayout node = {9001, {"kv", "--http", ":9001", "--raft=127.0.0.1:7001", "--join=h:7002"}};
   node.own_ports = {7001, 9001};

@@ -39,7 +39,7 @@ void LearnRoles(std::vector<ObservedCall>* calls, StoreLayout* layout) {
     const auto differs = [&, &kind = node->kind](const std::string& server) {
       return AreOtherPrograms(kind, nodes.at(server)->kind);
     };
-    node->has_clients = !no_route && !std::ranges::all_of(serving, differs);
+    node->has_clients = node->has_clients && !no_route && !std::ranges::all_of(serving, differs);
   }
   std::erase_if(*calls,
                 [&](const ObservedCall& call) { return !nodes.at(call.node)->has_clients; });

@@ -162,6 +162,14 @@ StoreLayout LayoutOfServers(const SeenStart& seen, const ReadmeCommands& command
   }
   StoreLayout layout =
       TranscribeStart(seen, nodes, watched.lines, commands.setup, script.has_value());
+  // One port may stand for all servers of its kind, but a list of ports is complete.
+  const auto is_listed = [&](const NodeLayout& node) {
+    return std::ranges::contains(commands.ports, node.port);
+  };
+  if (std::ranges::count_if(layout.nodes, is_listed) > 1) {
+    for (NodeLayout& node : layout.nodes) node.has_clients = is_listed(node);
+    GroupNodesWithClients(&layout.nodes);
+  }
   layout.in_order = JoinsFirstServer(seen) || watched.lead.count() > 0;
   layout.inseparable = InseparablePorts(seen, commands);
   if (const std::string note = NoteOnSharedFile(seen); !note.empty()) layout.notes.push_back(note);
