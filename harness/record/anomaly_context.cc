@@ -9,9 +9,10 @@ namespace cleave {
 namespace {
 
 constexpr std::pair<const char*, AnomalyContext::Names AnomalyContext::*> kListsOfContext[] = {
-    {"faults", &AnomalyContext::faults},       {"near", &AnomalyContext::near},
-    {"requests", &AnomalyContext::requests},   {"nodes", &AnomalyContext::nodes},
-    {"functions", &AnomalyContext::functions}, {"frames", &AnomalyContext::frames}};
+    {"faults", &AnomalyContext::faults},          {"near", &AnomalyContext::near},
+    {"requests", &AnomalyContext::requests},      {"nodes", &AnomalyContext::nodes},
+    {"functions", &AnomalyContext::functions},    {"frames", &AnomalyContext::frames},
+    {"ingredients", &AnomalyContext::ingredients}};
 constexpr std::pair<const char*, std::string AnomalyContext::*> kTextsOfContext[] = {
     {"follows", &AnomalyContext::follows},
     {"ending", &AnomalyContext::ending},

@@ -21,6 +21,9 @@ using FaultsByPlace = std::map<std::string, std::set<std::string>>;
 inline constexpr char kBetweenPlace[] = "between", kFailoverPlace[] = "failover",
                       kEitherWritePlace[] = "either-write";
 
+/// In the detail of an outage: {"node": NAME, "file": PATH} of the damage that the logs point to.
+inline constexpr char kSuspectDamage[] = "suspect-damage";
+
 /// In a stack, the place `between` also has each fault with the role that it struck.
 inline std::string FaultOfRole(const std::string& fault, const std::string& role) {
   return fault + "@" + role;
@@ -31,8 +34,9 @@ struct AnomalyContext {
   /// What had become of a missed write at the end of the run.
   enum class Fate : uint8_t { kNeverSeen, kNotRead, kVanished, kOnOneNode };
 
-  Names faults = {};  // that took effect before it, such as "partition:leader"
-  /// At most three of them, which its evidence points to. Not set if none stands out. An admin
+  Names faults = {};       // that took effect before it, such as "partition:leader"
+  Names ingredients = {};  // of the storms among them, such as "pause"
+  /// At most three of the faults, which its evidence points to. Not set if none stands out. An admin
   /// operation is near a moment only if no other fault has struck by then.
   Names near = {};
   /// The kinds and features of the workload api that each affected scope has got. If no scope is

@@ -1,6 +1,7 @@
 // See log_times.h. It polls, because inotify would wake it for every line of a busy log.
 #include "harness/record/log_times.h"
 
+#include <algorithm>
 #include <chrono>
 #include <fstream>
 #include <map>
@@ -47,6 +48,38 @@ std::jthread WatchLogTimes(const fs::path& run, const fs::path& nodes) {
           std::chrono::milliseconds(now < kLongRunMs ? kFineMs : kCoarseMs));
     }
   });
+}
+
+uint64_t GrownLog::SizeAt(int64_t time) const {
+  const auto later = std::ranges::upper_bound(growths, time, {}, &LogGrowth::time);
+  return later == growths.begin() ? 0 : std::prev(later)->size;
+}
+
+std::vector<GrownLog> FindGrownLogs(const fs::path& run) {
+  std::map<fs::path, std::vector<LogGrowth>> growths;
+  std::ifstream in(run / kLogTimesFile);
+  std::string name;
+  if (std::getline(in, name) && name == kLogTimesHead) {
+    for (uint64_t ms = 0, size = 0; std::getline(in >> ms >> size >> std::ws, name);) {
+      std::vector<LogGrowth>& of_file = growths[run / "nodes" / name];
+      if (!of_file.empty() && size < of_file.back().size) of_file.clear();  // it was rotated
+      of_file.push_back({static_cast<int64_t>(ms % (uint64_t{1} << 40)) * 1'000'000, size});
+    }
+  }
+  std::vector<GrownLog> logs;
+  std::error_code gone;
+  for (fs::directory_iterator node(run / "nodes", gone), end; node != end; node.increment(gone)) {
+    for (fs::directory_iterator file(*node, gone); file != end; file.increment(gone)) {
+      if (file->path().extension() != ".log" || !file->is_regular_file(gone)) continue;
+      if (file->path().filename() == "clock.log") continue;  // Cleave's readings of the clock
+      GrownLog log{file->path(), file->file_size(gone), growths[file->path()]};
+      // A suite keeps only the end of some logs.
+      if (!log.growths.empty() && log.size < log.growths.back().size) log.growths.clear();
+      logs.push_back(std::move(log));
+    }
+  }
+  std::ranges::sort(logs, {}, [](const GrownLog& log) { return std::tie(log.size, log.file); });
+  return logs;
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <thread>
+#include <vector>
 
 namespace cleave {
 
@@ -12,5 +13,21 @@ inline constexpr char kLogTimesFile[] = "log-times.tsv", kLogTimesHead[] = "vers
 
 /// Watches until the thread is destroyed. Times count from now. Errors only cost the notes.
 std::jthread WatchLogTimes(const std::filesystem::path& run, const std::filesystem::path& nodes);
+
+struct LogGrowth {
+  int64_t time = 0;  // nanoseconds
+  uint64_t size = 0;
+};
+
+struct GrownLog {
+  std::filesystem::path file;
+  uint64_t size = 0;
+  std::vector<LogGrowth> growths = {};
+
+  uint64_t SizeAt(int64_t time) const;
+};
+
+/// The logs that a run has kept. The smallest comes first.
+std::vector<GrownLog> FindGrownLogs(const std::filesystem::path& run);
 
 }  // namespace cleave

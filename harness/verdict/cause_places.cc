@@ -6,6 +6,7 @@
 #include "checkers/run/write_times.h"
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/history/run_course.h"
 #include "harness/record/cited_operations.h"
 #include "harness/record/struck_faults.h"
@@ -61,7 +62,9 @@ FaultsByPlace FaultsAround(const History& history, uint32_t earlier_write, uint3
                            Position missed) {
   const auto ops = history.operations();
   FaultsByPlace faults = {{kBetweenPlace, {}}, {kFailoverPlace, {}}, {kEitherWritePlace, {}}};
-  for (const FaultSpan& fault : FaultsAsStruck(history)) {
+  std::vector<FaultSpan> spans = FaultsAsStruck(history);
+  spans.append_range(IngredientsOfStorms(history));
+  for (const FaultSpan& fault : spans) {
     if (fault.asked.position > missed || fault.refused || fault.effective == false) continue;
     const std::string name = NameWithShape(fault);
     const bool between = fault.last() > ops[write].call;

@@ -32,6 +32,7 @@
 #include "harness/verdict/judge_directory.h"
 #include "harness/verdict/keys_on_disks.h"
 #include "harness/verdict/needs.h"
+#include "harness/verdict/new_log_lines.h"
 #include "harness/verdict/run_checks.h"
 #include "harness/verdict/s3_checks.h"
 #include "harness/verdict/s3_requests.h"
@@ -376,6 +377,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   if (run.test) {
     judgement.effort = EffortOfRun(run.history, run.test->options.nodes);
     AddNeeds(run, judges, &judgement.results);
+    QuoteNewLogLines(run, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
     AddReachOfTransactions(run.history, &judgement.results);
     if (IsRunOnBucket(run)) TellInS3Requests(run.history, run.test->options, &judgement.results);

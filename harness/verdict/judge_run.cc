@@ -48,11 +48,11 @@ bool BrokeOff(const TestRecord& test) { return test.interrupted || !test.error.e
 
 RulesOfEnd RulesOfEndOf(const RunFacts& facts) {
   const bool fresh = PromisesFreshReads(facts.judges);
-  const int64_t lag = fresh ? kLongestLag : std::max(kLongestLag, facts.test.options.recovery_time);
+  const int64_t lag = std::max(kLongestLag, facts.test.options.recovery_time);
   return {.form = DataFormOf(facts.run),
           .later = fresh ? LaterWrites::kByTime : LaterWrites::kThatSawIt,
           .converges = OnlyConverges(facts.judges.promise),
-          .until_lost = BrokeOff(facts.test) ? lag : kLongestLag,
+          .until_lost = BrokeOff(facts.test) && !fresh ? lag : kLongestLag,
           .until_diverged = lag};
 }
 

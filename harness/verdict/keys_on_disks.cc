@@ -37,6 +37,7 @@ FollowedWrites WritesToFollow(const History& history) {
 KeysOnDisks::KeysOnDisks(const RecordedRun& run) {
   if (!run.test || run.test->origin == 0 || run.directory.empty()) return;
   nodes_ = run.test->options.nodes;
+  roles_ = run.test->roles;
   // Most runs have no such files, and need no pass over their history.
   for (int id = 1; id <= nodes_; ++id) {
     if (std::error_code none; !exists(FileOfKeys(run.directory, id), none)) continue;
@@ -45,9 +46,9 @@ KeysOnDisks::KeysOnDisks(const RecordedRun& run) {
   }
 }
 
-KeysOnDisks::KeysOnDisks(const std::filesystem::path& directory, int nodes,
+KeysOnDisks::KeysOnDisks(const std::filesystem::path& directory, int nodes, NodesByRole roles,
                          const FollowedWrites& writes)
-    : nodes_(nodes) {
+    : nodes_(nodes), roles_(std::move(roles)) {
   Read(directory, 0, writes);
 }
 
@@ -59,6 +60,7 @@ void KeysOnDisks::Read(const std::filesystem::path& directory, int64_t origin,
   const int64_t last = writes.rbegin()->second.acknowledged;
   std::map<std::pair<int, std::string>, size_t> other_syncs;  // by node and file
   size_t most_other_syncs = 0;
+  std::set<std::string> storing;
   for (int id = 1; id <= nodes_; ++id) {
     std::ifstream lines(FileOfKeys(directory, id));
     int64_t time = 0, number = 0;
@@ -68,11 +70,17 @@ void KeysOnDisks::Read(const std::filesystem::path& directory, int64_t origin,
         most_other_syncs = std::max(most_other_syncs, ++other_syncs[{id, file}]);
       const auto write = writes.find(number);
       if (write == writes.end()) continue;
+      storing.insert(NameOfFollowedNode(id));
       Seen& seen = seen_[write->second.id];
       seen.steps.push_back({time - origin, KeyStep{step}, NameOfFollowedNode(id), file});
       if (KeyStep{step} == KeyStep::kSynced && time - origin <= write->second.acknowledged)
         seen.synced.insert(id);
     }
+  }
+  replicas_ = nodes_;
+  for (const auto& [role, members] : roles_) {
+    const auto stores = [&](const std::string& node) { return storing.contains(node); };
+    if (std::ranges::none_of(members, stores)) replicas_ -= static_cast<int>(members.size());
   }
   const size_t unsynced =
       std::ranges::count_if(seen_, [](const auto& write) { return write.second.synced.empty(); });
@@ -85,7 +93,7 @@ const std::vector<StepOnDisk>* KeysOnDisks::StepsOf(uint32_t write) const {
 }
 
 std::string KeysOnDisks::SyncedAtAnswer(uint32_t write) const {
-  return std::to_string(seen_.at(write).synced.size()) + " of " + CountOf(nodes_, "node");
+  return std::to_string(seen_.at(write).synced.size()) + " of " + CountOf(replicas_, "node");
 }
 
 std::optional<CheckResult> KeysOnDisks::Durability() const {
@@ -102,8 +110,9 @@ std::optional<CheckResult> KeysOnDisks::Durability() const {
   if (usual == 0)
     result.reason += "; Cleave first saw it in `" + StepsOf(typical_write)->front().file + "`";
   result.data = {{"usually", usual}, {"least", counts.front().first}, {"writes", counts.size()}};
-  const auto few = std::ranges::count_if(
-      counts, [this](const auto& write) { return std::cmp_less_equal(2 * write.first, nodes_); });
+  const auto few = std::ranges::count_if(counts, [this](const auto& write) {
+    return std::cmp_less_equal(2 * write.first, replicas_);
+  });
   if (few > 0) {
     result.data["warning"] = "no majority of the nodes had synced " + Grouped(few) + " of " +
                              CountOf(counts.size(), "observed write") +

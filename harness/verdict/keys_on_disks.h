@@ -26,9 +26,12 @@ using FollowedWrites = std::map<int64_t, FollowedWrite>;
 /// the nodes keep syncing other files than those with the keys, which may then be mere logs.
 class KeysOnDisks {
  public:
+  using NodesByRole = std::map<std::string, std::vector<std::string>>;
+
   explicit KeysOnDisks(const RecordedRun& run);
   /// For a cluster that has no history. Times are nanoseconds since 1970.
-  KeysOnDisks(const std::filesystem::path& directory, int nodes, const FollowedWrites& writes);
+  KeysOnDisks(const std::filesystem::path& directory, int nodes, NodesByRole roles,
+              const FollowedWrites& writes);
 
   /// Of an acknowledged write; nullptr if it was not followed.
   const std::vector<StepOnDisk>* StepsOf(uint32_t write) const;
@@ -45,7 +48,8 @@ class KeysOnDisks {
 
   void Read(const std::filesystem::path& directory, int64_t origin, const FollowedWrites& writes);
 
-  int nodes_ = 0;
+  int nodes_ = 0, replicas_ = 0;  // A role that has stored no key has no replicas.
+  NodesByRole roles_;
   std::map<uint32_t, Seen> seen_;
 };
 

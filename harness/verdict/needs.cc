@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <fstream>
+#include <ranges>
 #include <set>
 
+#include "checkers/run/write_times.h"
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/checks.h"
+#include "harness/history/faults/storm_steps.h"
 #include "harness/history/reading/history_editor.h"
 #include "harness/history/run_course.h"
 #include "harness/record/anomaly_context.h"
@@ -45,6 +48,40 @@ AnomalyContext::Names ListOfNames(const NeedNames& names) {
   return std::vector<std::string>(names.begin(), names.end());
 }
 
+/// Whether the fault has struck this node, and not only its peers.
+bool SinglesOut(const FaultSpan& fault, const std::string& node) {
+  const Json& groups = ListAt(fault.injected, "groups");
+  if (groups.empty()) return std::ranges::contains(fault.nodes, node);
+  size_t nodes = 0;
+  for (const Json& group : groups) nodes += group.size();
+  return std::ranges::any_of(groups, [&](const Json& group) {
+    return std::find(group.begin(), group.end(), node) != group.end() && 2 * group.size() <= nodes;
+  });
+}
+
+/// A node that serves a stale read may have been behind since long before the write that it has
+/// missed. So this is the last fault that has singled it out, unless it has taken a write since.
+const FaultSpan* FaultOfStaleNode(const History& history, const Anomaly& anomaly) {
+  if (!AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStale) || anomaly.operations.empty() ||
+      history.nodes().empty())
+    return nullptr;
+  const auto ops = history.operations();
+  const uint32_t read = std::ranges::max(anomaly.operations);
+  const WriteFilter writes(history);
+  Position wrote = 0;
+  for (uint32_t i = 0; i < std::ranges::min(anomaly.operations); ++i) {
+    if (history.nodes()[i] == history.nodes()[read] && writes.Acknowledged(ops[i]))
+      wrote = ops[i].call;
+  }
+  for (const FaultSpan& span : history.course().faults | std::views::reverse) {
+    const bool may_matter = span.asked.position < ops[read].ret && span.last() > wrote;
+    if (may_matter && !span.refused && span.effective != false && !span.action &&
+        SinglesOut(span, history.node_names()[history.nodes()[read]]))
+      return &span;
+  }
+  return nullptr;
+}
+
 AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>& spans,
                             const Anomaly& anomaly) {
   const auto [first, last] = TimeOfAnomaly(history, anomaly);
@@ -66,6 +103,11 @@ AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>
     if (span.last() > first && during++ < kMostNearFaults) near.insert(latest);
   }
   AnomalyContext context = {.faults = ListOfNames(before)};
+  NeedNames ingredients;
+  for (const FaultSpan& span : IngredientsOfStorms(history)) {
+    if (span.asked.position < last) ingredients.insert(span.fault);
+  }
+  if (!ingredients.empty()) context.ingredients = ListOfNames(ingredients);
   if (last == kNever && !AnomalyNamed(anomaly.name).Has(AnomalyInfo::kStaysDown)) {
     if (before.size() <= kMostNearFaults) context.near = context.faults;
     return context;
@@ -76,6 +118,8 @@ AnomalyContext FaultsNeeded(const History& history, const std::vector<FaultSpan>
         FaultThatEndedService(history, TextAt(anomaly.detail, "node"), last);
     if (cause != nullptr) near = {NameWithShape(*cause)};
   }
+  const FaultSpan* const own = FaultOfStaleNode(history, anomaly);
+  if (own != nullptr && !near.contains(NameWithShape(*own))) near = {NameWithShape(*own)};
   context.near = ListOfNames(near);
   return context;
 }

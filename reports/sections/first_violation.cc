@@ -1,6 +1,7 @@
 // The section "The violation", which fills the first screen of a failed run: the picture of one
 // anomaly, the faults before it unless its story has them, and the commands that come next.
 #include "harness/history/faults/storm_steps.h"
+#include "harness/record/anomaly_context.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/sections.h"
@@ -28,9 +29,14 @@ std::string StateOfFault(const FaultSpan& fault, const Clock& clock, int64_t mom
 }
 
 /// The sides of a partition say more than its counts of packets.
-std::vector<std::string> DamageOfFault(const FaultSpan& fault) {
+std::vector<std::string> DamageOfFault(const FaultSpan& fault, const Anomaly& anomaly) {
   if (At(fault.removed, "evidence").contains("traffic")) return {};
-  return WhatFaultDestroyed(fault);
+  std::vector<std::string> lines = WhatFaultDestroyed(fault);
+  const Json& suspect = At(anomaly.detail, kSuspectDamage);
+  std::ranges::stable_partition(lines, [&](const std::string& line) {
+    return line.starts_with(TextAt(suspect, "node")) && line.contains(TextAt(suspect, "file"));
+  });
+  return lines;
 }
 
 /// Stalls say more than a storm's rounds, and the screen has no room for both.
@@ -49,8 +55,8 @@ std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstVi
       std::ranges::contains(StormSteps(input.history), StormStep::kRound, &StormStep::kind);
   std::vector<StoryContext> context;
   for (const FaultSpan& fault : first.faults) {
-    if (has_rounds && (fault.fault == "storm" || DamageOfFault(fault).empty())) continue;
-    const std::vector<std::string> damage = DamageOfFault(fault);
+    const std::vector<std::string> damage = DamageOfFault(fault, first.anomaly);
+    if (has_rounds && (fault.fault == "storm" || damage.empty())) continue;
     context.push_back({clock.At(fault.asked), fault.nodes, Shorten(Describe(fault), 200),
                        StateOfFault(fault, clock, first.moment),
                        damage.empty() ? "" : Shorten(damage[0], 300)});
@@ -61,14 +67,14 @@ std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstVi
   return context;
 }
 
-std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, int64_t moment,
+std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, const FirstViolation& first,
                            const std::vector<LeaderNamed>& leaders, size_t most_losses) {
-  const std::string end = StateOfFault(fault, clock, moment);
+  const std::string end = StateOfFault(fault, clock, first.moment);
   std::string html = "<li>" + LinkToMoment(clock, clock.At(fault.asked)) +
                      "<div><span class=\"chip " + Kind(fault.fault) + "\">" +
                      WithCode(Shorten(Describe(fault), 200)) + "</span> " +
                      Span("quiet", end + WhoLedThen(leaders, clock.At(fault.asked)));
-  const std::vector<std::string> losses = DamageOfFault(fault);
+  const std::vector<std::string> losses = DamageOfFault(fault, first.anomaly);
   for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
     html += "<p>" + WithCode(Shorten(losses[i], 300));
     if (i + 1 == most_losses && losses.size() > most_losses) {
@@ -86,7 +92,7 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
   const std::vector<LeaderNamed> leaders = LeadersNamed(input.history);
   for (size_t i = 0; i < first.faults.size(); ++i) {
     const size_t later = first.faults.size() - i - 1;  // the screen has room for few details
-    html += FaultBeforeRow(first.faults[i], clock, first.moment, leaders,
+    html += FaultBeforeRow(first.faults[i], clock, first, leaders,
                            later == 0 ? 3 : static_cast<size_t>(later < 3));
   }
   for (const TimedLine& step : StallsOrRounds(input, first)) {

@@ -25,45 +25,6 @@ namespace fs = std::filesystem;
 
 constexpr int64_t kLogMinute = 60'000'000'000, kLogDay = kLogMinute * 60 * 24;
 
-struct LogGrowth {
-  int64_t time = 0;
-  uint64_t size = 0;
-};
-
-struct GrownLog {
-  fs::path file;
-  uint64_t size = 0;
-  std::vector<LogGrowth> growths = {};
-};
-
-/// The smallest log comes first.
-std::vector<GrownLog> FindGrownLogs(const fs::path& run) {
-  std::map<fs::path, std::vector<LogGrowth>> growths;
-  std::ifstream in(run / kLogTimesFile);
-  std::string name;
-  if (std::getline(in, name) && name == kLogTimesHead) {
-    for (uint64_t ms = 0, size = 0; std::getline(in >> ms >> size >> std::ws, name);) {
-      std::vector<LogGrowth>& of_file = growths[run / "nodes" / name];
-      if (!of_file.empty() && size < of_file.back().size) of_file.clear();  // it was rotated
-      of_file.push_back({static_cast<int64_t>(ms % (uint64_t{1} << 40)) * 1'000'000, size});
-    }
-  }
-  std::vector<GrownLog> logs;
-  std::error_code gone;
-  for (fs::directory_iterator node(run / "nodes", gone), end; node != end; node.increment(gone)) {
-    for (fs::directory_iterator file(*node, gone); file != end; file.increment(gone)) {
-      if (file->path().extension() != ".log" || !file->is_regular_file(gone)) continue;
-      if (file->path().filename() == "clock.log") continue;  // Cleave's readings of the clock
-      GrownLog log{file->path(), file->file_size(gone), growths[file->path()]};
-      // A suite keeps only the end of some logs.
-      if (!log.growths.empty() && log.size < log.growths.back().size) log.growths.clear();
-      logs.push_back(std::move(log));
-    }
-  }
-  std::ranges::sort(logs, {}, [](const GrownLog& log) { return std::tie(log.size, log.file); });
-  return logs;
-}
-
 /// The time of day at which the history's clock began.
 std::optional<int64_t> OriginOfRun(const ReportInput& input) {
   constexpr int64_t kNanosecondsOfDay = 86'400'000'000'000;

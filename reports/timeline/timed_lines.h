@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/log_line.h"
 #include "harness/run/section.h"
-#include "reports/timeline/log_line.h"
 
 namespace cleave {
 

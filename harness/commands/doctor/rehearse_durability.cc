@@ -4,6 +4,8 @@
 #include "harness/commands/doctor/rehearse_durability.h"
 
 #include <algorithm>
+#include <format>
+#include <ranges>
 
 #include "harness/commands/doctor/rehearsal_steps.h"
 #include "harness/run/sleep.h"
@@ -107,7 +109,11 @@ void RehearseDurability(const Plan& plan, const std::filesystem::path& folder, R
   } catch (const std::runtime_error&) {
     return;  // The file fits all the same, if this machine cannot give such disks to its nodes.
   }
-  if (const auto durability = KeysOnDisks(folder, plan.options.nodes, writes).Durability())
+  KeysOnDisks::NodesByRole roles;
+  for (const auto& [i, role] :
+       RolesOfNodes(plan.target->roles, plan.options.nodes) | std::views::enumerate)
+    roles[role.name].push_back(std::format("n{}", i + 1));
+  if (const auto durability = KeysOnDisks(folder, plan.options.nodes, roles, writes).Durability())
     result->Add(Rehearsal::kNote, "durability", durability->reason + " (with slowed disks)");
 }
 

@@ -2,6 +2,7 @@
 // when the child has ended.
 #include "harness/commands/suite/child_run.h"
 
+#include <re2/re2.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
@@ -118,6 +119,9 @@ void RedirectReport(const fs::path& from, const fs::path& to) {
     replace(arguments(before[i].second), arguments(after[i].second));
   }
   replace(LinkToSuite(from), LinkToSuite(to));
+  const auto logs_in = [](const fs::path& run) { return (absolute(run) / "nodes").string(); };
+  changed |=
+      RE2::GlobalReplace(&page, RE2::QuoteMeta(Escape(logs_in(from))), Escape(logs_in(to))) > 0;
   try {
     if (changed) ReplaceFile(to / "report.html", page);
   } catch (const std::runtime_error&) {

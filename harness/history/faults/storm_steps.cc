@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
@@ -51,8 +52,39 @@ std::vector<StormStep> StormSteps(const History& history) {
     }
     steps.back().round = round;
     steps.back().time = event.time;
+    steps.back().position = event.position;
   }
   return steps;
+}
+
+std::vector<FaultSpan> IngredientsOfStorms(const History& history) {
+  using enum StormStep::Kind;
+  struct Ingredient {
+    const char* fault;
+    StormStep::Kind ends_at;  // kRound: at once
+  };
+  static const std::map<StormStep::Kind, Ingredient> kIngredients = {
+      {kKill, {"kill", kRound}},        {kPowerLoss, {"power-loss", kRound}},
+      {kPause, {"pause", kResume}},     {kLinks, {"partition", kLinks}},
+      {kHold, {"partition", kRelease}}, {kAbsence, {"partition", kRelease}}};
+  const std::vector<StormStep> steps = StormSteps(history);
+  std::vector<FaultSpan> faults;
+  for (auto step = steps.begin(); step != steps.end(); ++step) {
+    const auto ingredient = kIngredients.find(step->kind);
+    if (ingredient == kIngredients.end() || step->nodes.empty()) continue;
+    const auto [name, ends_at] = ingredient->second;
+    const auto ends = [&](const StormStep& later) {
+      return later.kind == ends_at || later.kind == kEnd;
+    };
+    const auto end = ends_at == kRound ? step : std::find_if(step + 1, steps.end(), ends);
+    FaultSpan& fault = faults.emplace_back();
+    fault.fault = name;
+    fault.nodes = step->nodes;
+    fault.roles = history.course().roles;
+    fault.asked = fault.begun = {step->position, step->time};
+    if (end != steps.end()) fault.stopped = fault.healed = {end->position, end->time};
+  }
+  return faults;
 }
 
 }  // namespace cleave

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
 
 namespace cleave {
@@ -35,6 +36,7 @@ struct StormStep {
   std::string text = {};  // a sentence; kRound and kEnd have none
   int64_t round = 0;      // 0: none has begun
   int64_t time = 0;
+  Position position = 0;
 
   bool Crashes() const { return kind == kKill || kind == kPowerLoss; }
   bool NamesLeader() const { return kind == kLeader || kind == kGuessedLeader; }
@@ -46,5 +48,8 @@ struct StormStep {
 
 /// In their order.
 std::vector<StormStep> StormSteps(const History& history);
+
+/// The kills, power losses, pauses and partitions that the storms were made of.
+std::vector<FaultSpan> IngredientsOfStorms(const History& history);
 
 }  // namespace cleave

@@ -77,7 +77,8 @@ bool HasNeedsOf(const KnownBug& bug, const std::string& options, const SeenAnoma
                 const SeenAnomaly& seen) {
   const bool older = seen.needs.is_null();
   const AnomalyContext context = ContextOf(seen.needs);
-  std::vector<std::string> faults = {older ? options : NamesNeeded(context.faults)};
+  std::vector<std::string> faults = {
+      older ? options : NamesNeeded(context.faults) + NamesNeeded(context.ingredients)};
   // An anomaly that names no write is a symptom of the run's losses, and has no better excuse.
   std::set<FaultsByPlace> places = context.places;
   for (const SeenAnomaly& other : all) {

@@ -299,9 +299,9 @@ class Excuses(Law):
                     run.write("n1", f"lost{len(lost)}", 1)
                 lost.append(f"lost{len(lost)}")
         if run.later:
-            run.go_to(len(run.all_events())).wait(6)
+            run.go_to(len(run.all_events())).wait(130)
         else:
-            run.end([]).wait(6)
+            run.end([]).wait(11)
         if workload != "log" or "r" not in steps:
             miss()
         return run
@@ -349,7 +349,7 @@ class Excuses(Law):
                        command=words)
 
         def overwritten(run):
-            run.read("n1", "w", 1).write("n1", "w", 2).end([]).wait(6)
+            run.read("n1", "w", 1).write("n1", "w", 2).end([]).wait(11)
             return run.read("n1", "w", 1)
         runs = {"under": overwritten(plain("register").start("clock", ["n1"]).write("n1", "w", 1)
                                      .stop("clock")),
@@ -416,7 +416,7 @@ class Damage(Law):
         run.go_to(run.place_of("heal"))
         for _ in range(self.random.choice([0, 20])):
             run.stale_read("n3")
-        run.write("n1", "w", 1).write("n1", "w", 2).go_to(len(run.all_events())).wait(6)
+        run.write("n1", "w", 1).write("n1", "w", 2).go_to(len(run.all_events())).wait(130)
         for node in self.random.sample(NODES, 3):
             run.read(node, "w", old if node == "n2" else 2)
         return run.read("n2", "w", 2) if catches_up else run
@@ -436,10 +436,10 @@ class Damage(Law):
                    lambda results, _: names(results) == {"stale-read"}, "valid", 30)
 
     def test_sets_and_lists_can_lack_a_write_too(self):
-        sets = Run("set").op("n1", "add", None, 1).op("n1", "add", None, 2).end([]).wait(6)
+        sets = Run("set").op("n1", "add", None, 1).op("n1", "add", None, 2).end([]).wait(11)
         lists = Run("append", consistency="strict-serializable")
         lists.op("n1", "txn", None, [["append", 0, 1]]).op("n1", "txn", None, [["append", 0, 2]])
-        lists.end([]).wait(6)
+        lists.end([]).wait(11)
         for node, seen in zip(NODES, ([1, 2], [1], [1, 2])):
             sets.read(node, None, seen)
             lists.op(node, "txn", None, [["r", 0, None]], [["r", 0, seen]])

@@ -196,7 +196,7 @@ def small_runs():
         "interrupted": sound().end().record(interrupted=True),
         "torn-value": sound().read("n1", "k", {"torn-value": "parts of 1 and 3"}).end(),
         "lost-key": ends_with([None] * 3),
-        "one-replica-lacks": ends_with([1, None, 1]),
+        "one-replica-lacks": ends_with([1, None, 1], wait=11),
         "one-replica-may-lag": ends_with([1, None, 1], wait=1),
         "given-up-write": given_up("write", 2, 1),
         "revived-write": given_up("write", 2, 2),

@@ -115,8 +115,9 @@ asio::awaitable<std::vector<OpenRead>> SettleFinalReads(const LastPhase& phase,
   std::vector<OpenRead> reads;
   for (Op& read : phase.table.TakeOpenReads(all)) reads.push_back({std::move(read)});
   AgreementWait wait = {std::move(nodes)};
-  wait.patience = phase.fresh_reads ? kLongestLag : std::max(kLongestLag, phase.recovery.limit);
-  wait.patience_if_equal = phase.workload.target_reads_fresh ? kLongestLag : wait.patience;
+  wait.patience = std::max(kLongestLag, phase.recovery.limit);
+  const bool fresh = phase.fresh_reads || phase.workload.target_reads_fresh;
+  wait.patience_if_equal = fresh ? kLongestLag : wait.patience;
   reads = co_await AwaitAgreement(phase, wait, reads);
   phase.table.TakeOpenReads();  // These are its own.
   co_return reads;

@@ -17,7 +17,7 @@ struct OpenRead {
   bool answered = false, differs = false;
   std::map<const Node*, int64_t> digests = {};
   std::set<const Node*> shown = {};  // the nodes that have had the writes in some round
-  int restless_rounds = 0;  // in a row, in which the answer of every node has changed
+  int restless_rounds = 0;           // in a row, in which the answer of every node has changed
 };
 
 struct AgreementWait {
@@ -37,9 +37,9 @@ asio::awaitable<std::vector<OpenRead>> AwaitAgreement(const LastPhase& phase,
                                                       const AgreementWait& wait,
                                                       std::vector<OpenRead> reads);
 
-/// Waits for the final reads that have missed a write or have differed since the last call. A store
-/// that may lag gets the recovery time. One that promises fresh reads has failed already, and gets
-/// kLongestLag to show whether the write is lost or was only late.
+/// Waits for the final reads that have missed a write or have differed since the last call. Nodes
+/// that differ get the recovery time, because a deposed leader may learn of its successor late. If
+/// all lack a write that they should show at once, they get only kLongestLag.
 asio::awaitable<std::vector<OpenRead>> SettleFinalReads(const LastPhase& phase,
                                                         std::vector<Node*> nodes);
 

@@ -1,5 +1,5 @@
 // Tests the levels and messages of the formats that servers in Go, Rust, C++ and JavaScript use.
-#include "reports/timeline/log_line.h"
+#include "harness/record/log_line.h"
 
 #include <gtest/gtest.h>
 

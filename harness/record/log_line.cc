@@ -1,10 +1,11 @@
 // See log_line.h. It uses no regular expressions, because a page may have 100,000 lines.
-#include "reports/timeline/log_line.h"
+#include "harness/record/log_line.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "reports/html.h"
+#include "harness/base/json_at.h"
+#include "harness/base/text.h"
 
 namespace cleave {
 namespace {
