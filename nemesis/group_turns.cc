@@ -44,8 +44,8 @@ void NameGroupInTurn(const FaultContext& context, const FaultInfo& fault, bool k
       "leader", "follower",        "majority",   "majority-minority",
       "bridge", "majorities-ring", "single-link"};
   // A storm of leaders goes through the groups by itself, and strikes go through all links.
-  if (!ShapeOfStore(context).grouped() || fault.Has(kSendsRequests | kStrikesRequests)) return;
-  if (known || fault.Has(kForcesElections) || parameters->contains("instead-of") ||
+  if (!ShapeOfStore(context).grouped() || fault.Has(kForcesElections)) return;
+  if (known || parameters->contains("instead-of") ||
       kOfOneGroup.contains(TextAt(*parameters, "shape"))) {
     (*parameters)[kGroupOfFault] = GroupInTurn(context).name;
   }

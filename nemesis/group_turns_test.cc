@@ -8,7 +8,6 @@
 #include "nemesis/choice.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/recording_cluster.h"
-#include "nemesis/storm/group_rounds.h"
 
 namespace cleave {
 namespace {
@@ -95,20 +94,6 @@ TEST_F(GroupTurns, DamageRefusesTheMajorityOfAGroup) {
   Strike("pause", "null");  // This asks for the groups.
   EXPECT_THAT(Strike("damage", R"({"nodes": ["n1", "n2"]})").value("error", ""),
               testing::HasSubstr("more than a minority of a replica group"));
-}
-
-TEST(GroupRounds, SwitchOnlyTheLinksBetweenTheMembers) {
-  int closed = 0;
-  GroupRounds rounds({.nodes = 3, .seed = 1}, {3, 4, 5}, 6, [&](const StormRound& round) {
-    EXPECT_GE(round.loudest, 3);
-    closed += !round.open[3 * 6 + 4];
-    for (int node = 0; node < 6; ++node) EXPECT_TRUE(round.open[node] && round.open[node * 6UL]);
-  });
-  for (int64_t now = 1, i = 0; i < 20; ++i) {
-    now = rounds.Advance(now);
-    EXPECT_TRUE(rounds.Admit({0, 4}, 10, now, now));
-  }
-  EXPECT_GT(closed, 0);
 }
 
 }  // namespace

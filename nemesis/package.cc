@@ -20,6 +20,7 @@
 #include "nemesis/rehearsal.h"
 #include "nemesis/role_selectors.h"
 #include "nemesis/schedules/start_time.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {
@@ -130,8 +131,7 @@ class Package : public Generator {
     // An action takes only a moment, so it must come often to meet the start of a fault.
     stream.due = time + (stream.Free() ? length / 2 : length);
     if (stream.points != nullptr) stream.due = time + std::min(length / 20, 50 * kMillisecond);
-    // These two have rests of their own. They stop only so that calm phases can begin.
-    if (stream.row->Has(kForcesElections) && stream.active) stream.due = time + 8 * length;
+    // It has rests of its own, and stops only so that calm phases can begin.
     if (stream.row->Has(kInBackground) && stream.Free()) {
       stream.due = time + (stream.active ? 12 * interval_ : 0);
     }
@@ -141,8 +141,7 @@ class Package : public Generator {
       return op;
     }
     op.value = stream.shape.parameters;
-    if (SelectedRow(*stream.row, op.value).Has(kSendsRequests | kStrikesRequests))
-      stream.due = INT64_MAX / 2;
+    if (stream.row->Has(kForcesElections)) stream.due = INT64_MAX / 2;
     stream.recovered = INT64_MAX;
     stream.missing = stream.shape.nodes;
     if (stream.action == nullptr) return op;
@@ -318,7 +317,7 @@ std::vector<std::string> ExpandPackages(const std::vector<std::string>& faults, 
   };
   for (const std::string& word : faults) {
     if (!IsPackage(word)) {
-      add(word);
+      add(word == kStorm ? StormWord(kStrikesStorm) : word);  // It suits every workload.
       continue;
     }
     for (const FaultInfo& info : Faults()) {
@@ -389,9 +388,8 @@ GeneratorPtr NemesisGenerator(const std::vector<std::string>& faults, int nodes,
       stream.due =
           now + interval / 10 + static_cast<int64_t>(stream.random.Unit() * 0.4 * interval);
       stream.ChooseShape();
-      // Such a storm comes first, because it must measure the store.
-      if (SelectedRow(*stream.row, stream.shape.parameters).Has(kSendsRequests | kStrikesRequests))
-        stream.due = now;
+      // A storm comes first, because it must measure the store.
+      if (stream.row->Has(kForcesElections)) stream.due = now;
       if (StrikesAtPoints(*stream.row) && !stream.row->Has(kInBackground)) stream.points = points;
     }
     return std::make_shared<Package>(interval, most, std::move(started), actions);

@@ -14,7 +14,7 @@
 #include "nemesis/faults.h"
 #include "nemesis/leaders/leader_storm.h"
 #include "nemesis/points/point_fault.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 #include "nemesis/strikes/strike_storm.h"
 
 namespace cleave {
@@ -84,31 +84,22 @@ FaultInfo PauseRow() {
 }
 
 FaultInfo StormRow() {
-  FaultInfo row = {
-      .name = kStorm,
-      .package = "network",
-      .summary = "holds other links in each of many short rounds, for hundreds of elections",
-      .shapes = StormShapes(),
-      .make = MakeStorm,
-      .strikes = Strikes::kPackets,
-      .needs = kPacketSockets,
-      .only_named = {kMembersStorm, kKillStorm, kPowerStorm, kLeadersStorm, kSnapshotsStorm,
-                     kStrikesStorm},
-      .only_by_name = true,
-      .traits = kForcesElections | kNeedsLocalCluster | kNeedsAllMembers};
-  AddSelectorRow(&row, kMembersStorm).traits |= kChangesMembers;
-  AddSelectorRow(&row, kKillStorm).traits |= kEndsServers | kKillsServers;
-  FaultInfo& power = AddSelectorRow(&row, kPowerStorm);
-  power.traits |= kEndsServers | kKillsServers;
-  power.also_needs = kFuse;
+  FaultInfo row = {.name = kStorm,
+                   .package = "network",
+                   .summary = "hundreds of short faults in a row, in elections or inside requests",
+                   .shapes = {kLeadersStorm, kSnapshotsStorm, kStrikesStorm},
+                   .make = NewStrikeStorm,
+                   .strikes = Strikes::kPackets,
+                   .needs = kPacketSockets,
+                   .only_named = {kLeadersStorm, kSnapshotsStorm},
+                   .only_by_name = true,
+                   .traits = kForcesElections | kNeedsLocalCluster | kNeedsAllMembers};
   for (const char* shape : {kLeadersStorm, kSnapshotsStorm}) {
     FaultInfo& scripted = AddSelectorRow(&row, shape);
     scripted.traits |= kEndsServers | kKillsServers | kSendsRequests;
     scripted.make = NewLeaderStorm;
   }
-  FaultInfo& strikes = AddSelectorRow(&row, kStrikesStorm);
-  strikes.traits |= kEndsServers | kKillsServers | kStrikesRequests;
-  strikes.make = NewStrikeStorm;
+  AddSelectorRow(&row, kStrikesStorm).traits |= kEndsServers | kKillsServers | kStrikesRequests;
   return row;
 }
 
@@ -194,7 +185,7 @@ std::span<const FaultInfo> Faults() {
        .only_named = {kForGood},
        .only_by_name = true,
        .one_by_one = true,
-       .traits = kNeedsAllMembers | kFreezesMembers | kLeavesDamage},
+       .traits = kNeedsAllMembers | kLeavesDamage},
       {.name = "delete-pod",
        .package = "process",
        .summary = "deletes the Kubernetes pods of nodes, later waits for their successors",

@@ -15,7 +15,7 @@ std::span<const FaultInfo> Faults();
 std::vector<std::string> UsualShapes(const FaultInfo& fault);
 /// Returns nullptr if no fault and no declared action has this name.
 const FaultInfo* FindFault(std::string_view name);
-/// The row whose traits apply to a word such as "storm:kill", or to a fault that starts with these
+/// The row whose traits apply to a word such as "pause:short", or to a fault that starts with these
 /// parameters. That is the selector's row if it has one. Returns nullptr like FindFault.
 const FaultInfo* ResolveFault(std::string_view word, const Json& parameters = nullptr);
 /// The same for an event or a step of a schedule, whatever its label.

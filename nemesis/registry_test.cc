@@ -26,9 +26,8 @@ TEST(FaultRows, AWordAndAnEventWithAnyLabelHaveTheSameRow) {
 }
 
 TEST(FaultRows, ASelectorChangesOnlyItsOwnTraitsAndNeeds) {
-  EXPECT_TRUE(ResolveFault("storm:kill")->Has(kKillsServers));
-  EXPECT_FALSE(ResolveFault("storm:chase")->Has(kKillsServers | kChangesMembers));
-  EXPECT_EQ(ResolveFault("storm:power-loss")->also_needs, "FUSE");
+  EXPECT_TRUE(ResolveFault("storm:leaders")->Has(kSendsRequests));
+  EXPECT_FALSE(ResolveFault("storm:strikes")->Has(kSendsRequests));
   EXPECT_EQ(ResolveFault("crash-point", {{"shape", "leader"}, {"how", "kill"}})->also_needs, "");
   EXPECT_TRUE(ResolveFault("crash-point:leader")->Has(kHasFallback));
   EXPECT_FALSE(ResolveFault("crash-point:power-loss")->Has(kHasFallback));

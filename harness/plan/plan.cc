@@ -247,7 +247,7 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
     if (!operation || !operation->starts) continue;
     // FaultsToProve excuses the word of such a selector, but never the fault's plain name.
     const FaultInfo& row = *ResolveFault(*operation, fault.value);
-    faults.insert(MayMiss(row, fault.value) || row.Has(kSendsRequests | kStrikesRequests)
+    faults.insert(MayMiss(row, fault.value) || row.Has(kForcesElections)
                       ? row.Word()
                       : row.name);
   }
@@ -339,7 +339,6 @@ Plan MakePlan(const TestOptions& options_given) {
           ValidateNemesis(options.nemesis, options.nodes, RolesOfRun(*plan.target, options)))
     throw UsageError(*problem);
   RequireCountableLoss(plan);
-  CheckChangesOfMembers(&plan);
   RequireActions(plan);
   RequireLeaderStorm(plan);
   RequireKeysForSequences(plan);

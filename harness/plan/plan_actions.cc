@@ -73,17 +73,11 @@ bool NamesFault(const std::vector<std::string>& words, const std::string& fault)
 void RequireNeedsOfRows(const Plan& plan) {
   for (const std::string& word : FaultsToEquip(plan)) {
     const FaultInfo& row = *ResolveFault(word);
-    if (row.Has(kNeedsLocalCluster) && !IsLocal(plan.options)) {
-      if (!row.Has(kForcesElections)) throw UsageError(word + " needs a local cluster");
-      throw UsageError("a " + row.name +
-                       " counts the messages of all links in one place, so it needs a local "
-                       "cluster: use --nemesis hold with a short --nemesis-interval");
-    }
-    if (row.Has(kChangesMembers) && !plan.target->storms.changes_members) {
-      throw UsageError(word + " lets removed servers join again with their data. If " +
-                       plan.target->name + R"( allows that, its target file needs "storm": )" +
-                       R"({"changes_members": true}: see docs/storms.md)");
-    }
+    if (!row.Has(kNeedsLocalCluster) || IsLocal(plan.options)) continue;
+    if (!row.Has(kForcesElections)) throw UsageError(word + " needs a local cluster");
+    throw UsageError("a " + row.name +
+                     " counts the messages of all links in one place, so it needs a local "
+                     "cluster: use --nemesis hold with a short --nemesis-interval");
   }
 }
 
@@ -99,7 +93,6 @@ std::string ClashingChange(const TargetInfo& target, const std::vector<std::stri
     if (other == name) continue;  // The selectors of one fault take turns.
     const StoreAction* change = FindAction(target.actions, other);
     if (change != nullptr && change->changes_members) return change->name;
-    if (AnyFaultHas({word}, kChangesMembers)) return word;
   }
   return "";
 }
@@ -154,29 +147,14 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
                    " are avoided or impossible in this run: " + Join(NamesOfActions(target)));
 }
 
-void CheckChangesOfMembers(Plan* plan) {
-  const std::vector<std::string> words = FaultsToEquip(*plan);
-  std::vector<std::string>& warnings = plan->options.warnings;
+void RequireActions(const Plan& plan) {
+  const std::vector<std::string> words = FaultsToEquip(plan);
   for (const std::string& word : words) {
-    const std::string change = ClashingChange(*plan->target, words, word);
-    if (change.empty()) continue;
     const std::string name = RequestedFault(word).fault;
-    const bool is_action = FindAction(plan->target->actions, change) != nullptr;
-    if (is_action || AnyFaultHas({word}, kFreezesMembers)) {
+    if (const std::string change = ClashingChange(*plan.target, words, word); !change.empty()) {
       throw UsageError(Join({change, name}, " cannot be combined with ") +
                        ", because the store may need all of its members for that: make two runs");
     }
-    // Users' commands and stored runs may have the other pairs, so these must still run.
-    const std::string warning =
-        Join({change, name}, " removes members that the store may need to survive ") +
-        ", so even a correct store can fail this run: confirm a finding with one of them alone";
-    if (!std::ranges::contains(warnings, warning)) warnings.push_back(warning);
-  }
-}
-
-void RequireActions(const Plan& plan) {
-  for (const std::string& word : FaultsToEquip(plan)) {
-    const std::string name = RequestedFault(word).fault;
     if (FindDeclaredAction(name) == nullptr) continue;
     const StoreAction* action = FindAction(plan.target->actions, name);
     if (action == nullptr && name == kMembership) {

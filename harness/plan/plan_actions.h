@@ -19,9 +19,6 @@ bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::stri
 /// without "membership". Throws UsageError if there are none, and for a running store.
 std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options);
 
-/// Throws UsageError, or adds a warning, if one fault removes members that another one needs.
-void CheckChangesOfMembers(Plan* plan);
-
 /// Throws UsageError for an action of --nemesis or of the schedule that the run cannot have.
 void RequireActions(const Plan& plan);
 

@@ -14,7 +14,7 @@ AuditPlan::Handover HandoverAmong(std::vector<std::string> faults,
 }
 
 TEST(Handover, IsTheGentlestKindOfFaultThatTheRunHas) {
-  EXPECT_EQ(HandoverAmong({"kill", "pause", "storm:chase"}), AuditPlan::Handover::kPartition);
+  EXPECT_EQ(HandoverAmong({"kill", "pause", "storm:strikes"}), AuditPlan::Handover::kPartition);
   EXPECT_EQ(HandoverAmong({"kill", "pause:one"}), AuditPlan::Handover::kPause);
   EXPECT_EQ(HandoverAmong({"crash-point"}), AuditPlan::Handover::kKill);
   EXPECT_EQ(HandoverAmong({"damage"}), AuditPlan::Handover::kKill);

@@ -8,7 +8,7 @@
 #include "nemesis/leaders/round.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {
@@ -35,7 +35,7 @@ bool HasAvoidedClock(const Plan& plan) {
 void RequireLeaderStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
   const auto storm = std::ranges::find_if(options.nemesis, [](const std::string& word) {
-    return AnyFaultHas({word}, kSendsRequests | kStrikesRequests);
+    return AnyFaultHas({word}, kForcesElections);
   });
   if (storm == options.nemesis.end()) {
     if (options.storm_without.empty()) return;
@@ -89,7 +89,7 @@ std::set<std::string> AvoidedInStorm(const std::vector<std::string>& avoid) {
 StormEquipment EquipStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
   StormEquipment equipment;
-  if (!AnyFaultHas(options.nemesis, kSendsRequests | kStrikesRequests)) return equipment;
+  if (!AnyFaultHas(options.nemesis, kForcesElections)) return equipment;
   std::set<std::string>& without = equipment.without = AvoidedInStorm(plan.target->avoid);
   without.insert(options.storm_without.begin(), options.storm_without.end());
   // A storm strikes any node, so it spares what any store of an application must be spared.

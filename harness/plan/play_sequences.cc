@@ -8,7 +8,6 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/faults/membership_action.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
@@ -88,7 +87,7 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
   std::vector<std::string> known = Packages();
   std::erase(known, "all");
   for (const FaultInfo& fault : FaultsAndActions()) known.push_back(fault.name);
-  known.insert(known.end(), {kAllActions, kComposedSequence, kTargetDefaults, kApiWorkload});
+  known.insert(known.end(), {kAllActions, kTargetDefaults, kApiWorkload});
   for (const FaultSequence& sequence : FaultSequences()) known.push_back(sequence.name);
   for (const WorkloadInfo& workload : Workloads()) known.push_back(workload.name);
   for (const std::string& word : avoid) {

@@ -9,6 +9,7 @@
 
 #include "harness/run/cluster.h"
 #include "harness/run/faults/server_holds.h"
+#include "harness/run/faults/store_timeouts.h"
 #include "harness/run/generator.h"
 #include "harness/run/target.h"
 
@@ -49,12 +50,9 @@ struct FaultContext {
   /// See TestSetup::mark. May be empty.
   std::function<void(const std::string& what, Json value)> mark = nullptr;
   std::filesystem::path directory = {};  // of the run; may be empty
-  /// Whether hundreds of clients are cheap, and may write registers that the workload never uses.
-  bool spare_keys = false;
   /// Whether every second server that is killed at random comes back with its old process id.
   bool like_containers = false;
-  /// Nanoseconds until the store misses its leader, as a fault has measured it; 0 if none has.
-  int64_t store_timeout = 0;
+  StoreTimeouts timeouts = {};
   /// A fault calls this for as long as it holds back a line of the node's log. May be empty.
   std::function<void(const Node& node)> delays_log = nullptr;
   /// Both are nullptr outside a test. The clients speak the workload's data type.
@@ -118,14 +116,12 @@ enum FaultTrait : unsigned {
   kInBackground = 1 << 11,       // it goes on beside all other faults, and has rests of its own
   kOnlySharpens = 1 << 12,       // beside other faults, it needs no proof of its effect
   kNeedsLocalCluster = 1 << 13,  // it must see the messages of all links in one place
-  kChangesMembers = 1 << 14,     // it removes servers, and adds them again with their data
-  kNeedsAllMembers = 1 << 15,    // a store that has shrunk need not survive it
-  kLeavesDamage = 1 << 16,       // its effect may outlast its healing
-  kForcesElections = 1 << 17,    // it cuts off one node after the other, with calm rounds between
-  kHasFallback = 1 << 18,        // it does less if the machine lacks FaultInfo::also_needs
-  kFreezesMembers = 1 << 19,     // in a run with it, the target cannot change its members
-  kSendsRequests = 1 << 20,      // it takes the place of the clients, and lasts for the whole run
-  kStrikesRequests = 1 << 21,    // it follows the clients' requests, and lasts for the whole run
+  kNeedsAllMembers = 1 << 14,    // a store that has shrunk need not survive it
+  kLeavesDamage = 1 << 15,       // its effect may outlast its healing
+  kForcesElections = 1 << 16,    // it is a storm, which lasts for the whole run
+  kHasFallback = 1 << 17,        // it does less if the machine lacks FaultInfo::also_needs
+  kSendsRequests = 1 << 18,      // it takes the place of the clients
+  kStrikesRequests = 1 << 19,    // it follows the clients' requests
 };
 
 /// Which exits of a server a fault excuses: see docs/reference/runs.md.
@@ -175,7 +171,7 @@ struct FaultInfo {
   bool separate = false;        // it has its own `make`, and its own turns among random faults
 
   bool Has(unsigned any_trait) const { return (traits & any_trait) != 0; }
-  /// What --nemesis calls this row: "kill" or "storm:kill".
+  /// What --nemesis calls this row: "kill" or "storm:leaders".
   std::string Word() const { return selector.empty() ? name : name + ":" + selector; }
 };
 

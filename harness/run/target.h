@@ -356,9 +356,8 @@ struct TargetInfo {
   std::vector<std::string> console = {};
   /// For the fault storm: see docs/storms.md.
   struct Storms {
-    bool in_search = false;        // the store elects its leaders
-    std::string variant = {};      // the options for its shortest timers
-    bool changes_members = false;  // a removed server may join again with its data
+    bool in_search = false;    // the store elects its leaders
+    std::string variant = {};  // the options for its shortest timers
   };
   Storms storms = {};
   /// What a plan may know of Target::Traits before it makes the target.

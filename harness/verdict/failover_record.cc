@@ -38,7 +38,7 @@ bool OtherFaultHinders(const FaultSpan& span, const NodeSet& away,
     }
     if (other.last() > span.asked.position) return true;
     const FaultInfo* const info = ResolveFault(other.fault, other.injected);
-    if (info == nullptr || info->Has(kChangesMembers | kLeavesDamage)) return true;
+    if (info == nullptr || info->Has(kLeavesDamage)) return true;
     const auto remains = [&away](const std::string& node) { return !away.contains(node); };
     return info->Has(kEndsServers) && std::ranges::any_of(other.nodes, remains) &&
            other.healed.time + recovery_time > span.stopped.time;

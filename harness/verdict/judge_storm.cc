@@ -11,7 +11,7 @@
 #include "harness/verdict/failover_record.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequence_guide.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {

@@ -18,7 +18,7 @@
 #include "harness/record/results.h"
 #include "harness/record/struck_faults.h"
 #include "nemesis/sequences/sequence_guide.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 #include "targets/common/tuning/tuning.h"
 
 namespace cleave {

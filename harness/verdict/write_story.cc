@@ -24,7 +24,7 @@
 #include "harness/verdict/story_nodes.h"
 #include "harness/verdict/story_sources.h"
 #include "harness/verdict/story_steps.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {

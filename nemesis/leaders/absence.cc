@@ -67,7 +67,6 @@ asio::awaitable<std::string> LeaderScript::ChangeOldKeys() {
   std::vector<Op> ops = load_.DeletesOfOldKeys(random_);
   std::string words = ops.empty() ? "" : " and " + CountOf(ops.size(), "delete");
   co_await load_.Ask(leader_, ops);
-  if (!plan_.reorders) co_return words;
   ops = load_.OverwritesOfOldKeys(random_);
   const int written = co_await load_.Ask(leader_, ops);
   if (written > 0) words += ", and new values of " + CountOf(written, "old key");

@@ -9,7 +9,7 @@
 #include "nemesis/drawing_fault.h"
 #include "nemesis/leaders/drawn_rounds.h"
 #include "nemesis/leaders/script.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {
@@ -20,20 +20,21 @@ constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that ta
 class LeaderStorm : public DrawingFault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    RequireMembers(parameters, {"shape", "seed", "timeout-ms", "rounds", "without", "wide",
-                                "blackouts", "reorders", kDrawnCourse});
+    // Users have stored schedules with these two keys, which every storm now implies.
+    for (const char* stored : {"wide", "reorders"}) TakeMember(stored, &parameters);
+    RequireMembers(parameters,
+                   {"shape", "seed", "timeout-ms", "rounds", "without", "blackouts", kDrawnCourse});
     if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);
-    if (!parameters.contains("seed")) {
-      parameters.emplace("wide", true);
-      parameters.emplace("reorders", parameters["wide"] == true);
-      const LeaderStormStage* const stage = context.leader_storm;
-      if (stage != nullptr && stage->slow_disks) parameters.emplace("blackouts", true);
+    const LeaderStormStage* const stage = context.leader_storm;
+    if (!parameters.contains("seed") && stage != nullptr && stage->slow_disks) {
+      parameters.emplace("blackouts", true);
     }
-    CompleteStormNumbers(context.random, &parameters);
+    CompleteNumber(kSeedNumber, context.random, &parameters);
+    if (parameters.contains("timeout-ms")) {
+      CompleteNumber({"timeout-ms", 1, 1, 60'000}, context.random, &parameters);
+    }
     std::set<std::string> without = ReadLeaderStorm(parameters).without;
-    if (const LeaderStormStage* stage = context.leader_storm) {
-      without.insert(stage->without.begin(), stage->without.end());
-    }
+    if (stage != nullptr) without.insert_range(stage->without);
     if (!without.empty()) parameters["without"] = without;
     co_return parameters;
   }
@@ -104,15 +105,11 @@ LeaderStormPlan ReadLeaderStorm(const Json& parameters) {
   LeaderStormPlan plan = {.seed = CountAt(parameters, "seed"),
                           .snapshots = TextAt(parameters, "shape") == kSnapshotsStorm};
   plan.without = ReadStormWithout(parameters);
-  const auto flag = [&parameters](const std::string& name) {
-    const Json& value = At(parameters, name);
-    if (value.is_null() || value.is_boolean()) return value == true;
-    throw FaultError(DumpJson(name) + " must be true or false");
-  };
-  plan.wide = flag("wide");
-  plan.blackouts = flag("blackouts");
-  plan.reorders = flag("reorders");
-  if (plan.reorders && !plan.wide) throw FaultError(R"("reorders" needs "wide": true)");
+  const Json& blackouts = At(parameters, "blackouts");
+  if (!blackouts.is_null() && !blackouts.is_boolean()) {
+    throw FaultError(R"("blackouts" must be true or false)");
+  }
+  plan.blackouts = blackouts == true;
   const Json& rounds = At(parameters, "rounds");
   for (const Json& number : rounds) {
     if (!rounds.is_array() || !number.is_number_integer() || number < 1) {

@@ -95,7 +95,7 @@ DrawnTail DrawUsualRound(RoundDice& dice, LeaderRound* round) {
 /// A blackout and late answers each need a quiet moment, so they take the place of other steps.
 /// But a wrong vote needs an absent node whose log is longer than that of the leaders after it. So
 /// the longest tails stay, and no tail is outgrown unless its node returns anyway.
-void WidenRound(RoundDice& dice, bool blackouts, DrawnTail tail, LeaderRound* round) {
+void VaryUsualRound(RoundDice& dice, bool blackouts, DrawnTail tail, LeaderRound* round) {
   constexpr double kChanceOfLateAnswers = 0.45;
   constexpr int kRoundsPerBlackout = 4;
   const bool lone_entry = dice.Has(1 - kSometimes) && tail.length == 2;
@@ -141,23 +141,21 @@ void ReorderRound(FaultOrder order, RoundDice& dice, DrawnTail tail, LeaderRound
 /// In a cycle of a storm of snapshots, each node leads once.
 enum class SnapshotCycle : uint8_t { kAbsence, kTails, kCrashes };
 
-SnapshotCycle CycleOfRound(const LeaderStormPlan& plan, int nodes, int64_t number) {
+SnapshotCycle CycleOfRound(int nodes, int64_t number) {
   using enum SnapshotCycle;
   const int64_t cycle = (number - 1) / nodes;
   if (cycle <= 2) return kAbsence;
-  if (!plan.reorders) return cycle % 2 == 1 ? kTails : kAbsence;
   return std::array{kCrashes, kAbsence, kTails}[cycle % 3];
 }
 
 /// Once each node has led after an absence, some rounds go through the log in steps of one tail. So
 /// a snapshot ends within a tail that contradicts it. Others end with their first aimed crash.
-void WidenSnapshotRound(const LeaderStormPlan& plan, int nodes, RoundDice& dice,
-                        LeaderRound* round) {
+void VarySnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
   const auto steps = [&](int64_t number) {
-    return CycleOfRound(plan, nodes, number) == SnapshotCycle::kTails;
+    return CycleOfRound(nodes, number) == SnapshotCycle::kTails;
   };
   if (steps(round->number + 1) && dice.Has(1, "tail")) round->tail = kLongestTail;
-  if (CycleOfRound(plan, nodes, round->number) == SnapshotCycle::kCrashes) {
+  if (CycleOfRound(nodes, round->number) == SnapshotCycle::kCrashes) {
     AimedBlow aim = dice.Aim();
     if (aim.blow == StormBlow::kNone || !dice.Allows("absence") || !dice.Allows("order")) return;
     aim.times = 1;
@@ -231,14 +229,13 @@ LeaderRound DrawLeaderRound(const LeaderStormPlan& plan, int nodes, int64_t plac
   for (int node = 0; node < nodes; ++node) {
     round.restarts.push_back(dice.Crash(kChanceOfRestart, kOften));
   }
-  if (!plan.wide) return round;
-  const bool reorders = plan.reorders && dice.Allows("order");
+  const std::optional<FaultOrder> order = DrawFaultOrder(plan.seed, round.number);
   if (plan.snapshots) {
-    WidenSnapshotRound(plan, nodes, dice, &round);
-  } else if (const auto order = DrawFaultOrder(plan.seed, round.number); order && reorders) {
+    VarySnapshotRound(nodes, dice, &round);
+  } else if (order && dice.Allows("order")) {
     ReorderRound(*order, dice, tail, &round);
   } else {
-    WidenRound(dice, plan.blackouts, tail, &round);
+    VaryUsualRound(dice, plan.blackouts, tail, &round);
   }
   return round;
 }

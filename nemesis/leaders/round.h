@@ -70,7 +70,6 @@ struct LeaderRound {
   bool false_start = false;              // a candidate is heard, but its answers are held
   bool pauses = false;                   // the old leader
 
-  // Only a wide storm has the rest.
   bool outgrows_tail = false;   // the absent leader misses as many writes as its tail has
   bool follower_reads = false;  // all the time, if followers serve any
   bool blackout = false;        // of the nodes with the last write, at its acknowledgement
@@ -95,11 +94,7 @@ struct LeaderStormPlan {
   bool snapshots = false;
   std::set<std::string> without = {};  // of kStormIngredients
   std::vector<int64_t> rounds = {};    // only these numbers, again and again; empty: all
-  /// Older schedules have only these flags to say which rounds they were shrunk to. A change of the
-  /// draw needs no further flag, because newer ones have `drawn`.
-  bool wide = false;
-  bool blackouts = false;  // more of them, because the run has slow disks
-  bool reorders = false;   // Some rounds draw their order, and absences overwrite old keys.
+  bool blackouts = false;              // more of them, because the run has slow disks
   DrawnRounds drawn = {};  // by an earlier run; the seed draws only the others
 };
 

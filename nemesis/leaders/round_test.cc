@@ -33,22 +33,24 @@ TEST(LeaderRounds, LeavingOutAnIngredientChangesNoOther) {
       power_losses += blow > StormBlow::kKill;
       blow = std::min(blow, StormBlow::kKill);
     }
+    if (round.order) round.order->blow = std::min(round.order->blow, StormBlow::kKill);
+    round.blackout = false;
     EXPECT_EQ(DrawLeaderRound({.without = {"tail", "power-loss"}}, 5, place), round);
   }
   EXPECT_GT(tails, 50);
-  EXPECT_GT(power_losses, 20);
+  EXPECT_GT(power_losses, 10);
 }
 
 TEST(LeaderRounds, EachNodeCanLeadBetweenTwoAbsencesAndWithoutKillsNoServerIsStruck) {
   for (int place = 3; place < 60; ++place) {
     const LeaderRound round = DrawLeaderRound({.snapshots = true, .without = {"kill"}}, 3, place);
-    EXPECT_EQ(round.long_absence, place % 3 == 0);
+    EXPECT_TRUE(!round.long_absence || place % 3 == 0);
     EXPECT_EQ(round.restarts, std::vector(3, StormBlow::kNone));
     for (const AimedBlow& aim : round.aimed) EXPECT_EQ(aim.blow, StormBlow::kNone);
   }
 }
 
-TEST(LeaderRounds, OnlyAWideStormHasTheFurtherStepsAndNoneThatIsAvoided) {
+TEST(LeaderRounds, AStormHasTheRareStepsAndNoneThatIsAvoided) {
   const auto steps = [](const LeaderStormPlan& plan) {
     std::set<std::string> seen;
     for (int place = 0; place < 200; ++place) {
@@ -61,65 +63,47 @@ TEST(LeaderRounds, OnlyAWideStormHasTheFurtherStepsAndNoneThatIsAvoided) {
     }
     return seen;
   };
-  EXPECT_TRUE(steps(ReadLeaderStorm(ParseJson(R"({"seed": 7})"))).empty());
-  EXPECT_EQ(steps(ReadLeaderStorm(ParseJson(R"({"seed": 7, "wide": true})"))).size(), 5U);
-  EXPECT_EQ(steps({.without = {"pause", "power-loss", "tail"}, .wide = true}),
+  EXPECT_EQ(steps({.seed = 7}).size(), 5U);
+  EXPECT_EQ(steps({.without = {"pause", "power-loss", "tail"}}),
             (std::set<std::string>{"silence", "reads"}));
 }
 
 TEST(LeaderRounds, AStormOfSnapshotsOutgrowsTailsBetweenItsAbsences) {
   std::string course;
   for (int place = 0, tail = 0; place < 19; ++place) {
-    const LeaderRound round = DrawLeaderRound({.snapshots = true, .wide = true}, 3, place);
+    const LeaderRound round = DrawLeaderRound({.snapshots = true}, 3, place);
     EXPECT_EQ(std::exchange(tail, round.tail) > 0, round.outgrows_tail);
     course += round.long_absence ? 'A' : round.outgrows_tail ? 't' : '.';
   }
-  EXPECT_EQ(course, "...A..A..tttA..tttA");
-}
-
-TEST(LeaderRounds, AWideStormKeepsEachLongTailThatCanWinAVote) {
-  for (int place = 0; place < 200; ++place) {
-    const LeaderRound narrow = DrawLeaderRound({}, 3, place);
-    const LeaderRound wide = DrawLeaderRound({.wide = true}, 3, place);
-    EXPECT_EQ(wide.tail == 50, narrow.tail == 50);
-    EXPECT_EQ(wide.returns, narrow.returns);
-    EXPECT_TRUE(wide.returns || !wide.outgrows_tail);
-  }
+  EXPECT_EQ(course, "...A..A..AAAA..tttA");
 }
 
 TEST(LeaderRounds, RivalsMeetOnlyEqualLogs) {
   int rounds = 0;
   for (int place = 0; place < 200; ++place) {
-    EXPECT_FALSE(DrawLeaderRound({}, 3, place).rivals);
-    LeaderRound round = DrawLeaderRound({.wide = true}, 3, place);
-    EXPECT_EQ(DrawLeaderRound({.without = {"tail"}, .wide = true}, 3, place).rivals, round.rivals);
+    LeaderRound round = DrawLeaderRound({}, 3, place);
+    EXPECT_EQ(DrawLeaderRound({.without = {"tail"}}, 3, place).rivals, round.rivals);
     if (!std::exchange(round.rivals, false)) continue;
     ++rounds;
     EXPECT_TRUE(round.returns && round.tail == 0 && !round.bare_majority);
-    EXPECT_EQ(DrawLeaderRound({.without = {"rivals"}, .wide = true}, 3, place), round);
+    EXPECT_EQ(DrawLeaderRound({.without = {"rivals"}}, 3, place), round);
   }
   EXPECT_GT(rounds, 5);
 }
 
-TEST(LeaderRounds, DrawnOrdersChangeNoOtherRoundAndNoStoredSchedule) {
+TEST(LeaderRounds, DrawnOrdersChangeNoOtherRound) {
   for (uint64_t seed = 0; seed < 20; ++seed) {
-    LeaderStormPlan stored = ReadLeaderStorm({{"seed", seed}, {"wide", true}}), fresh = stored;
-    fresh.reorders = true;
-    LeaderStormPlan without = fresh;
-    without.without = {"order"};
     for (int place = 0; place < 60; ++place) {
-      const LeaderRound old = DrawLeaderRound(stored, 3, place);
-      const LeaderRound round = DrawLeaderRound(fresh, 3, place);
-      EXPECT_FALSE(old.order);
+      const LeaderRound usual = DrawLeaderRound({.seed = seed, .without = {"order"}}, 3, place);
+      const LeaderRound round = DrawLeaderRound({.seed = seed}, 3, place);
+      EXPECT_FALSE(usual.order);
       EXPECT_EQ(round.order.has_value(), place % 10 >= 6);
-      EXPECT_TRUE(round.order || round == old);
-      EXPECT_EQ(DrawLeaderRound(without, 3, place), old);
+      EXPECT_TRUE(round.order || round == usual);
     }
   }
 }
 
-std::vector<FaultOrder> OrdersOfStorm(LeaderStormPlan plan, int rounds) {
-  plan.wide = plan.reorders = true;
+std::vector<FaultOrder> OrdersOfStorm(const LeaderStormPlan& plan, int rounds) {
   std::vector<FaultOrder> orders;
   for (int place = 0; place < rounds; ++place) {
     if (const auto order = DrawLeaderRound(plan, 3, place).order) orders.push_back(*order);
@@ -157,8 +141,7 @@ TEST(LeaderRounds, AnyMajorityMayFollowAnyMomentAndNoAvoidedFaultComes) {
 
 TEST(LeaderRounds, SomeAbsencesEndWithTheirFirstCrashUnlessKillsAreAvoided) {
   const auto course = [](std::set<std::string> without) {
-    const LeaderStormPlan plan = {
-        .snapshots = true, .without = std::move(without), .wide = true, .reorders = true};
+    const LeaderStormPlan plan = {.snapshots = true, .without = std::move(without)};
     std::string text;
     for (int place = 0; place < 22; ++place) {
       const LeaderRound round = DrawLeaderRound(plan, 3, place);
@@ -173,7 +156,7 @@ TEST(LeaderRounds, SomeAbsencesEndWithTheirFirstCrashUnlessKillsAreAvoided) {
   EXPECT_EQ(course({"kill"}), "...A..A..A..A..tttA..A");
 }
 
-/// The parameters of a storm with another seed and no flags, which hold 200 rounds of `plan`.
+/// The parameters of a storm with another seed, which hold 200 rounds of `plan`.
 Json RecordOfRounds(const LeaderStormPlan& plan) {
   DrawnRounds drawn;
   for (int place = 3; place < 200; ++place) drawn[{place + 1, 3}] = DrawLeaderRound(plan, 3, place);
@@ -187,8 +170,7 @@ TEST(LeaderRounds, ARecordedOneIsPlayedWhateverTheSeedWouldDrawNow) {
   for (const char* ingredient : kStormIngredients) left_out.push_back({ingredient});
   for (const bool snapshots : {false, true}) {
     for (const std::set<std::string>& without : left_out) {
-      const LeaderStormPlan plan = {
-          .seed = 7, .snapshots = snapshots, .without = without, .wide = true, .reorders = true};
+      const LeaderStormPlan plan = {.seed = 7, .snapshots = snapshots, .without = without};
       const LeaderStormPlan replay = ReadLeaderStorm(RecordOfRounds(plan));
       for (int place = 3; place < 200; ++place) {
         ASSERT_EQ(DrawLeaderRound(replay, 3, place), DrawLeaderRound(plan, 3, place)) << place;
@@ -198,7 +180,7 @@ TEST(LeaderRounds, ARecordedOneIsPlayedWhateverTheSeedWouldDrawNow) {
 }
 
 TEST(LeaderRounds, ARecordedOneLosesTheIngredientsThatAReplayLeavesOut) {
-  const LeaderStormPlan all = {.seed = 7, .wide = true, .reorders = true};
+  const LeaderStormPlan all = {.seed = 7};
   LeaderStormPlan replay = ReadLeaderStorm(RecordOfRounds(all)), fresh = all;
   for (const std::string ingredient : kStormIngredients) {
     if (ingredient == "order") continue;  // The seed would draw a usual round in its place.
@@ -234,7 +216,7 @@ TEST(LeaderRounds, AWrongRecordIsRefused) {
 
 TEST(LeaderRounds, WrongParametersAreRefused) {
   for (const char* text : {R"({"rounds": 5})", R"({"rounds": [0]})", R"({"without": ["kil"]})",
-                           R"({"reorders": true})", R"({"wide": true, "reorders": 1})"}) {
+                           R"({"blackouts": 1})"}) {
     EXPECT_THROW(ReadLeaderStorm(ParseJson(text)), FaultError) << text;
   }
 }

@@ -50,7 +50,8 @@ LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& e
       stage_(*context.leader_storm),
       plan_(std::move(plan)),
       measures_(timeout == 0s),
-      timeout_(measures_ ? std::max<StormTime>(200ms, StormTime(context.store_timeout)) : timeout),
+      timeout_(measures_ ? std::max<StormTime>(200ms, StormTime(context.timeouts.ElectionTimeout()))
+                         : timeout),
       work_(executor, [this] { return ended_ || context_.actions->scene_held; }),
       load_(context, work_, timeout_),
       blows_(context, work_,
@@ -186,10 +187,8 @@ asio::awaitable<void> LeaderScript::Commit() {
   written += co_await load_.Ask(leader_, ops);
   co_await FindLeaderBehindFollowers();
   led_in_[leader_] = played_ + 1;
-  if (plan_.reorders) {
-    ops = load_.ReadsOfChanges(leader_);
-    co_await load_.Ask(leader_, ops);
-  }
+  ops = load_.ReadsOfChanges(leader_);
+  co_await load_.Ask(leader_, ops);
   AskFollowers();
 
   // A read may lengthen the leader's log, so the next leader gets its connections as a follower.
@@ -281,8 +280,9 @@ asio::awaitable<void> LeaderScript::Elect() {
   Tell("then " + Names(connected_) + " were connected" + (round_.slow ? " by slow links" : ""));
   co_await AwaitLeader();
   if (leader_ < 0 || connected_.contains(old)) co_return;
-  if (plain && (!wait_was_hindered_ || stage_.in_first_rounds)) {
-    MeasureElection(served_at_ - cut_at_);
+  if (measures_ && plain && (!wait_was_hindered_ || stage_.in_first_rounds)) {
+    context_.timeouts.SawElection((served_at_ - cut_at_) / 1ns);
+    timeout_ = StormTime(context_.timeouts.ElectionTimeout());
   }
   if (late && stage_.paused.contains(&NodeAt(old))) co_await WakeWithLateAnswers(old);
 }

@@ -89,7 +89,6 @@ class LeaderScript {
   asio::awaitable<void> FindLeaderBehindFollowers();
   asio::awaitable<void> AskForLeader(std::shared_ptr<std::optional<int>> named);
   void Accuse(StormTime waited, Served served);
-  void MeasureElection(StormTime took);
 
   asio::awaitable<void> LetAbsentFallBehind();
   asio::awaitable<void> OutgrowTail();
@@ -117,7 +116,6 @@ class LeaderScript {
   const LeaderStormPlan plan_;
   const bool measures_;
   StormTime timeout_;
-  std::vector<StormTime> elections_;  // the latest ones
   StormTime longest_wait_ = {};       // after which a majority has served
   StormWork work_;
   StormLoad load_;

@@ -189,17 +189,4 @@ asio::awaitable<void> LeaderScript::AskForLeader(std::shared_ptr<std::optional<i
   }
 }
 
-/// An election takes between one and two timeouts. Split votes take longer, and a wrong guess of
-/// the leader causes no election at all.
-void LeaderScript::MeasureElection(StormTime took) {
-  constexpr size_t kLatest = 9;
-  if (!measures_) return;
-  if (elections_.size() == kLatest) elections_.erase(elections_.begin());
-  elections_.push_back(took);
-  std::vector<StormTime> sorted = elections_;
-  std::ranges::sort(sorted);
-  timeout_ = std::max<StormTime>(30ms, sorted[(sorted.size() - 1) / 2] * 3 / 5);
-  context_.store_timeout = timeout_.count();
-}
-
 }  // namespace cleave

@@ -59,7 +59,7 @@ asio::awaitable<void> LeaderScript::WakeWithLateAnswers(int old) {
 
 /// The first rounds show whether followers serve reads.
 void LeaderScript::AskFollowers() {
-  if (!plan_.wide || plan_.without.contains("follower-reads")) return;
+  if (plan_.without.contains("follower-reads")) return;
   const bool serve =
       std::ranges::any_of(asked_followers_, [](const auto& batch) { return batch->read > 0; });
   for (const int node : members()) {

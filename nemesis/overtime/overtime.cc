@@ -59,9 +59,7 @@ std::string Overtime::Wanted() const {
   const auto attempts = [this](const std::string& fault) {
     return attempts_.contains(fault) ? attempts_.at(fault) : 0;
   };
-  const auto proven = [this](const std::string& fault) {
-    return run_.Proven(fault) && !WasTooShort(fault);
-  };
+  const auto proven = [this](const std::string& fault) { return run_.Proven(fault); };
   std::vector<std::string> open = stage_.named;
   if (std::ranges::none_of(stage_.package, proven))
     open.insert(open.end(), stage_.package.begin(), stage_.package.end());
@@ -69,10 +67,6 @@ std::string Overtime::Wanted() const {
     return proven(fault) || attempts(fault) >= kMostAttempts;
   });
   return open.empty() ? "" : std::ranges::min(open, {}, attempts);
-}
-
-bool Overtime::WasTooShort(const std::string& fault) const {
-  return stage_.least_time && run_.TimeInForce(fault, now_) < stage_.least_time(fault);
 }
 
 bool Overtime::LacksWork(int64_t now) const {
@@ -116,7 +110,6 @@ void Overtime::Attempt(const std::string& fault) {
 }
 
 bool Overtime::AttemptIsOver(int64_t now) const {
-  if (WasTooShort(trying_)) return false;
   if (now - since_ > kLongestAttempt) return true;
   if (!run_.Met(trying_)) return false;
   if (const std::optional<bool> busy = stage_.busy(trying_)) return !*busy;

@@ -26,8 +26,6 @@ struct OvertimeStage {
   std::function<std::optional<bool>(const std::string& fault)> busy = {};
   std::function<std::vector<Op>()> heal = {};  // see NemesisDriver::HealOps
   std::function<bool()> all_running = {};      // the servers
-  /// For how long the fault must have been in force to count. May be empty.
-  std::function<int64_t(const std::string& fault)> least_time = {};
 };
 
 class Overtime {
@@ -47,7 +45,6 @@ class Overtime {
 
   /// The fault to try next; "" if none is left.
   std::string Wanted() const;
-  bool WasTooShort(const std::string& fault) const;
   bool LacksWork(int64_t now) const;
   /// Sets `op_` or `done_`, or waits.
   void Advance(int64_t now);

@@ -90,15 +90,6 @@ TEST_F(OvertimeTest, AWeakFaultComesAgainStrongerAndInAnotherShape) {
   EXPECT_THAT(overtime_->Words(), testing::EndsWith("because loss had not taken effect"));
 }
 
-TEST_F(OvertimeTest, AStormGoesOnUntilItHasHadItsTime) {
-  stage_.named = {"storm"};
-  stage_.least_time = [](const std::string&) { return 30 * kSecond; };
-  MainPhase("storm", true);
-  EXPECT_THAT(Play(0),
-              testing::ElementsAre("stop-storm", R"(start-storm {"shape":"one"})", "stop-storm"));
-  EXPECT_NEAR(now_, 31.5 * kSecond, kSecond);
-}
-
 TEST_F(OvertimeTest, AFaultWaitsUntilTheStoreServesAgain) {
   stage_.named = {"kill", "pause"};
   MainPhase("kill", true);

@@ -52,11 +52,8 @@ void RunSoFar::TakeFault(const Event& event) {
     if (!Proven(operation->fault)) first_struck_ = event.time;
     // An action may be over between two operations, and what it did to the data stays.
     const bool met = !calls_.empty() || EvidenceSays(event.value, "action");
-    if (!event.value.contains("error")) {
-      active_[stop] = {operation->fault, effective, met, event.time};
-    }
+    if (!event.value.contains("error")) active_[stop] = {operation->fault, effective, met};
   } else if (const auto active = active_.extract(stop)) {
-    lasted_[operation->fault] += event.time - active.mapped().since;
     if (effective && active.mapped().met) proven_.insert(operation->fault);
   }
 }
@@ -65,12 +62,6 @@ bool RunSoFar::Proven(const std::string& fault) const {
   return proven_.contains(fault) || std::ranges::any_of(active_, [&](const auto& one) {
            return one.second.fault == fault && one.second.effective && one.second.met;
          });
-}
-
-int64_t RunSoFar::TimeInForce(const std::string& fault, int64_t now) const {
-  int64_t time = lasted_.contains(fault) ? lasted_.at(fault) : 0;
-  for (const auto& [stop, active] : active_) time += active.fault == fault ? now - active.since : 0;
-  return time;
 }
 
 bool RunSoFar::Met(const std::string& fault) const {

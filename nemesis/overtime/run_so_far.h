@@ -20,8 +20,6 @@ class RunSoFar {
   /// Whether the fault has had an effect while clients were at work.
   bool Proven(const std::string& fault) const;
   bool Started(const std::string& fault) const { return started_.contains(fault); }
-  /// The sum over all its starts.
-  int64_t TimeInForce(const std::string& fault, int64_t now) const;
   /// Whether an operation was open at any time since the active fault began.
   bool Met(const std::string& fault) const;
   /// Whether an operation was ok that was called after the nemesis had last done something.
@@ -36,7 +34,6 @@ class RunSoFar {
   struct Active {
     std::string fault;
     bool effective = false, met = false;
-    int64_t since = 0;
   };
   void TakeFault(const Event& event);
 
@@ -44,7 +41,6 @@ class RunSoFar {
   std::map<std::string, Active> active_;        // by the name of their stop
   std::unordered_map<int64_t, int64_t> calls_;  // when each open one was made, by process
   std::map<std::string, bool> answered_;        // by function
-  std::map<std::string, int64_t> lasted_;       // by fault, without the active starts
   int64_t ok_ = 0, began_ = -1, answer_ = 0, down_ = 0;
   int64_t last_ok_call_ = -1, struck_ = -1, first_struck_ = -1;
 };

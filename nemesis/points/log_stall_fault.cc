@@ -75,10 +75,12 @@ class StallCourse {
   }
 
   int64_t Timeout() const {
-    // Without a storm, the interval is all that tells of the store's pace.
+    // Without an election, the interval is all that tells of the store's pace.
     constexpr int64_t kTimeoutsOfInterval = 50, kShortestGuess = 60;
     if (asked_.contains("timeout-ms")) return asked_["timeout-ms"];
-    if (const int64_t measured = context_.store_timeout / kMillisecond) return measured;
+    if (const int64_t measured = context_.timeouts.ElectionTimeout() / kMillisecond) {
+      return measured;
+    }
     return std::max(kShortestGuess, book_.interval / kMillisecond / kTimeoutsOfInterval);
   }
 

@@ -33,7 +33,6 @@ struct Cue {
     kService,     // the clients of every running node get answers; of one, if only leaders serve
     kSnapshot,    // `needs_snapshot`; half of the limit if the store cannot tell
     kAnswer,      // an operation succeeds on the node "old", or its log shows an effect
-    kStruck,      // no fault waits for a point or strikes one
     kLastWrites,  // some keys have got their last write on the node "a": see last_writes.h
     kMoment,      // the next fault would meet the work that it is for: see work_steps.h
     // The step's own requests have ended: see SequenceStage::send.

@@ -32,7 +32,7 @@ class SequenceGuide : public StepGuide {
   SequenceGuide(const TestOptions& options, SequenceStage stage)
       : stage_(std::move(stage)),
         order_(options, stage_.avoid, stage_.actions, stage_.roles),
-        pace_(options),
+        pace_(options, stage_.timeouts),
         work_(stage_.work, !IsAvoided(stage_.avoid, "pause", "all")),
         op_timeout_(options.op_timeout),
         random_(Random::For(options.seed, "cast")),
@@ -111,7 +111,6 @@ class SequenceGuide : public StepGuide {
     if (cue.paced == Cue::kService)
       return stage_.leader_only ? LeaderServes(since) : Serves(true, since);
     if (cue.paced == Cue::kAnswer) return HasAnswered(since, now);
-    if (cue.paced == Cue::kStruck) return !stage_.hunting || !stage_.hunting();
     if (cue.paced == Cue::kLastWrites) {
       constexpr int kEnoughLastWrites = 6;
       if (!last_writes_) last_writes_.emplace();

@@ -9,6 +9,7 @@
 
 #include "harness/history/store_shape.h"
 #include "harness/record/request/test_options.h"
+#include "harness/run/faults/store_timeouts.h"
 #include "harness/run/target.h"
 #include "nemesis/schedules/step_guide.h"
 #include "nemesis/sequences/work_wait.h"
@@ -25,12 +26,12 @@ struct SequenceStage {
   std::function<bool(const std::string& node)> running;
   std::function<void(Json value)> record;  // an event of the kind below
   std::vector<std::string> avoid;          // see TargetInfo
+  StoreTimeouts* timeouts = nullptr;       // must be set
   std::vector<StoreAction> actions = {};
-  std::function<bool()> hunting = nullptr;     // see PointBook::busy
-  std::vector<std::string> coordinators = {};  // an isolated node loses these too
-  bool leader_only = false;                    // followers refuse all requests
-  int64_t time_to_settle = 0;                  // nanoseconds; see MembershipRules
-  bool guesses_leader = false;                 // so only a write shows that there is a new one
+  std::vector<std::string> coordinators = {};    // an isolated node loses these too
+  bool leader_only = false;                      // followers refuse all requests
+  int64_t time_to_settle = 0;                    // nanoseconds; see MembershipRules
+  bool guesses_leader = false;                   // so only a write shows that there is a new one
   std::function<bool()> lacks_leader = nullptr;  // so no failover will come; may be empty
 
   /// The replica group in which a sequence plays.

@@ -7,7 +7,6 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/composed/composed.h"
 
 namespace cleave {
 namespace {
@@ -75,11 +74,7 @@ FaultSteps SequenceOrder::Next() {
   const Played& played = sequences_[played_ % sequences_.size()];
   const FaultSequence& sequence = *played.sequence;
   FaultSteps steps = {WaitStep(Cue::kBeats, 0.7)};
-  if (sequence.name == kComposedSequence) {
-    AddComposed(&steps);
-  } else {
-    for (int i = 0; i < sequence.times; ++i) AddOnce(played, &steps);
-  }
+  for (int i = 0; i < sequence.times; ++i) AddOnce(played, &steps);
   if (!backgrounds_.empty() && played_ % 2 == 1) {
     const RequestedFault background(backgrounds_[played_ / 2 % backgrounds_.size()]);
     steps.push_front(StartOfWord(background));
@@ -103,23 +98,6 @@ void SequenceOrder::AddAction(FaultSteps* steps) {
   steps->push_front(actions_.back());
   steps->push_back(StopStep(name));
   steps->push_back(WaitStep(Cue::kService));
-}
-
-void SequenceOrder::AddComposed(FaultSteps* steps) {
-  std::set<std::string> wanted = ComposableFaults(limits_);
-  // An action gets its turn anyway.
-  std::erase_if(wanted, [this](const std::string& fault) {
-    return !unused_.contains(fault) || FindDeclaredAction(fault) != nullptr;
-  });
-  steps->push_back({.recast = true});
-  size_t used = 0;
-  for (Json& written : ComposeSequence(limits_, wanted, random_)) {
-    const std::string fault = steps->emplace_back(ReadSequenceStep(std::move(written))).started();
-    used += wanted.count(fault);
-    unused_.erase(fault);
-  }
-  // The run must end, even if a fault fits into no sequence.
-  if (used == 0 && !wanted.empty()) unused_.erase(*wanted.begin());
 }
 
 void SequenceOrder::AddOnce(const Played& played, FaultSteps* steps) {

@@ -43,7 +43,6 @@ class SequenceOrder {
 
   const Played& Last() const { return sequences_[(played_ - 1) % sequences_.size()]; }
   void AddOnce(const Played& played, FaultSteps* steps);
-  void AddComposed(FaultSteps* steps);
   /// Surrounds the steps with the action whose turn it is.
   void AddAction(FaultSteps* steps);
 

@@ -11,7 +11,6 @@
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/choice.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/node_words.h"
 #include "nemesis/package.h"
 #include "nemesis/points/strike.h"
@@ -94,8 +93,6 @@ NodeSet NodesCalled(const ScheduledFault& step, const std::vector<std::string>& 
   if (limits.nodes < sequence.nodes) {
     throw UsageError(subject + " needs --nodes " + std::to_string(sequence.nodes) + " or more");
   }
-  if (sequence.name == kComposedSequence)
-    throw UsageError(subject + " needs a fault such as kill or partition in --nemesis");
   std::set<std::string> needs;
   for (const Json& step : sequence.steps) {
     if (step.contains("start")) needs.insert(Join(Alternatives(step.value("start", "")), " or "));
@@ -110,11 +107,6 @@ NodeSet NodesCalled(const ScheduledFault& step, const std::vector<std::string>& 
 const std::vector<FaultSequence>& FaultSequences() {
   static const std::vector<FaultSequence> sequences = ReadFaultSequences();
   return sequences;
-}
-
-const Json& SequenceParts() {
-  static const Json parts = ParseUserJson(kSequencesText, "sequences.json").at("parts");
-  return parts;
 }
 
 std::vector<std::string> Alternatives(const std::string& text, char separator) {
@@ -175,10 +167,6 @@ std::map<std::string, std::vector<std::string>> FaultsOfSteps(const FaultSequenc
                                                               const SequenceLimits& limits) {
   std::map<std::string, std::vector<std::string>> choices;
   if (limits.nodes < sequence.nodes || IsAvoided(limits.avoid, sequence.name)) return {};
-  if (sequence.name == kComposedSequence) {
-    for (const std::string& fault : ComposableFaults(limits)) choices[fault].push_back(fault);
-    return choices;
-  }
   for (const Json& step : sequence.steps) {
     const std::string start = step.value("start", "");
     if (start.empty()) continue;
@@ -203,12 +191,7 @@ std::vector<const FaultSequence*> ChooseSequences(const std::vector<std::string>
   std::vector<const FaultSequence*> chosen;
   for (const std::string& word : names) {
     const std::string name = FirstTurnIn(word) ? kMovesSequence : word;
-    std::vector<std::string> known = {kUsualSequences, "all", kComposedSequence,
-                                      kLeaderlessSequences};
-    if (name == kComposedSequence) {
-      if (FaultsFor(ComposedSequence(), limits).empty()) RefuseSequence(ComposedSequence(), limits);
-      chosen.push_back(&ComposedSequence());
-    }
+    std::vector<std::string> known = {kUsualSequences, "all", kLeaderlessSequences};
     for (const FaultSequence& sequence : FaultSequences()) {
       known.push_back(sequence.name);
       const bool named = name == sequence.name;
@@ -237,7 +220,7 @@ ScheduledFault ReadSequenceStep(Json written) {
   static const std::map<std::string, Cue::Paced> kWaits = {
       {"acting", Cue::kActing},          {"moving", Cue::kMoving},   {"failover", Cue::kFailover},
       {"leader", Cue::kElection},        {"service", Cue::kService}, {"snapshot", Cue::kSnapshot},
-      {"writes", Cue::kSentWrites},      {"reads", Cue::kSentReads}, {"struck", Cue::kStruck},
+      {"writes", Cue::kSentWrites},      {"reads", Cue::kSentReads},
       {"last-writes", Cue::kLastWrites}, {"lease", Cue::kLease},     {"answer", Cue::kAnswer}};
   if (written.contains("stop")) return StopStep(written.value("stop", ""));
   if (written.contains("beats")) return WaitStep(Cue::kBeats, written.value("beats", 0.0));

@@ -9,7 +9,6 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/live/service_watch.h"
 #include "harness/run/simulate.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/fault_test_fixture.h"
 #include "nemesis/package.h"
 #include "nemesis/recording_cluster.h"
@@ -51,7 +50,9 @@ class Sequences : public testing::Test {
     RecordingCluster cluster(options_.nodes);
     NamedNodes names;
     const Schedule none;
+    StoreTimeouts timeouts;
     Cues player(io_.get_executor(), none, cluster, target_, names);
+    stage_.timeouts = &timeouts;
     player.Follow(GuideSequences(options_, stage_));
     const GeneratorPtr generator = ReplayGenerator(&player);
     Context context{0, {kNemesis}, {kNemesis}};
@@ -266,37 +267,11 @@ TEST_F(Sequences, AStoreInMemoryNeverLosesItsMajority) {
   EXPECT_EQ(most, 2U);
 }
 
-TEST_F(Sequences, ComposedOnesDifferUseEveryFaultAndStopWhatTheyStart) {
-  options_.sequences = {"composed"};
-  options_.rounds = 20;
-  options_.time_limit = 2000 * kSecond;
-  for (const int nodes : {1, 3, 5}) {
-    options_.seed = options_.nodes = nodes;
-    options_.nemesis = {"kill", "pause", "shutdown", "disk-full", "crash-point:kill"};
-    if (nodes > 1) options_.nemesis.emplace_back("partition");
-    EXPECT_TRUE(Play()) << nodes;
-    std::map<std::string, bool> active;
-    std::set<std::string> orders;
-    std::string last;
-    for (const Strike& strike : strikes_) {
-      const FaultOperation operation = FaultOperation::Parse(strike.op.f).value();
-      EXPECT_NE(std::exchange(active[operation.fault], operation.starts), operation.starts);
-      orders.insert(std::exchange(last, strike.op.f) + strike.op.f);
-      if (!operation.starts) continue;
-      EXPECT_EQ(Rehearse(*FindFault(operation.fault), strike.op.value, nodes).value_or(""), "");
-      EXPECT_TRUE(operation.fault != "crash-point" || strike.op.value.at("shape") == "kill");
-    }
-    EXPECT_EQ(active.size(), options_.nemesis.size());
-    EXPECT_THAT(active, testing::Each(testing::Pair(testing::_, false)));
-    EXPECT_GT(orders.size(), 15U);
-  }
-}
-
 TEST_F(Sequences, TheScheduleThatTheyRecordPlaysTheSameFaults) {
   for (int seed = 1; seed <= 6; ++seed) {
     options_.seed = seed;
     options_.nodes = 3 + seed % 3;
-    options_.sequences = {seed % 2 == 0 ? "all" : "composed"};
+    options_.sequences = {"all"};
     away_ = ServiceWatch(Faults());
     Play();
     Harm first(options_.nodes, seed), second(options_.nodes, seed + 100);
@@ -316,20 +291,6 @@ TEST_F(Sequences, TheScheduleThatTheyRecordPlaysTheSameFaults) {
       second.Do(event.op.f, DumpJson(event.op.value), event.time + 20 * kMillisecond);
     }
     EXPECT_EQ(ToText(second.nemesis.schedule()), ToText(recorded)) << seed;
-  }
-}
-
-TEST_F(Sequences, AComposedOneEndsOneServerOfAStoreInMemory) {
-  const SequenceLimits limits = {3, {"partition", "kill", "shutdown"}, {"kill:majority"}};
-  Random random(1);
-  for (int i = 0; i < 200; ++i) {
-    std::vector<std::string> ended;
-    for (const Json& step : ComposeSequence(limits, {}, random)) {
-      if (step.value("start", "partition") == "partition") continue;
-      ended.push_back(ReadSequenceStep(step).names);
-    }
-    ASSERT_LE(ended.size(), 1U);
-    EXPECT_THAT(ended, testing::Each(testing::AnyOf("old", "a", "leader")));
   }
 }
 
@@ -354,7 +315,6 @@ TEST_F(Sequences, AMinorityHasTheSameFurtherNodesInEachStep) {
 TEST_F(Sequences, OneThatIsNamedMustBePlayable) {
   EXPECT_THROW(ChooseSequences({"blackuot"}, {5, {"power-loss"}}), UsageError);
   EXPECT_THROW(ChooseSequences({"blackout"}, {5, {"kill"}}), UsageError);
-  EXPECT_THROW(ChooseSequences({"composed"}, {3, {"clock"}}), UsageError);
   EXPECT_THROW(ChooseSequences({"split-brain"}, {2, {"partition"}}), UsageError);
 }
 

@@ -17,8 +17,9 @@ constexpr int64_t kWaitsPerLongOne = 4;
 
 }  // namespace
 
-StorePace::StorePace(const TestOptions& options)
-    : interval_(options.nemesis_interval),
+StorePace::StorePace(const TestOptions& options, StoreTimeouts* timeouts)
+    : timeouts_(*timeouts),
+      interval_(options.nemesis_interval),
       time_limit_(options.time_limit),
       endless_(options.rounds == 0),
       random_(Random::For(options.seed, "pace")) {
@@ -33,7 +34,7 @@ void StorePace::BeginSequence(size_t round, int64_t now) {
 }
 
 int64_t StorePace::Beats(double beats) const {
-  const int64_t beat = std::max(reaction_, stretch_ * interval_ / kBeatsPerInterval);
+  const int64_t beat = std::max(timeouts_.Failover(), stretch_ * interval_ / kBeatsPerInterval);
   return static_cast<int64_t>(beats * static_cast<double>(beat));
 }
 
@@ -60,7 +61,7 @@ int64_t StorePace::BeyondLease(int64_t lease, int64_t now) const {
 int64_t StorePace::Patience(Cue::Paced event, double within, bool down, int64_t since) const {
   if (within > 0) return Fit(Beats(within), since);
   if (down) return Fit(kLongestStep, since);
-  if (event == Cue::kFailover && elects_) return Fit(Beats(10), since);
+  if (event == Cue::kFailover && timeouts_.Elects()) return Fit(Beats(10), since);
   const int64_t in_vain = in_vain_.contains(event) ? in_vain_.at(event) : 0;
   const bool hopeless = in_vain >= 4 * kWaitsPerLongOne;
   if (hopeless || in_vain % kWaitsPerLongOne != 0) return Fit(Beats(6), since);
@@ -73,11 +74,9 @@ void StorePace::Waited(Cue::Paced event, bool happened, int64_t time, bool elect
     if (happened) in_vain_[event] = 0;
     if (time > kSecond) rest_ = time / 3;
   } else if (happened && election) {
-    // One slow election must not slow down the rest of the run.
-    reaction_ = elects_ ? std::min(time, reaction_ * 5 / 4) : time;
-    elects_ = true;
-  } else if (happened && !elects_) {
-    reaction_ = std::max(time, reaction_ * 3 / 4);
+    timeouts_.SawElection(time);
+  } else if (happened) {
+    timeouts_.SawReaction(time);
   }
 }
 

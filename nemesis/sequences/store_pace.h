@@ -1,5 +1,4 @@
-// How long the steps of a sequence last. It learns that from the store, whose elections may take
-// 200 ms or half a minute. Times are nanoseconds.
+// How long the steps of a sequence last. Times are nanoseconds.
 #pragma once
 
 #include <map>
@@ -8,13 +7,14 @@
 
 #include "harness/base/random.h"
 #include "harness/record/request/test_options.h"
+#include "harness/run/faults/store_timeouts.h"
 #include "nemesis/schedules/cue.h"
 
 namespace cleave {
 
 class StorePace {
  public:
-  explicit StorePace(const TestOptions& options);
+  StorePace(const TestOptions& options, StoreTimeouts* timeouts);
 
   void BeginSequence(size_t round, int64_t now);
   void Started(const std::string& fault) { unstarted_.erase(fault); }
@@ -36,13 +36,13 @@ class StorePace {
  private:
   int64_t Beats(double beats) const;
 
+  StoreTimeouts& timeouts_;
   const int64_t interval_, time_limit_;
   const bool endless_;
   Random random_;
   std::set<std::string> unstarted_;
   std::map<Cue::Paced, int64_t> in_vain_;  // how many waits for each event
-  int64_t began_ = -1, reaction_ = 0, rest_ = 0, stretch_ = 1;
-  bool elects_ = false;  // `reaction_` is that of an election
+  int64_t began_ = -1, rest_ = 0, stretch_ = 1;
 };
 
 }  // namespace cleave

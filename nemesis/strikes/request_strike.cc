@@ -246,26 +246,6 @@ RequestStrike DrawStrike(const StrikeSpace& space, int64_t number) {
   return strike;
 }
 
-std::vector<int64_t> TimeoutsBehind(std::vector<int64_t> waits_ms) {
-  constexpr size_t kMostTimeouts = 3;
-  std::ranges::sort(waits_ms);
-  std::vector<std::pair<ptrdiff_t, int64_t>> clusters;  // how many requests, and their median
-  for (auto first = waits_ms.begin(); first != waits_ms.end();) {
-    const auto end = std::upper_bound(first, waits_ms.end(), *first + *first / 4);
-    clusters.emplace_back(end - first, first[(end - first) / 2]);
-    first = end;
-  }
-  // Quick timeouts end more requests, so the longest one counts however rare it is.
-  if (!clusters.empty()) clusters.back().first = PTRDIFF_MAX;
-  std::ranges::sort(clusters, std::greater());
-  std::vector<int64_t> timeouts;
-  for (const auto& [requests, median] : clusters) {
-    if (requests > 1 && timeouts.size() < kMostTimeouts) timeouts.push_back(median);
-  }
-  std::ranges::sort(timeouts);
-  return timeouts;
-}
-
 Json ToJson(const std::vector<RequestStrike>& strikes) {
   Json list = Json::array();
   for (const RequestStrike& strike : strikes) {

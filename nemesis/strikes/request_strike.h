@@ -71,9 +71,6 @@ struct StrikeSpace {
 /// Strike 0 holds a pair of links alone, which shows whether the store needs each link.
 RequestStrike DrawStrike(const StrikeSpace& space, int64_t number);
 
-/// The distinct timeouts behind the times after which held requests ended; ascending.
-std::vector<int64_t> TimeoutsBehind(std::vector<int64_t> waits_ms);
-
 /// For the parameter kDrawnCourse. ReadRequestStrikes throws UsageError.
 Json ToJson(const std::vector<RequestStrike>& strikes);
 std::vector<RequestStrike> ReadRequestStrikes(const Json& json, int nodes);

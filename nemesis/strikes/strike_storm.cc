@@ -7,6 +7,8 @@
 #include "nemesis/choice.h"
 #include "nemesis/drawing_fault.h"
 #include "nemesis/leaders/leader_storm.h"
+#include "nemesis/registry.h"
+#include "nemesis/storm_names.h"
 #include "nemesis/strikes/strike_script.h"
 
 namespace cleave {
@@ -15,6 +17,9 @@ namespace {
 class StrikeStorm : public DrawingFault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
+    if (const std::string shape = TextAt(parameters, "shape"); shape != kStrikesStorm) {
+      throw FaultError(UnknownWord("selector of fault storm", shape, FindFault(kStorm)->shapes));
+    }
     RequireMembers(parameters, {"shape", "seed", "without", kDrawnCourse});
     CompleteNumber(kSeedNumber, context.random, &parameters);
     try {

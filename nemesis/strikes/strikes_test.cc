@@ -71,18 +71,6 @@ TEST(RequestStrikes, AreReadAsTheyWereWritten) {
   }
 }
 
-TEST(RequestStrikes, TheTimeoutsAreTheClustersOfTheWaits) {
-  for (Random random(1); random.Chance(0.99);) {
-    const int64_t inner = random.Between(100, 500), outer = inner * random.Between(2, 8);
-    std::vector<int64_t> waits = {outer, inner / 3};
-    for (int i = 0; i < 9; ++i) waits.push_back(inner + random.Between(0, inner / 10));
-    random.Shuffle(waits);
-    EXPECT_THAT(
-        TimeoutsBehind(waits),
-        testing::ElementsAre(testing::AllOf(testing::Ge(inner), testing::Le(inner * 1.1)), outer));
-  }
-}
-
 /// n1 and n2 answer each other, while n3 talks to both. Returns how many of their messages passed.
 int MessagesThatPass(const RequestStrike& strike, int* sprung_at) {
   StrikeGate gate(3);

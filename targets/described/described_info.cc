@@ -30,11 +30,8 @@ std::vector<std::string> ReadConsole(const DescriptionReader& in,
 
 TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescription& described) {
   const JsonReader in = file.Part("storm", file.Object("storm", R"({"variant": "--set ms=50"})"));
-  in.RequireKeys({"variant", "changes_members"});
-  if (in.Flag("changes_members") && !HasMembership(described)) {
-    in.Fail(R"("changes_members" needs "join" and "leave")");
-  }
-  return {DescribedLeadership(described).elected, in.Text("variant"), in.Flag("changes_members")};
+  in.RequireKeys({"variant"});
+  return {DescribedLeadership(described).elected, in.Text("variant")};
 }
 
 }  // namespace

@@ -14,7 +14,6 @@
 #include "harness/plan/plan.h"
 #include "harness/plan/plan_directory.h"
 #include "harness/run/faults/membership_action.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 #include "reports/html.h"
@@ -185,7 +184,6 @@ int List(const std::string& what, const std::string& name) {
     for (const FaultSequence& sequence : FaultSequences()) {
       Line(sequence.name, sequence.summary + (sequence.usual ? " (usual)" : ""), 22);
     }
-    Line(ComposedSequence().name, ComposedSequence().summary, 22);
   } else if (what == "checkers") {
     ListCheckers();
   } else if (what == "matrix") {

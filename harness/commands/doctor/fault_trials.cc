@@ -168,11 +168,6 @@ const FaultTrial kTrials[] = {
        return Ping(cluster, "ping/n2/100/0", "%.0f of 100 packets came back", "answers",
                    [](double answers) { return answers == 0; });
      }},
-    {"storm", R"({"seed":1,"timeout-ms":1})", "rounds of at most 4 ms",
-     [](TrialCluster& cluster) {
-       return Ping(cluster, "ping/n2/100/0", "%.0f of 100 packets came back", "answers",
-                   [](double answers) { return answers > 0; });
-     }},
     {"pause", kOnN1, "n1", Silence},
     {"cpu", R"({"nodes":["n1"],"percent":20})", "n1 gets 20 %", BusyProgram},
     {"kill", kOnN1, "n1", Silence},
@@ -282,6 +277,7 @@ int TryFaults() {
   std::vector<std::string> possible;
   for (const FaultInfo& fault : Faults()) {
     if (fault.needs == kNeedsPods) continue;  // No machine could offer it.
+    if (fault.Has(kForcesElections)) continue;  // A storm needs the clients of a test.
     const std::string why = WhyImpossible(fault);
     if (why.empty()) possible.push_back(fault.name);
     if (!why.empty()) PrintFault("MISSING", fault.name, why);

@@ -2,7 +2,7 @@
 #include "harness/commands/explore/aims.h"
 
 #include "harness/commands/explore/store_traits.h"
-#include "nemesis/registry.h"
+#include "harness/history/faults/requested_fault.h"
 
 namespace cleave {
 
@@ -13,8 +13,7 @@ std::string NamedFaultDue(const SearchSpace& space, const ChoiceCounts& tonight)
   const bool has_room =
       tonight.all.begun >= kRunsPerFurtherSelector * tonight.Of(kAimAtNamedFault).begun;
   for (const auto& [word, weight] : space.Values("shape")) {
-    // Storms come first anyway.
-    if (tonight.Of("shape=" + word).begun > 0 || AnyFaultHas({word}, kForcesElections)) continue;
+    if (tonight.Of("shape=" + word).begun > 0) continue;
     const std::string fault = RequestedFault(word).fault;
     const bool due = has_room || tonight.Of("fault=" + fault).begun == 0;
     if (std::ranges::contains(named, word) || (due && std::ranges::contains(named, fault))) {

@@ -221,15 +221,15 @@ class Explorer : public RunSearch {
         if (value == kLastReplicaKind || value == kLateRequestsKind)
           return space_.Has("order", value);
         if (value == SequenceOfAimedWrites(space_)) return space_.Has("order", kAimedWritesKind);
-        return open(value == kComposedKind ? "order=composed" : "sequence=" + value);
+        return open("sequence=" + value);
       }
       if (option.Sets(&TestOptions::op_timeout) &&
           value == RunKindNamed(kLateRequestsKind).patience) {
         return true;
       }
       if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
-      if (AnyFaultHas({value}, kSendsRequests | kStrikesRequests))
-        return open("order=" + *RequestedFault(value).shape);
+      if (AnyFaultHas({value}, kForcesElections))
+        return open("order=" + RequestedFault(value).shape.value_or(kStrikesKind));
       return value == "none" || open("fault=" + value) || open("shape=" + value) ||
              open("action=" + value);
     };

@@ -9,7 +9,7 @@
 #include "harness/plan/plan_storm.h"
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/sequences/move_strikes.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 #include "workloads/registry.h"
 #include "workloads/types/data_types.h"
 

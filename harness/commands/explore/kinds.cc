@@ -14,18 +14,17 @@ namespace cleave {
 const SearchPreferences& PreferencesOfSearch() {
   static const SearchPreferences preferences = {
       // A storm of leaders finds the most bugs of consensus, and its long runs get about
-      // half of the time. A store that cannot have it gets plain storms instead. Each sequence has
+      // half of the time. A store that cannot have it gets only strikes. Each sequence has
       // shown bugs of real stores. Crash points come next, because a store has dozens, and each
       // takes a restart. A store without a leader gets most of its strikes out of turn.
-      .kinds = {kLeadersKind,  kAimedWritesKind,  kWrittenKind,     kSnapshotsKind,
-                kLeadersKind,  kMixedStormKind,   kStormKind,       kComposedKind,
-                kLeadersKind,  kPointsKind,       kSnapshotsKind,   kWrittenKind,
-                kStrikesKind,  kLeadersKind,      kMaintenanceKind, kStormKind,
-                kWrittenKind,  kLargeValuesKind,  kLeadersKind,     kMixedStormKind,
-                kComposedKind, kRequestsKind,     kSnapshotsKind,   kPointsKind,
-                kWrittenKind,  kLeadersKind,      kRandomKind,      kStrikesKind,
-                kPointsKind,   kMixedStormKind,   kCalmKind,        kLeadersKind,
-                kRecoveryKind, kLateRequestsKind, kLastReplicaKind},
+      .kinds = {kLeadersKind,    kAimedWritesKind, kWrittenKind,     kSnapshotsKind,
+                kLeadersKind,    kStrikesKind,     kLeadersKind,     kPointsKind,
+                kSnapshotsKind,  kWrittenKind,     kLeadersKind,     kMaintenanceKind,
+                kStrikesKind,    kWrittenKind,     kLargeValuesKind, kLeadersKind,
+                kRequestsKind,   kSnapshotsKind,   kPointsKind,      kWrittenKind,
+                kLeadersKind,    kRandomKind,      kStrikesKind,     kPointsKind,
+                kCalmKind,       kLeadersKind,     kRecoveryKind,    kLateRequestsKind,
+                kLastReplicaKind},
       // Six take a few seconds each, and show whether a store keeps its basic promises. They fill
       // the first run, because a short search may have no second. Two reach code that short
       // searches of etcd otherwise miss: receiving a snapshot, and repairing a log. Three strike
@@ -43,7 +42,6 @@ const SearchPreferences& PreferencesOfSearch() {
                 .most_seconds = 10,
                 .work_per_overhead = 0.5,
                 .sequences = 6,
-                .composed = 2,
                 .seconds_of_strikes = 20,
                 .share_of_strikes = 0.75,
                 .rounds = 40},
@@ -52,18 +50,9 @@ const SearchPreferences& PreferencesOfSearch() {
                .most_seconds = 75,
                .work_per_overhead = 3,
                .sequences = 6,
-               .composed = 5,
                .seconds_of_strikes = 40,
                .share_of_strikes = 0.4,
                .rounds = 100},
-      // Restarts, absences and admin operations make nodes need snapshots. The others keep the
-      // store from committing, so they are rarer. The first run has the likely ones.
-      .storm = {.members = 0.3,
-                .restarts = 0.7,
-                .absences = 0.5,
-                .actions = 0.7,
-                .failing_disk = 0.15,
-                .resets = 0.15},
       // Each opens a window that cuts and crashes alone leave shut.
       .companions = {"disk-slow:all", "clock:backwards", "pause:short", "disk-errors:one"},
       // Both take the power while slow disks are behind.
@@ -124,29 +113,11 @@ const RunKind& RunKindNamed(const std::string& name) {
        .rates = {1000, 300},
        .clients = {20},
        .timeouts = {"2s"},
+       .stalls = {false, true},
        .keys = {3, 6},
        // Transactions on hot keys abort or wait for locks, so few would be amid their commit.
        .keys_of_transactions = {192, 192, 96, 192, 48},
        .clients_of_transactions = {30}},
-      // A follower needs a snapshot only if the log grows while it is away.
-      {.name = kMixedStormKind,
-       .workloads = {kKeepsWrites},
-       .thresholds = {kSmall, kSmall, kSmall, kVaried},
-       .nodes = {3, 3, 3, 3, 4},
-       .rates = {300, 1000, 1000},
-       .clients = {10, 20, 20},
-       .timeouts = {"500ms"},
-       .slow_disk = 0.2,
-       .stalls = {false, true}},
-      // Few clients leave the processor to the elections. Four nodes can fall into halves.
-      {.name = kStormKind,
-       .workloads = {kKeepsWrites, kQuick},
-       .thresholds = {kVaried},
-       .nodes = {3, 3, 4},
-       .rates = {300},
-       .clients = {},
-       .timeouts = {"500ms"},
-       .stalls = {true, false}},
       // A sequence names the options that it needs beside these.
       {.name = kWrittenKind,
        .workloads = {kKeepsWrites, kKeepsWrites, kAnyModel},
@@ -155,17 +126,6 @@ const RunKind& RunKindNamed(const std::string& name) {
        .rates = {100, 100, 100, 300},
        .clients = {10, 5},
        .timeouts = {"2s", "500ms", "500ms"}},
-      // Most scenes let a follower catch up, and a slow disk stretches the transfer of a snapshot.
-      {.name = kComposedKind,
-       .workloads = {kKeepsWrites, kKeepsWrites, kApi, kAnyModel},
-       .thresholds = {kSmall, kSmall, kVaried},
-       .nodes = {3, 3, 3, 3, 1, 5},
-       .rates = {100, 100, 300},
-       .clients = {5, 10},
-       .timeouts = {"500ms", "2s"},
-       .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad},
-       .slow_disk = 0.3,
-       .stalls = {false, false, true}},
       // On a single node no other one makes up for a loss, and every strike tests the recovery. An
       // idle store shows the damage that its next write would repair. Only a transaction can be
       // torn between its parts.

@@ -16,11 +16,10 @@ using InTurn = std::vector<T>;
 
 /// The values of the dimensions "order" and "load". Stored searches have these names.
 inline constexpr char kWrittenKind[] = "sequences", kRandomKind[] = "random",
-                      kComposedKind[] = "composed", kPointsKind[] = "points",
-                      kMaintenanceKind[] = "maintenance", kCalmKind[] = "calm",
-                      kRequestsKind[] = "requests", kStormKind[] = "storms",
-                      kMixedStormKind[] = "mixed-storms", kRecoveryKind[] = "recovery",
-                      kLargeValuesKind[] = "large-values", kMovesKind[] = "moves";
+                      kPointsKind[] = "points", kMaintenanceKind[] = "maintenance",
+                      kCalmKind[] = "calm", kRequestsKind[] = "requests",
+                      kRecoveryKind[] = "recovery", kLargeValuesKind[] = "large-values",
+                      kMovesKind[] = "moves";
 inline constexpr char kAimedWritesKind[] = "aimed-writes", kOneFaultKind[] = "one-fault";
 inline constexpr char kRolesKind[] = "roles";
 /// Each plays the sequence of its name, on a store with logs.
@@ -62,8 +61,7 @@ struct RunKind {
   std::string name;
   std::vector<WorkloadClass> workloads;  // These two lists repeat in their order.
   std::vector<Thresholds> thresholds;
-  InTurn<int> nodes, rates;
-  InTurn<int> clients;  // empty: one for each node
+  InTurn<int> nodes, rates, clients;
   InTurn<std::string> timeouts;
   InTurn<std::string> loads = {kSteadyLoad};
   InTurn<std::string> faults = {};     // of which each run has one
@@ -79,9 +77,6 @@ struct RunKind {
   InTurn<std::vector<std::string>> companions = {};
 
   bool SendsOwnRequests() const { return name == kLeadersKind || name == kSnapshotsKind; }
-  bool IsStorm() const {
-    return name == kStormKind || name == kMixedStormKind || SendsOwnRequests();
-  }
 };
 
 /// Any other name is taken for a run whose faults do not vary.
@@ -91,15 +86,10 @@ struct RunLength {
   double seconds, seconds_at_points;  // of the main phase, at least
   double most_seconds;                // of faults that may end at any time, on a quick store
   double work_per_overhead;           // Starting, stopping and judging are the overhead.
-  size_t sequences, composed;         // in one run, at least
+  size_t sequences;                   // in one run, at least
   double seconds_of_strikes;
   double share_of_strikes;  // of the time, on a store without a leader
   int rounds;               // of a storm of leaders
-};
-
-/// The chances of a mixed storm's ingredients.
-struct StormIngredients {
-  double members, restarts, absences, actions, failing_disk, resets;
 };
 
 struct SearchPreferences {
@@ -108,7 +98,6 @@ struct SearchPreferences {
   int early_runs;
   double early_seconds;  // of all runs together; it may end the early runs sooner
   RunLength early, late;
-  StormIngredients storm;
   std::vector<std::string> companions;  // of storms that send their own requests
   std::vector<std::string> sequences_of_late_sync;
   InTurn<std::string> rhythms, beside;

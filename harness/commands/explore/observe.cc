@@ -15,7 +15,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequences.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
 
@@ -76,7 +76,8 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
     if (choice.starts_with("action=")) continue;
     const std::string value = choice.substr(choice.find('=') + 1);
-    if (no_election && choice.starts_with("order=") && RunKindNamed(value).IsStorm()) continue;
+    if (no_election && choice.starts_with("order=") && RunKindNamed(value).SendsOwnRequests())
+      continue;
     const std::string fault = RequestedFault(value).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
   }

@@ -29,9 +29,9 @@ TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
         {"checker": "availability", "data": {"faults": [{"fault": "storm", "effective": true}]}}],
         "effort": {"leaders": 1, "leader-changes": )" +
                                         std::to_string(changes) + "}}");
-    ExploredRun run = {.chosen = {"order=storms", "shape=storm:chase"}};
+    ExploredRun run = {.chosen = {"order=leaders"}};
     ObserveRun(directory.path(), &run);
-    EXPECT_EQ(std::ssize(run.covered), 3 * changes);
+    EXPECT_EQ(std::ssize(run.covered), 2 * changes);
   }
 }
 

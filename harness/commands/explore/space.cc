@@ -17,7 +17,7 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 #include "targets/releases/releases.h"
 #include "workloads/own/api/api_plan.h"
 #include "workloads/own/own_plan.h"
@@ -336,9 +336,6 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
     if (why_not.empty()) why_not = Refusal("nemesis", shapes.empty() ? fault.name : shapes[0]);
   }
   if (why_not.empty() && shapes.empty()) why_not = kNeedNotSurvive;
-  if (fault.name == kStorm && shapes.empty() && SurvivesOne(kStorm) && !GetsStorms(base_)) {
-    why_not = R"(a target without "storm" gets only the storm of strikes)";
-  }
   const double declared = PreferencesOfSearch().declared_weight;
   const bool named = fault.only_by_name || shapes.size() > usual_shapes;
   Add("fault", fault.name, named ? declared : 1, why_not);
@@ -370,21 +367,17 @@ bool SearchSpace::SurvivesOne(const std::string& fault) const {
          !setup_.impossible.contains(fault);
 }
 
-/// A storm brings only what the store must survive one by one.
-std::vector<std::string> SearchSpace::SurvivedStorms() const {
-  const auto survived = std::bind_front(&SearchSpace::SurvivesOne, this);
-  const TargetInfo::Storms& storms = base_.target->storms;
-  if (!GetsStorms(base_) || !survived("partition") || !survived("hold")) return {};
-  std::vector<std::string> words;
-  for (const std::string& shape : StormShapes()) {
-    const std::string word = StormWord(shape);
-    const FaultInfo& row = *ResolveFault(word);
-    if (row.Has(kSendsRequests | kStrikesRequests)) continue;  // It is a kind of run.
-    if (row.Has(kChangesMembers) && !(storms.changes_members && survived("membership"))) continue;
-    if (row.Has(kKillsServers) && !(survived("kill") && survived(shape))) continue;
-    words.push_back(word);
+/// Its selectors are kinds of run. Each leaves out what the store need not survive.
+void SearchSpace::AddStorm(const std::vector<std::string>& survives) {
+  std::string why_not = WhyImpossibleHere(kStorm);
+  if (why_not.empty()) why_not = Refusal("nemesis", kStorm);
+  if (!GetsStorms(base_) && !AnyFaultHas(survives, kForcesElections)) {
+    why_not = R"(a target without "storm" gets only the storm of strikes)";
   }
-  return words;
+  if (IsAvoided(limits_.avoid, kStorm) || !SurvivesOne("partition") || !SurvivesOne("hold")) {
+    why_not = kNeedNotSurvive;
+  }
+  Add("fault", kStorm, 1, limits_.nodes == 1 ? "it needs more nodes" : why_not);
 }
 
 void SearchSpace::AddFaults() {
@@ -402,8 +395,9 @@ void SearchSpace::AddFaults() {
   if (limits_.nodes == 1 && base_.target->single_node) std::erase_if(survives, NeedsOtherNodes);
   if (!Fixed("nemesis") && !Fixed("schedule") && setup_.request.options().rounds == 0 &&
       !(Fixed("sequences") && !base_.options.sequences.empty())) {
-    survives = Both(survives, SurvivedStorms());
-    for (const FaultInfo& fault : Faults()) AddFault(fault, survives);
+    for (const FaultInfo& fault : Faults()) {
+      fault.name == kStorm ? AddStorm(survives) : AddFault(fault, survives);
+    }
     for (const StoreAction& action : base_.target->actions) AddAction(action);
     return;
   }

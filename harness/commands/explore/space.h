@@ -94,7 +94,7 @@ class SearchSpace {
   void AddFault(const FaultInfo& fault, const std::vector<std::string>& survives);
   void AddAction(const StoreAction& action);
   bool SurvivesOne(const std::string& fault) const;
-  std::vector<std::string> SurvivedStorms() const;
+  void AddStorm(const std::vector<std::string>& survives);
   void AddFaults();
   void AddOrders();
   void AddKind(const char* name, bool possible);

@@ -10,10 +10,9 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/plan_storm.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 #include "workloads/own/api/api_plan.h"
 
 namespace cleave {
@@ -63,7 +62,6 @@ void SearchSpace::AddOrders() {
                                 !SequenceOfAimedWrites(*this).empty());
   if (leaderless) return;  // The other kinds of run look for what such a store does not promise.
   for (const char* kind : KindsOfLogs(*this)) AddKind(kind, why_not.empty());
-  AddKind(kComposedKind, why_not.empty() && !FaultsFor(ComposedSequence(), limits_).empty());
   if (!Fixed("nemesis") && why_not.empty()) AddFocusedKinds();
 }
 
@@ -117,8 +115,6 @@ void SearchSpace::AddFocusedKinds() {
                       (Fixed("workload") || Has("workload", TestOptions().workload)) &&
                       Refusal(OptionsOfStorm(*this, kind)).empty());
   }
-  AddKind(kStormKind, storms && !Has("order", kLeadersKind));
-  AddKind(kMixedStormKind, storms);
   if (const std::string& variant = base_.target->storms.variant; storms && !variant.empty()) {
     const std::string why_not = Refusal(Variant(variant));
     if (!why_not.empty()) throw UsageError("the variant in \"storm\" is wrong: " + why_not);

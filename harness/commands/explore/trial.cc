@@ -63,8 +63,6 @@ class Trial {
         !kind.keys_of_transactions.empty() && SendsKeyedTransactions(ChosenWorkload());
     if (ChosenWorkload() == kApiWorkload && !space_.base().target->api.empty()) {
       Set("concurrency", std::to_string(ClientsOfRequests(*space_.base().target, Nodes())));
-    } else if (kind.clients.empty()) {
-      Set("concurrency", std::to_string(Nodes()));
     } else {
       const bool crowd = spread && !turns_.IsStrained();
       PickOption("concurrency", InDecimal(crowd ? kind.clients_of_transactions : kind.clients),
@@ -102,7 +100,7 @@ class Trial {
       if (options_.options().workload == name || Base().workload == name)
         options_ = options_.With(space_.Variant(Pick(name)));
     }
-    if (ChosenWorkload() != kApiWorkload && !kind.IsStorm() && !turns_.IsEarly()) {
+    if (ChosenWorkload() != kApiWorkload && !kind.SendsOwnRequests() && !turns_.IsEarly()) {
       const std::string beside = turns_.PickListed(space_, "beside", PreferencesOfSearch().beside);
       if (beside != "none") Set("beside", beside);
     }
@@ -174,7 +172,7 @@ class Trial {
       // In an application, each workload reaches other code.
       if (!space_.limits().roles.empty()) return weight / traits.weight;
       const bool declared = weight > traits.weight && wanted != WorkloadClass::kApi;
-      if (SuitsClass(traits, wanted) || (declared && !kind.IsStorm())) return weight;
+      if (SuitsClass(traits, wanted) || declared) return weight;
       return weight * PreferencesOfSearch().unsuited_weight;
     });
     Set("workload", name);
@@ -201,7 +199,7 @@ class Trial {
   /// It comes before the faults, because its timers set their pace.
   std::string PickVariant() {
     const std::string& shortest = space_.base().target->storms.variant;
-    const bool storm = turns_.kind().IsStorm() || turns_.kind().name == kStrikesKind;
+    const bool storm = turns_.kind().SendsOwnRequests() || turns_.kind().name == kStrikesKind;
     if (storm && !shortest.empty()) return shortest;
     const Weighted& counts = space_.Values("nodes");
     const auto fits = [&](const std::string& one) {

@@ -12,17 +12,15 @@
 #include "harness/plan/plan_actions.h"
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/actions/action.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/move_strikes.h"
-#include "nemesis/storm/storm.h"
 
 namespace cleave {
 namespace {
 
-constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6, kBeatsPerComposed = 20;
+constexpr double kBeatsPerFault = 2.5, kBeatsPerSequence = 6;
 constexpr double kLongestWaitAtPoints = 8;  // seconds; a slow election says nothing about points
 
 const FaultInfo& FaultOfWord(const std::string& word) { return *ResolveFault(word); }
@@ -37,16 +35,14 @@ class FaultChooser {
     if (turns_.kind().SendsOwnRequests()) return ChooseLeaderStorm();
     if (kind == kStrikesKind) return ChooseStrikes();
     const bool calm = kind == kCalmKind || kind == kRequestsKind;
-    const bool paced = !calm && !turns_.kind().IsStorm();
     const std::string rhythm =
-        paced ? turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms) : "";
+        calm ? "" : turns_.PickListed(space_, "rhythm", PreferencesOfSearch().rhythms);
     beat_ = BeatOfTrial(trial_, rhythm);
     run_.seconds = trial_.seconds;
     if (kind == kWrittenKind) AddWritten();
     if (kind == kRolesKind) AddTurnsOfRoles();
     if (kind == kRandomKind) AddRandom();
     if (kind == kOneFaultKind) AddOneFault();
-    if (kind == kComposedKind) AddComposed();
     if (kind == kPointsKind) AddPoints();
     if (kind == kMaintenanceKind) AddMaintenance();
     if (kind == kMovesKind) AddMoves();
@@ -54,20 +50,13 @@ class FaultChooser {
     if (kind == kLastReplicaKind || kind == kLateRequestsKind) AddSequenceOfLogs(kind);
     if (kind == kRecoveryKind) AddRecovery();
     if (kind == kLargeValuesKind) AddRestarts();
-    if (kind == kStormKind) AddStorm();
-    if (kind == kMixedStormKind) AddMixedStorm();
     if (calm && random_.Chance(0.4)) AddCalmActions();
     // A sequence may restart all nodes, so it gets longer than a storm.
     const TestOptions& base = space_.base().options;
-    const bool plays = kind == kWrittenKind || kind == kComposedKind || !base.sequences.empty();
+    const bool plays = kind == kWrittenKind || !base.sequences.empty();
     if (plays && !OnlyConverges(base.consistency))
       ShortenRecovery(static_cast<double>(base.recovery_time) / 2e9);
-    const std::vector<bool>& stalls = turns_.kind().stalls;
-    const bool has_stalls = std::ranges::any_of(
-        faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
-    if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls && turns_.aim().empty()) {
-      MayAdd(1, {kLogStalls});
-    }
+    MayAddStalls();
     std::erase_if(faults_, [this, all = faults_](const std::string& word) {
       return ClashesWithMembership(*space_.base().target, all, word);
     });
@@ -115,13 +104,21 @@ class FaultChooser {
     return !word.empty();
   }
 
+  void MayAddStalls() {
+    const std::vector<bool>& stalls = turns_.kind().stalls;
+    const bool has_stalls = std::ranges::any_of(
+        faults_, [](const std::string& word) { return RequestedFault(word).fault == kStallPoint; });
+    if (stalls[turns_.RunsOfKind() % stalls.size()] && !has_stalls && turns_.aim().empty()) {
+      MayAdd(1, {kLogStalls});
+    }
+  }
+
   /// An action that takes a node away needs a healthy cluster, and may outlast a short run.
   void AddActions(int64_t count) {
     const size_t before = faults_.size();
     const auto fits = [&](const std::string& name) {
       const StoreAction& action = *FindAction(space_.base().target->actions, name);
       const bool removes = action.changes_members || action.then == StoreAction::kReplace;
-      if (turns_.kind().IsStorm()) return !removes && !action.disrupts;
       // Only the first may remove members, because two such actions clash.
       return !Has(name) && !(removes && (turns_.IsEarly() || faults_.size() > before));
     };
@@ -215,45 +212,12 @@ class FaultChooser {
   }
 
   TrialFaults ChooseStrikes() {
-    run_.options = OptionsOfStorm(space_, kStrikesKind);
+    MayAddStalls();
+    run_.options = OptionsOfStorm(space_, kStrikesKind, faults_);
     // A store that only converges keeps its whole recovery time, in which the replicas must agree.
     if (!OnlyConverges(space_.base().options.consistency)) ShortenRecovery();
     run_.seconds = std::max(trial_.seconds, turns_.Length().seconds_of_strikes);
     return run_;
-  }
-
-  /// Makes room for several elections, and returns the seconds of one; 0 if that is unknown.
-  double StretchStorm() {
-    constexpr double kElectionsOfStorm = 8, kSlowElection = 2;
-    // Its timers are shorter than those with which the failover was measured.
-    if (!space_.base().target->storms.variant.empty()) return 0;
-    run_.seconds = std::max(run_.seconds, kElectionsOfStorm * trial_.failover);
-    if (trial_.failover > kSlowElection) run_.prefers["rate"] = "100";
-    return trial_.failover;
-  }
-
-  /// It lasts for the whole run. The chase comes first, because it has the most elections.
-  void AddStorm() {
-    if (turns_.RunsOfKind() == 0) MayAdd(1, {StormWord(kChaseStorm)});
-    if (faults_.empty()) AddShapeOf(kStorm);
-    StretchStorm();
-    SetInterval(run_.seconds / 4);
-  }
-
-  /// The ingredients come and go about once a second. A storm has only one selector, so beside
-  /// changes of members the restarts come from the fault kill.
-  void AddMixedStorm() {
-    const StormIngredients& chance = PreferencesOfSearch().storm;
-    const auto storm = StormWord;
-    const bool members = MayAdd(chance.members, {storm(kMembersStorm)});
-    if (!members) MayAdd(chance.restarts, {storm(kKillStorm), storm(kPowerStorm)});
-    if (faults_.empty() && !MayAdd(1, {storm(kPlainStorm), storm(kChaseStorm)})) AddShapeOf(kStorm);
-    MayAdd(members ? chance.restarts : chance.absences, {"kill:one"});
-    MayAdd(turns_.kind().slow_disk, {"disk-slow:one"});
-    MayAdd(chance.failing_disk, {"disk-errors:one"});
-    if (Draws(chance.resets)) AddShapeOf("reset");
-    if (Draws(chance.actions)) AddActions(1);
-    SetInterval(std::max(0.5, StretchStorm()));
   }
 
   void AddPointFault() {
@@ -296,9 +260,10 @@ class FaultChooser {
   }
 
   double MostSeconds() const {
+    constexpr double kBeatsOfOverhead = 20;
     const RunLength& length = turns_.Length();
     return std::max({length.most_seconds, 2 * trial_.seconds,
-                     length.work_per_overhead * kBeatsPerComposed * beat_});
+                     length.work_per_overhead * kBeatsOfOverhead * beat_});
   }
 
   size_t CountFor(double beats, size_t least) const {
@@ -439,28 +404,6 @@ class FaultChooser {
     const uint64_t first = Random::For(turns_.tonight().first_seed, "moves").Below(length);
     const std::string turn = std::to_string(first + kStrikesOfRun * turns_.RunsOfKind());
     Play({Join({kMovesSequence, turn}, ":")}, kStrikesOfRun, kBeatsPerSequence);
-  }
-
-  void AddComposed() {
-    if (Chooses()) {
-      const std::set<std::string> possible = ComposableFaults(space_.limits());
-      for (const char* fault : {"kill", "partition"}) {
-        if (possible.contains(fault)) faults_.emplace_back(fault);
-      }
-      if (possible.contains("disk-slow") && Draws(turns_.kind().slow_disk)) {
-        faults_.emplace_back("disk-slow");
-      }
-      const std::string further = Pick("fault", [&](const std::string& fault) {
-        return possible.contains(fault) && !Has(fault) && !StrikesAtPoints(FaultOfWord(fault));
-      });
-      if (!further.empty()) faults_.push_back(further);
-      if (faults_.empty() || random_.Chance(0.55)) AddPointFault();
-      if (faults_.empty() || random_.Chance(0.5)) AddActions(random_.Between(1, 2));
-    }
-    const size_t rounds = CountFor(kBeatsPerComposed, turns_.Length().composed);
-    Play({kComposedSequence}, rounds, kBeatsPerComposed);
-    // Nothing is left uncovered if it ends early, and the next run has other settings.
-    run_.seconds = MostSeconds();
   }
 
   /// Each action meets each sequence that aims at one. Or crashes come at any time, because what

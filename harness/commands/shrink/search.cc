@@ -22,9 +22,9 @@ struct ShrinkPass {
   bool major;
 };
 constexpr ShrinkPass kShrinkPasses[] = {
-    {FewerLines, true},     {FewerStrikes, true}, {FewerFaults, true}, {WithoutStorms, true},
-    {FoldedFaults, true},   {LeastLoad, true},    {FewerNodes, false}, {FewerRounds, false},
-    {PlainerStorms, false}, {LessTime, false},    {LessLoad, false},   {PlainerRoles, false},
+    {FewerLines, true},   {FewerStrikes, true}, {FewerFaults, true},   {WithoutStorms, true},
+    {FoldedFaults, true}, {LeastLoad, true},    {FewerNodes, false},   {FewerRounds, false},
+    {LessTime, false},    {LessLoad, false},    {PlainerRoles, false},
 };
 
 Scenarios Joined(Scenarios first, const Scenarios& second) {

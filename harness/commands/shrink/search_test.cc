@@ -111,14 +111,14 @@ TEST(ShrinkSearch, ARunThatIsLongerThanTheBudgetShrinksWithOneJob) {
             (std::vector<std::string>{"at 1 s: kill leader", "at 2 s: end kill"}));
 }
 
-/// A storm of 20 s with ten rounds a second, and stalls at so many kinds of line.
-Original StormyRun(const std::string& shape, int kinds = 0) {
+/// A storm of leaders of 20 s with ten rounds a second, and stalls at so many kinds of line.
+Original StormyRun(int kinds = 0) {
   Original run = RunWith({});
   run.recorded.time = 22 * kSecond;
   run.accused = {15 * kSecond};
   for (int round = 10; round < 210; ++round) run.rounds.push_back(round * kSecond / 10);
   std::vector<ScheduledFault>& faults = run.recorded.schedule.faults;
-  faults = {{kSecond, "start-storm", {{"shape", shape}, {"seed", 1000}}},
+  faults = {{kSecond, "start-storm", {{"shape", "leaders"}, {"seed", 1000}}},
             {21 * kSecond, "stop-storm", nullptr}};
   if (kinds == 0) return run;
   Json stalls = {{"shape", "log"}};
@@ -136,7 +136,7 @@ TEST(ShrinkSearch, ARareRaceKeepsItsOneLogLine) {
       const bool opens = HasStorm(s) && std::ranges::contains(lines, "k");
       return opens ? 0.8 / static_cast<double>(lines.size()) : 0;
     });
-    const auto steps = ShrinkWhole(StormyRun("rounds", 16), trials, {4}).steps;
+    const auto steps = ShrinkWhole(StormyRun(16), trials, {4}).steps;
     ASSERT_FALSE(steps.empty()) << seed;
     EXPECT_EQ(StalledLines(steps.back().scenario), std::vector<std::string>{"k"}) << seed;
   }
@@ -146,22 +146,12 @@ TEST(ShrinkSearch, ARaceKeepsBothOfItsLogLines) {
   const std::vector<std::string> both = {"b", "e"};
   ModelTrials trials(
       1, [&](const Scenario& s) { return std::ranges::includes(StalledLines(s), both); });
-  const Scenario small = ShrinkWhole(StormyRun("rounds", 6), trials, {4}).steps.back().scenario;
+  const Scenario small = ShrinkWhole(StormyRun(6), trials, {4}).steps.back().scenario;
   EXPECT_EQ(StepsInWords(small)[0], "at 1 s: stall the threads that log `b`, `e`");
 }
 
-TEST(ShrinkSearch, AStormKeepsTheRoundsBeforeTheAnomaly) {
-  const Original run = StormyRun("rounds");
-  const Scenario last = LastRounds(run, run.recorded).at(0);
-  EXPECT_EQ(last.schedule.faults[0].value["seed"], 1120);
-  EXPECT_EQ(last.time, 5 * kSecond);
-  ModelTrials trials(1, HasStorm);
-  EXPECT_EQ(StepsInWords(ShrinkWhole(StormyRun("chase"), trials, {4}).steps.back().scenario),
-            (std::vector<std::string>{"at 1 s: storm rounds", "at 2 s: end storm"}));
-}
-
 TEST(ShrinkSearch, AStormOfLeadersLosesTheRoundsThatDoNotMatter) {
-  const Original run = StormyRun("leaders");
+  const Original run = StormyRun();
   const Json last = LastRounds(run, run.recorded).at(0).schedule.faults[0].value;
   EXPECT_EQ(last["seed"], run.recorded.schedule.faults[0].value["seed"]);
   ModelTrials trials(1, [](const Scenario& s) {
@@ -178,14 +168,14 @@ TEST(ShrinkSearch, AShortStormThatMissesOnceIsStillTaken) {
   ModelTrials trials(1, [&](const Scenario& s) {
     return HasStorm(s) && s.time >= 5 * kSecond && (s.time > 5 * kSecond || ++short_runs > 1);
   });
-  EXPECT_EQ(ShrinkWhole(StormyRun("chase"), trials, {4}).steps.at(0).scenario.time, 5 * kSecond);
+  EXPECT_EQ(ShrinkWhole(StormyRun(), trials, {4}).steps.at(0).scenario.time, 5 * kSecond);
 }
 
 TEST(ShrinkSearch, TwoChangesOfLeaderReplaceAStormThatFailsOnlyIfItIsLong) {
   ModelTrials trials(1, [](const Scenario& s) {
     return HasStorm(s) ? s.time > 20 * kSecond : !StartsOf(s, "hold").empty() && FaultCount(s) > 1;
   });
-  const ShrinkTrail trail = ShrinkWhole(StormyRun("chase"), trials, {4});
+  const ShrinkTrail trail = ShrinkWhole(StormyRun(), trials, {4});
   const std::vector<std::string> steps = StepsInWords(trail.steps.back().scenario);
   EXPECT_EQ(steps.at(0), "after 20 ok operations: partition leader");
   EXPECT_EQ(steps.at(1), "0.03 s after another node leads: hold leader");
@@ -203,14 +193,16 @@ TEST(ShrinkSearch, FewerFaultsAreNoGainIfTheyTakeLongerToFail) {
 }
 
 TEST(ShrinkSearch, AStormBecomesOnlyAFaultThatItContains) {
-  const auto first_step = [](const std::string& shape, const std::string& enough) {
+  const auto first_step = [](const Json& without, const std::string& enough) {
     ModelTrials trials(
         1, [&](const Scenario& s) { return HasStorm(s) || !StartsOf(s, enough).empty(); });
-    return StepsInWords(ShrinkWhole(StormyRun(shape), trials, {4}).steps.back().scenario)[0];
+    Original run = StormyRun();
+    run.recorded.schedule.faults[0].value["without"] = without;
+    return StepsInWords(ShrinkWhole(run, trials, {4}).steps.back().scenario)[0];
   };
-  EXPECT_EQ(first_step("rounds", "partition"), "at 1 s: partition leader");
-  EXPECT_EQ(first_step("kill", "kill"), "at 1 s: kill leader");
-  EXPECT_EQ(first_step("rounds", "kill"), "at 1 s: storm rounds");
+  EXPECT_EQ(first_step(Json::array({"kill"}), "partition"), "at 1 s: partition leader");
+  EXPECT_EQ(first_step(Json::array(), "kill"), "at 1 s: kill leader");
+  EXPECT_TRUE(first_step(Json::array({"kill"}), "kill").contains("storm"));
 }
 
 TEST(ShrinkSearch, ARaceWithoutFaultsKeepsTwoClientsAndOneKey) {
@@ -257,7 +249,7 @@ TEST(ShrinkSearch, TheResultIsNeverLargerThanTheRun) {
 
 TEST(ShrinkSearch, AStormBecomesNeitherMoreFaultsThanItsRoundsNorMoreClients) {
   for (uint64_t seed = 1; seed <= 12; ++seed) {
-    Original run = StormyRun(seed % 2 == 0 ? "leaders" : "chase");
+    Original run = StormyRun();
     run.rounds.resize(1 + seed % 3);
     ModelTrials trials(seed, [seed](const Scenario& s) {
       const double work = static_cast<double>(FaultCount(s) * s.clients * seed);
@@ -279,7 +271,7 @@ TEST(ShrinkSearch, IfOnlyLongerTestsFailTheRunStaysAsItIs) {
 }
 
 TEST(ShrinkSearch, ChangesOfLeaderAreNoLongerThanTheStormThatTheyReplace) {
-  Original run = StormyRun("chase");
+  Original run = StormyRun();
   run.as_run = run.recorded;
   run.as_run.time = 4800 * kMillisecond;
   ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "hold").empty(); });
@@ -287,7 +279,7 @@ TEST(ShrinkSearch, ChangesOfLeaderAreNoLongerThanTheStormThatTheyReplace) {
 }
 
 TEST(ShrinkSearch, AStormThatPlayedNoRoundIsNotReplaced) {
-  Original run = StormyRun("leaders");
+  Original run = StormyRun();
   run.rounds.clear();
   ModelTrials trials(1, [](const Scenario& s) {
     EXPECT_TRUE(StartsOf(s, "partition").empty() && StartsOf(s, "kill").empty());
@@ -302,7 +294,7 @@ TEST(ShrinkSearch, TheFirstFaultWaitsForAWrite) {
   ModelTrials trials(1, [](const Scenario& s) { return !StartsOf(s, "kill").empty(); });
   EXPECT_EQ(StepsInWords(ShrinkWhole(run, trials, {4}).steps.back().scenario).at(0),
             "at 1 s, or once the store serves: kill leader");
-  run = StormyRun("leaders");
+  run = StormyRun();
   run.write_function = "write";
   EXPECT_EQ(StepsInWords(Handovers(run, run.recorded).at(0)).at(0),
             "after 10 ok writes: partition leader");

@@ -1,4 +1,4 @@
-// Round n of a storm draws from its seed plus n, so a higher seed skips the first rounds.
+// See storm_candidates.h.
 #include "harness/commands/shrink/storm_candidates.h"
 
 #include "harness/base/json_at.h"
@@ -8,7 +8,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/leaders/leader_storm.h"
 #include "nemesis/points/log_stall_fault.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {
@@ -79,10 +79,6 @@ Scenario Window(const Original& original, const std::set<std::string>& kinds, in
     kept.insert(i);
     if (StartsLeaderStorm(start))
       begin -= std::min(begin, KeepRounds(original, begin, end, &start));
-    if (!StartsStorm(start) || StartsLeaderStorm(start)) continue;
-    const auto skipped = [&](int64_t round) { return round >= start.at && round < begin; };
-    start.value["seed"] =
-        CountAt(start.value, "seed") + std::ranges::count_if(original.rounds, skipped);
   }
   for (ScheduledFault& fault : faults)
     fault.at = std::clamp(fault.at, begin, end) - begin + kSecond;
@@ -244,18 +240,6 @@ Scenarios FewerRounds(const Original&, const Scenario& scenario) {
     }
   }
   return list;
-}
-
-Scenarios PlainerStorms(const Original&, const Scenario& scenario) {
-  Scenario plain = scenario;
-  plain.change = "storms without extras";
-  bool changed = false;
-  for (ScheduledFault& fault : plain.schedule.faults) {
-    if (!StartsStorm(fault) || StartsLeaderStorm(fault) || StartsStrikes(fault)) continue;
-    changed = changed || TextAt(fault.value, "shape", kPlainStorm) != kPlainStorm;
-    fault.value["shape"] = kPlainStorm;
-  }
-  return changed ? Scenarios{plain} : Scenarios{};
 }
 
 }  // namespace cleave

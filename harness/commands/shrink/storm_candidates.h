@@ -26,7 +26,5 @@ Scenarios Handovers(const Original& original, const Scenario& scenario);
 Scenarios WithoutStorms(const Original& original, const Scenario& scenario);
 /// A storm of leaders without one of its rounds, or without one ingredient.
 Scenarios FewerRounds(const Original& original, const Scenario& scenario);
-/// Storms without their bursts, crashes and changes of members.
-Scenarios PlainerStorms(const Original& original, const Scenario& scenario);
 
 }  // namespace cleave

@@ -44,8 +44,7 @@ TEST(ShrinkWords, EachRemainingRoundOfAStormSaysWhatItDoes) {
 TEST(ShrinkWords, ARoundInADrawnOrderSaysWhomItStrikesAndWhen) {
   int drawn = 0;
   for (int seed = 1; seed <= 100; ++seed) {
-    const Json value = {
-        {"shape", "leaders"}, {"seed", seed}, {"wide", true}, {"reorders", true}, {"rounds", {9}}};
+    const Json value = {{"shape", "leaders"}, {"seed", seed}, {"rounds", {9}}};
     const std::optional<FaultOrder> order = DrawLeaderRound(ReadLeaderStorm(value), 3, 3).order;
     const std::string line = RoundsInWords(value, 3).at(0);
     const auto says = [&line](const std::string& words) { return line.contains(words); };

@@ -34,7 +34,7 @@ void SetUpLateAnswers(const LiveRun& run) {
   if (!has_table || follows_answers || run.plan.options.running) return;
   run.setup.listen = [&context = run.nemesis.context()] {
     constexpr int64_t kFailovers = 4, kUsualFailover = 2 * kSecond;
-    return kFailovers * std::max(kUsualFailover, 2 * context.store_timeout);
+    return kFailovers * std::max(kUsualFailover, 2 * context.timeouts.ElectionTimeout());
   };
 }
 

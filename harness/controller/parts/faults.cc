@@ -17,8 +17,6 @@
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/service_gate.h"
-#include "nemesis/storm/client_pause.h"
-#include "nemesis/storm/extras.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -73,17 +71,23 @@ std::shared_ptr<RunPart> CuesPart(Cues* cues) {
   return PartOf({.take = take});
 }
 
-/// A store that keeps its clients waiting at its start is probably holding its first election. A
-/// storm would need many rounds to find so long a timeout by itself.
+/// A storm would need many rounds to find a long election timeout by itself.
 std::shared_ptr<RunPart> FirstElectionPart(FaultContext* context) {
   const auto take = [context, began = int64_t{-1}, over = false](const Event& event) mutable {
     if (began < 0) began = event.time;
     if (over || (event.process != kNemesis && event.type != EventType::kOk)) return;
     over = true;
-    const int64_t waited = event.time - began;
-    if (event.process != kNemesis && waited > kSecond) context->store_timeout = waited / 2;
+    if (event.process != kNemesis) context->timeouts.SawFirstAnswer(event.time - began);
   };
   return PartOf({.take = take});
+}
+
+/// How long a client rests after a refusal. A leader is often gone before the usual pause is over.
+/// But refused operations count towards --rate, so they may take only half of it.
+int64_t PauseInStorm(const TestOptions& options) {
+  constexpr double kShortest = 20 * kMillisecond, kUsual = 100 * kMillisecond;
+  const double pause = options.rate > 0 ? 2.0 * kSecond * options.concurrency / options.rate : 0;
+  return static_cast<int64_t>(std::clamp(pause, kShortest, kUsual));
 }
 
 }  // namespace
@@ -125,7 +129,6 @@ void SetUpStorms(const LiveRun& run) {
   };
   run.setup.parts.push_back(PartOf({.before_clients = share_clients}));
   context.directory = run.setup.directory.path();
-  const Workload& workload = run.plan.workload;
   // A shipped store is tested as on a machine of its own, and a stack has a sequence for this.
   const TargetInfo& info = *run.plan.target;
   const Json file = run.setup.target.Description();
@@ -133,10 +136,9 @@ void SetUpStorms(const LiveRun& run) {
                             file.contains("start") &&
                             !LiesIn(info.file, TargetsFolder().native()) &&
                             !std::ranges::contains(info.avoid, "restart-container");
-  context.spare_keys = !workload.file && TakesBursts(run.setup.target, workload.interface);
   const TestOptions& options = run.plan.options;
   if (AnyFaultHas(options.nemesis, kForcesElections)) {
-    run.setup.client_pause = PauseInStorm(options.concurrency, options.rate);
+    run.setup.client_pause = PauseInStorm(options);
     run.setup.parts.push_back(FirstElectionPart(&context));
   }
 }

@@ -6,8 +6,7 @@
 #include "harness/run/generators/generator_parts.h"
 #include "nemesis/leaders/stage.h"
 #include "nemesis/points/point_fault.h"
-#include "nemesis/storm/extras.h"
-#include "nemesis/storm/storm.h"
+#include "nemesis/storm_names.h"
 
 namespace cleave {
 namespace {
@@ -45,9 +44,9 @@ class LeaderStormPart : public RunPart {
  public:
   LeaderStormPart(const LiveRun& run, const StormEquipment& equipment)
       : run_(run), stage_{run.setup.workload, equipment.without}, equipment_(equipment) {
-    const Target& target = run.setup.target;
+    const TargetTraits& traits = run.setup.target.Traits();
     const bool cheap =
-        !target.Traits().users_client || TakesBursts(target, stage_.workload.interface);
+        !traits.users_client || traits.types_for_bursts.contains(stage_.workload.interface);
     stage_.width = cheap ? kWidthOfStorm : kWidthWithProcesses;
     stage_.recovery_time = std::chrono::nanoseconds(run.plan.options.recovery_time);
     stage_.snapshots = SnapshotSourcesOf(*run.plan.target);

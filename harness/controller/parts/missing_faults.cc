@@ -50,7 +50,7 @@ void SetUpMissingFaults(const LiveRun& run) {
   // These take power losses as one of their means, and otherwise only kill.
   const auto does_less = [](const std::string& word) {
     const FaultInfo* const row = ResolveFault(word);
-    return row != nullptr && (row->Has(kSendsRequests | kStrikesRequests) ||
+    return row != nullptr && (row->Has(kForcesElections) ||
                               (row->Has(kHasFallback) && !row->also_needs.empty()));
   };
   const FaultInfo& power = *FindFault("power-loss");

@@ -81,14 +81,6 @@ void SetUpOvertime(const LiveRun& run) {
     if (IsAction(*FindFault(fault))) return nemesis.context().actions->Of(fault).busy;
     return std::nullopt;
   };
-  // A search chooses the length of its first storms before it knows the store's timers.
-  const bool in_search =
-      plan.search_ends && !AnyFaultHas(options.nemesis, kSendsRequests | kStrikesRequests);
-  stage.least_time = [&nemesis, in_search](const std::string& f) {
-    constexpr int64_t kTimeoutsOfStorm = 10;
-    const bool counts = in_search && FindFault(f)->Has(kForcesElections);
-    return counts ? kTimeoutsOfStorm * nemesis.context().store_timeout : 0;
-  };
   stage.heal = [&nemesis] { return nemesis.HealOps(); };
   stage.all_running = [&cluster = run.setup.cluster] {
     return std::ranges::all_of(cluster.nodes(), [](const auto& node) { return node->Running(); });

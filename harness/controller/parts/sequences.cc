@@ -171,6 +171,7 @@ void SetUpSequences(const LiveRun& run) {
   if (setup->workload.write_once) LetSequencesSend(run, &stage);
   LetSequencesTakeRoles(run, &stage);
   stage.avoid = info.avoid;
+  stage.timeouts = &context.timeouts;
   stage.coordinators = context.Coordinators();
   stage.leader_only = setup->target.Traits().leader.serves_alone == true;
   stage.guesses_leader = setup->target.Traits().leader.told_by == Leadership::kNobody;
@@ -178,7 +179,6 @@ void SetUpSequences(const LiveRun& run) {
     stage.time_to_settle = rules->TimeToSettle().count();
   }
   stage.actions = info.actions;
-  stage.hunting = [&run] { return !run.nemesis.points().busy.empty(); };
   run.cues.Follow(GuideSequences(setup->options, std::move(stage)));
   setup->parts.push_back(std::make_shared<SequencesPart>(&run.cues));
 }

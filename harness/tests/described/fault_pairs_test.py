@@ -15,11 +15,13 @@ from scripted_test import run_and_report
 
 SCHEMA = (HERE.parents[2] / "targets/schemas/schedule.schema.json").read_text()
 # These come first, because they clash with others, or because their healing needs all nodes.
-FIRST = ["storm:members", "membership", "replace", "upgrade"]
-SELECTORS = ["storm:kill", "storm:power-loss", "stall-point:log", "crash-point:kill",
-             "crash-point:power-loss", "crash-point:power-loss-strict"]
+FIRST = ["membership", "replace", "upgrade"]
+SELECTORS = ["stall-point:log", "crash-point:kill", "crash-point:power-loss",
+             "crash-point:power-loss-strict"]
 NAMES = re.findall(r'"start-([a-z-]+)"', SCHEMA)
-ROWS = [row for row in dict.fromkeys(FIRST + NAMES + SELECTORS) if row != "delete-pod"]
+# A storm has its own rule for the faults that may join it.
+ROWS = [row for row in dict.fromkeys(FIRST + NAMES + SELECTORS)
+        if row not in ("delete-pod", "storm")]
 ON_LINKS = {"partition", "hold", "delay", "loss", "duplicate", "reorder", "corrupt", "rate",
             "reset", "flap"}
 OPTIONS = {"upgrade": UPGRADE,
@@ -34,9 +36,7 @@ def fault_of(row):
 def start_and_stop(row, node):
     fault, _, selector = row.partition(":")
     value = {"links": [f"{node}>n1"]} if fault in ON_LINKS else {"nodes": [node]}
-    if fault == "storm":
-        value = {"shape": selector or "rounds"}
-    elif fault.endswith("-point"):
+    if fault.endswith("-point"):
         value |= {"how": selector} if selector else {}
         value |= {} if selector == "log" else {"call": "write"}
         fault += "#" + node
@@ -65,9 +65,7 @@ class Pairs(Case):
         return run.returncode, (self.folder / "output").read_text()
 
     def refused_beside(self, first):
-        # Only one storm is in force at a time.
-        others = [row for row in ROWS[ROWS.index(first) + 1:]
-                  if not fault_of(row) == fault_of(first) == "storm"]
+        others = ROWS[ROWS.index(first) + 1:]
         refused = set()
         code, said = self.play(first, others)
         while clash := re.search(r"(\S+) cannot be combined with ([a-z-]+)", said):
@@ -99,8 +97,7 @@ class FirstThird(Pairs):
     START = 0
 
     def test_only_changes_of_members_refuse_another_row(self):
-        needy = {"replace", "upgrade", "damage", "disk-lies"}
-        clashes = {"storm:members": {"upgrade", "membership"}, "membership": needy | {"storm"}}
+        clashes = {"membership": {"replace", "upgrade", "damage", "disk-lies"}}
         for row in ROWS[self.START:-1:3]:
             with self.subTest(row):
                 self.assertEqual(self.refused_beside(row), clashes.get(row, set()))

@@ -11,7 +11,7 @@ LOAD = ["--workload", "set", "--concurrency", "3", "--rate", "100", "--seed", "1
 UPGRADE = ["--upgrade", "--set unused=2"]
 PROBE = {"leader": {"url": URL + "/status", "expect": {"$.leads": True}, "term": "$.term"},
          "consensus_terms": True}
-MEMBERS = {"join": ["true"], "leave": ["true"], "storm": {"changes_members": True}}
+MEMBERS = {"join": ["true"], "leave": ["true"]}
 
 
 def store(habit="plain", **keys):
@@ -54,22 +54,11 @@ class Rows(Scheduled):
 
     def test_a_change_of_members_is_refused_beside_faults_that_need_all(self):
         target = store(**PROBE, **MEMBERS)
-        pairs = [("membership", fault) for fault in ["upgrade", "replace", "damage", "disk-lies"]]
-        for change, fault in [*pairs, ("storm:members", "upgrade")]:
-            said = self.run_store(254, target, "--nemesis", f"{change},{fault}")
-            self.assertIn(f"{change} cannot be combined with {fault}", said)
-        steps = [step("start-upgrade#2"), step("start-storm", shape="members")]
-        self.assertIn("storm:members cannot be combined", self.play(254, target, steps))
-
-    def test_a_storm_of_members_runs_with_a_warning_beside_a_lost_disk(self):
-        faults = ["replace", "damage", "disk-lies"]
-        # The run ends before its first fault, so it is vacuous.
-        said = self.run_store(2, store(**PROBE, **MEMBERS), *LOAD, "--ops", 20, "--nemesis",
-                              ",".join(["storm:members", *faults]), "--nemesis-interval", "10m")
-        for fault in faults:
-            warning = f"storm:members removes members that the store may need to survive {fault}"
-            self.assertIn(warning, said)
-            self.assertIn(warning, self.stored("report.html"))
+        for fault in ["upgrade", "replace", "damage", "disk-lies", "storm"]:
+            said = self.run_store(254, target, "--nemesis", f"membership,{fault}")
+            self.assertIn(f"membership cannot be combined with {fault}", said)
+        steps = [step("start-upgrade#2"), step("start-membership")]
+        self.assertIn("membership cannot be combined", self.play(254, target, steps))
 
     def test_a_stalled_line_proves_no_order(self):
         facts = [{"log": "in term (?P<term>[0-9]+)", "durable": ["term"], "committed": ["term"]}]

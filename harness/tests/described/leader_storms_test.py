@@ -117,8 +117,7 @@ class Reordered(StormCase):
     after its vote, and round 9 pauses the leader before the cut."""
 
     def repeat(self, code, store, rounds, *arguments, **changes):
-        storm = {"shape": "leaders", "seed": 1, "wide": True, "reorders": True, "rounds": rounds}
-        storm |= changes
+        storm = {"shape": "leaders", "seed": 1, "rounds": rounds} | changes
         schedule = self.write("storm.json", {"faults": [
             {"at": 0.5, "f": "start-storm", "value": storm}]})
         return self.run_store(code, store, "--schedule", schedule, "--time-limit", "3m",
@@ -141,11 +140,11 @@ class Reordered(StormCase):
         store["facts"] = [{"log": "(?P<role>follower|candidate|leader) in term (?P<term>[0-9]+)"}]
         self.assertIn("two-leaders", self.repeat(1, store, [8]))
         self.assertIn("whose links closed after 2 messages", self.stored("rounds.jsonl"))
-        # The recorded round does the same with a seed that draws no order at all.
+        # The recorded round does the same with another seed, and with the keys of older releases.
         storm = json.loads(self.stored("schedule.json"))["faults"][0]["value"]
         self.assertEqual([drawn["round"] for drawn in storm["drawn"]], [8])
         self.assertIn("two-leaders", self.repeat(1, store, [8], drawn=storm["drawn"], seed=2,
-                                                 reorders=False))
+                                                 wide=True, reorders=True))
         self.assertIn("whose links closed after 2 messages", self.stored("rounds.jsonl"))
 
 

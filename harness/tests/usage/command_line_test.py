@@ -61,7 +61,7 @@ class Words(unittest.TestCase):
             "test raft --nemesis=kill:lead": "--nemesis=kill:leader",
             "test example-store --set q": "quorum=1 quorum=2",
             "test postgres --isolation rep": "repeatable-read",
-            "test raft --sequences compo": "composed", "check -c read-com": "read-committed",
+            "test raft --sequences usu": "usual", "check -c read-com": "read-committed",
             "test raft --on-failure ho": "hold", "test etcd -w api": "api",
             "init a --language r": "rust", "gallery run al": "all", "test raft --store ": "",
         }.items():

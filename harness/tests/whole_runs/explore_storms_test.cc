@@ -84,7 +84,7 @@ TEST_F(Exploring, TheFaultsOfAStoreWithoutALeaderFollowFromItsPromise) {
     const std::string words = Trials(top_ / (promise + ".json"), 60);
     EXPECT_THAT(words, testing::AllOf(HasSubstr("storm:strikes"),
                                       testing::Not(HasSubstr("storm:leaders"))));
-    for (const char* text : {"blackout", "composed", "storm:kill"}) {
+    for (const char* text : {"blackout", "crash-all"}) {
       EXPECT_EQ(words.contains(text), promise == "linearizable") << text;
     }
   }

@@ -80,23 +80,9 @@ TEST_F(Exploring, AnApplicationGetsTheTurnsOfItsRolesForEachWorkloadAndNoFaultWi
   EXPECT_THAT(runs[0] + runs[1], HasSubstr("--workload counter"));
   for (const char* text : {"clock-of-role", "pause-store", ":app:one", ":db:one", "storm:strikes"})
     EXPECT_THAT(words, HasSubstr(text));
-  for (const char* text : {"blackout", "--nodes", ":majority", ":leader", "storm:chase"})
+  for (const char* text : {"blackout", "--nodes", ":majority", ":leader", "storm:leaders"})
     EXPECT_THAT(words, Not(HasSubstr(text)));
   EXPECT_THAT(Trials("raft", 30), Not(HasSubstr("crash-instance")));
-}
-
-TEST_F(Exploring, WithoutTheStormOfLeadersAChaseLastsForSeveralFailovers) {
-  top_.Write("kv.json", kFileOfInit);
-  setup_.avoid = {"storm:leaders", "storm:snapshots"};
-  const auto search = Search(top_ / "kv.json");
-  NightRun run;
-  run.first.judgement = {Verdict::kValid};
-  for (uint64_t seed = 0; seed < 3; ++seed) {
-    run.explored = search->Next(seed, 1000).value();
-    run.explored.failover = 5;
-    search->Learn(&run);
-  }
-  EXPECT_THAT(Join(run.explored.words, " "), testing::ContainsRegex("chase.*rate 100 .*limit 40s"));
 }
 
 TEST_F(Exploring, ABareFileBeginsWithRegistersAndDropsOnlyTheRefusedSizeOfValues) {
@@ -237,7 +223,6 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
   uint64_t seed = 0;
   for (const std::string& kind : PreferencesOfSearch().kinds) {
     if (kind == kLargeValuesKind) continue;  // Only a table of requests gets it.
-    if (kind == kStormKind) continue;        // The storm of leaders has its place.
     if (kind == kAimedWritesKind || kind == kLateRequestsKind) continue;  // for other stores
     const ExploredRun run = search->Next(++seed, 1000).value();
     EXPECT_EQ(ValueChosen(run, "order="), kind);
@@ -254,31 +239,21 @@ TEST_F(Exploring, EveryKindOfRunHasAShortAndCheapTurnFirst) {
   }
 }
 
-TEST_F(Exploring, StormsAreMixedOrPlainAndASlowDiskAlsoComesWithoutThem) {
-  setup_.avoid = {"storm:leaders", "storm:snapshots"};
-  const std::string words = Trials("hashicorp-raft", 300);
-  for (const char* run :
-       {"storm:[a-z]+ --nodes", "storm:members,kill:one", "storm:(kill|power-loss)[^ ]*,snapshot",
-        "storm[^ ]*disk-slow", "storm[^ ]*disk-errors", "storm[^\n]*concurrency 20 [^\n]*every=16",
-        "composed [^\n]*disk-slow", "snapshot[^ ]*,disk-slow:all"}) {
-    EXPECT_THAT(words, testing::ContainsRegex(run));
-  }
-  setup_.avoid = {"kill", "disk", "snapshot"};
-  EXPECT_THAT(Trials("hashicorp-raft", 30),
-              Not(testing::ContainsRegex("storm[^ ]*(kill|power|disk|,snapshot)")));
+TEST_F(Exploring, ASlowDiskStretchesSomeAdminOperations) {
+  EXPECT_THAT(Trials("hashicorp-raft", 150), testing::ContainsRegex("snapshot[^ ]*,disk-slow:all"));
 }
 
-TEST_F(Exploring, HalfOfTheStormsAndSomeOtherRunsHaveStallsAtLogLines) {
+TEST_F(Exploring, HalfOfTheStormsOfStrikesAndSomeOtherRunsHaveStallsAtLogLines) {
   setup_.avoid = {"storm:leaders", "storm:snapshots"};
   int storms = 0, stalled_storms = 0, others = 0;
   for (const std::string& run : Alternatives(Trials("hashicorp-raft", 50), '\n')) {
-    const bool storm = run.contains("storm:") && !run.contains(":strikes");
+    const bool storm = run.contains("storm:strikes");
     storms += storm;
     (storm ? stalled_storms : others) += run.contains(",stall-point:log");
   }
   EXPECT_NEAR(2 * stalled_storms, storms, 2);
-  EXPECT_GE(stalled_storms, 7);
-  EXPECT_GE(others, 2);
+  EXPECT_GE(stalled_storms, 2);
+  EXPECT_GE(others, 1);
   setup_.avoid = {"stall-point:log"};
   EXPECT_THAT(Trials("hashicorp-raft", 10), Not(HasSubstr("stall-point:log")));
 }
@@ -431,7 +406,7 @@ TEST_F(Exploring, OnlyAFindingThatCouldBeChosenTonightIsRepeated) {
            {"--nodes=3 --datagrams --nemesis kill,pause --time-limit 9s", true},
            {"--nodes 1 --set snapshot-entries=50", true},
            {"--set snapshot-entries=1", false},
-           {"--nemesis kill --sequences composed --rounds 5 --keep-going", true},
+           {"--nemesis kill --sequences crash-all --rounds 5 --keep-going", true},
            {"--nodes 7", false},
            {"--rate 300", false},  // which is fixed
            {"--nemesis damage", false},

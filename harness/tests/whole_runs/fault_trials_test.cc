@@ -21,7 +21,7 @@ TEST(FaultTrials, EveryFaultTakesEffectAndHealsAndIsPrinted) {
   const ProgramResult result = RunCleave("doctor --faults");
   EXPECT_EQ(result.exit_code, 0) << result.output;
   for (const FaultInfo& fault : Faults()) {
-    if (fault.name == "delete-pod") continue;
+    if (fault.name == "delete-pod" || fault.name == "storm") continue;
     const bool lacks = (fault.needs == "FUSE" && !WhyNoFuse().empty()) ||
                        (fault.name == "clock" && !WhyNoClocks().empty());
     const std::regex line((lacks ? "  MISSING  " : "  works    ") + fault.name + " ");

@@ -15,7 +15,7 @@ from pathlib import Path
 
 VERDICTS = {0: "valid", 1: "invalid", 2: "vacuous or unknown"}
 USUAL = "partition pause kill power-loss hold,kill"
-STORMS = "storm storm:kill storm:power-loss storm,stall-point:log"
+STORMS = "storm:strikes storm:strikes,stall-point:log"
 
 
 @dataclass(frozen=True)
@@ -31,9 +31,9 @@ STORES = [
     Store("etcd --nodes 3 --election-timeout 150 --small-thresholds", "register set append mvcc",
           f"{USUAL} {STORMS} membership remove-member"),
     Store("hashicorp-raft --nodes 3 --set election_ms=150 --small-thresholds", "register set",
-          f"{USUAL} {STORMS} storm:members membership"),
+          f"{USUAL} {STORMS} membership"),
     Store("pysyncobj --nodes 3 --set election_ms=150 --set reconnect=0.5 "
-          "--set snapshot_every=100000000", "register set", "partition pause hold storm"),
+          "--set snapshot_every=100000000", "register set", "partition pause hold"),
     Store("redis-sentinel --nodes 1 --appendfsync always", "register set counter", "pause kill"),
     Store("postgres", "append bank register", "pause kill power-loss"),
     Store("mariadb", "append bank register", "pause kill power-loss"),

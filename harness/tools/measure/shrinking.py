@@ -29,13 +29,13 @@ CASES = {
     "vote-not-persisted": f"raft {SET} --schedule schedules/vote-not-persisted.json",
 }
 STORMS = {
-    "vote-not-persisted": "raft --nemesis storm:kill",
-    "commit-old-term": "raft --nemesis storm:chase",
-    "own-value-first": "paxos --nemesis storm:chase",
-    "accept-below-promise": "paxos --nemesis storm",
-    "promise-not-persisted": "paxos --nemesis storm:kill",
-    "ack-before-commit": "raft --nemesis storm",
-    "stale-read": "raft --nemesis storm",
+    "vote-not-persisted": "raft --nemesis storm:leaders",
+    "commit-old-term": "raft --nemesis storm:leaders",
+    "own-value-first": "paxos --nemesis storm:leaders",
+    "accept-below-promise": "paxos --nemesis storm:leaders",
+    "promise-not-persisted": "paxos --nemesis storm:leaders",
+    "ack-before-commit": "raft --nemesis storm:leaders",
+    "stale-read": "raft --nemesis storm:leaders",
 }
 
 

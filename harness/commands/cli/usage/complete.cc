@@ -15,7 +15,6 @@
 #include "harness/commands/cli/usage/parse_errors.h"
 #include "harness/history/format.h"
 #include "harness/plan/plan.h"
-#include "nemesis/composed/composed.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
@@ -69,8 +68,7 @@ Completions ValuesOfOption(const CLI::Option& option, const TargetInfo& target,
   }
   if (name == "nemesis") return FaultCompletions(target, typed);
   if (name == "sequences") {
-    return NamesAnd(FaultSequences(), {ComposedSequence().name, kUsualSequences,
-                                       kLeaderlessSequences, "all", "none"});
+    return NamesAnd(FaultSequences(), {kUsualSequences, kLeaderlessSequences, "all", "none"});
   }
   if (name == "consistency") return PromiseNames();
   if (name == "anomalies") return TransactionAnomalyNames();

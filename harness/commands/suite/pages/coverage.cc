@@ -221,7 +221,7 @@ std::string ShrunkHtml(const NightRun& run) {
 std::string TrialInBrief(const ExploredRun& run) {
   std::map<std::string, std::string> values;
   for (size_t i = 0; i + 1 < run.words.size(); ++i) values[run.words[i]] = run.words[i + 1];
-  const bool written = values.contains("--sequences") && values["--sequences"] != "composed";
+  const bool written = values.contains("--sequences");
   std::vector<std::string> parts = {values["--workload"], values["--sequences"],
                                     written ? "" : values["--nemesis"]};
   std::erase(parts, "");
