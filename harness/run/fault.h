@@ -64,7 +64,7 @@ struct FaultContext {
   ClientClocks* client_clocks = nullptr;     // only in a run that skews them
   StrikeStage* strikes = nullptr;            // only in a run with a fault that kStrikesRequests
   NodesTime* time = nullptr;                 // nullptr outside a test
-  /// Healing starts servers only through this.
+  /// During the faults, servers start only through this.
   ServerHolds holds = {};
 
   asio::awaitable<std::optional<std::string>> Leader() const {

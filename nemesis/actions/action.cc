@@ -60,6 +60,8 @@ class ActionFault : public Fault {
     if (action == nullptr) throw FaultError("the target has no admin operation " + name_);
     work_ = action->changes_members ? MakeMembershipWork(context, *action, parameters)
                                     : std::make_shared<ActionWork>(context, *action, parameters);
+    // A server that is being removed must not come back with its old data.
+    if (action->then == StoreAction::kReplace) context.holds.Hold(*work_->node, this);
     ended_ = false;
     Spawn(co_await asio::this_coro::executor);
   }
@@ -97,7 +99,11 @@ class ActionFault : public Fault {
       co_await WipeOn(node);
       // Otherwise the checks would blame the store for what the node has forgotten.
       work_->Record("wipe", node, {.succeeded = true});
-      co_await context.target.Replace(node);
+      context.holds.Release(node, this);
+      const ServerHolds::Preparation join = [&context, &node] {
+        return context.target.Replace(node);
+      };
+      co_await context.holds.Start(context.target, node, join);
     } else if (action.then == StoreAction::kStart && !node.Running()) {
       co_await context.holds.Start(context.target, node);
     }

@@ -181,7 +181,7 @@ class MembershipWork : public ActionWork {
   asio::awaitable<bool> Admit(Node& newcomer) {
     if (!newcomer.Running()) {
       const ActionBoard::ServerClaim claim(board_, NodeList(1, newcomer.name()));
-      co_await context.target.Start(newcomer);
+      co_await context.holds.Start(context.target, newcomer);
     }
     if (standings_[newcomer.name()] != kJoined) {
       co_return co_await Send(MemberChange::kJoin, newcomer);

@@ -60,7 +60,7 @@ asio::awaitable<void> StormBlows::Restart(Node& node, StormBlow blow, uint64_t s
   if (!claim) co_return;
   if (blow != StormBlow::kNone && node.Running()) co_await Crash(node, blow, seed, std::string());
   if (down > 0s) co_await Sleep(down);
-  if (!node.Running()) co_await context_.target.Start(node);
+  co_await context_.holds.Start(context_.target, node);
 }
 
 asio::awaitable<void> StormBlows::RestartBeside(Victim victim, StormBlow blow, uint64_t seed) {
@@ -94,7 +94,7 @@ asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed)
     Ambush ambush(executor, std::vector<Node*>(1, &node), trap);
     while (!ambush.Settled()) co_await Sleep(2ms);
     // The trap is set first, because the calls of a recovery are points too.
-    if (down) co_await context_.target.Start(node);
+    if (down) co_await context_.holds.Start(context_.target, node);
     striking_ -= std::exchange(down, nullptr) != nullptr;
     while (ambush.node() == nullptr && !lifted_ && !work_.over()) co_await Sleep(5ms);
     if (!ambush.error().empty()) throw FaultError(ambush.error());
@@ -106,7 +106,7 @@ asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed)
     ambush.Lift();
     while (!ambush.Settled()) co_await Sleep(2ms);
   }
-  if (down) co_await context_.target.Start(node);
+  if (down) co_await context_.holds.Start(context_.target, node);
   striking_ -= down != nullptr;
   --lurking_;
 }

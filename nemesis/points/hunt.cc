@@ -120,7 +120,7 @@ asio::awaitable<void> PointHunt::AwaitRecovery(Node& node) {
     if (!node.Running()) {
       if (setup_.context.holds.Held(node) || !GaveUp(node) || ++starts > kStartsAfterStrike)
         co_return;
-      co_await target.Start(node);
+      co_await setup_.context.holds.Start(target, node);
     }
     if (co_await target.Ready(node)) co_return;
     co_await Wait(50);

@@ -1,8 +1,5 @@
 // Starts a server again that has exited as its target file declares, as a service manager would.
 // Otherwise the rest of the run would test a cluster without it.
-#include <algorithm>
-#include <set>
-
 #include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/run_course.h"
@@ -22,15 +19,14 @@ class Supervisor : public RunPart, public std::enable_shared_from_this<Superviso
  public:
   explicit Supervisor(const LiveRun& run) : run_(run) {}
 
-  void Take(const Event& event, RunPhase phase) override {
+  void Take(const Event&, RunPhase phase) override {
     supervises_ = phase == RunPhase::kMain && !over_;
-    if (event.process == kNemesis) nemesis_works_ = event.type == EventType::kInvoke;
   }
 
   void TakeMark(const Event& event) override {
     if (event.f != kServerExitMark || At(event.value, "cause") != "design") return;
     Node& node = FindNode(run_.setup.cluster, TextAt(event.value, "node"));
-    if (supervises_ && waiting_.insert(&node).second)
+    if (supervises_)
       Spawn(run_.io.get_executor(), "the restart of a server", Restart(shared_from_this(), &node));
   }
 
@@ -38,21 +34,10 @@ class Supervisor : public RunPart, public std::enable_shared_from_this<Superviso
   asio::awaitable<void> AfterFaults() override {
     over_ = true;
     supervises_ = false;
-    while (starting_ > 0) co_await Sleep(kSupervisorsPoll);
+    while (!claim_.expired()) co_await Sleep(kSupervisorsPoll);
   }
 
  private:
-  /// Whether a fault decides when this node runs again.
-  bool IsHeld(const Node& node) const {
-    return nemesis_works_ || std::ranges::any_of(run_.nemesis.InForce(), [&](const auto& fault) {
-             const FaultInfo& row = *fault.row;
-             if (row.strikes != Strikes::kNodes && !row.Has(kHealsByRestart) && !IsAction(row))
-               return row.Has(kForcesElections);
-             const Json& nodes = At(*fault.parameters, "nodes");
-             return nodes.is_null() || std::count(nodes.begin(), nodes.end(), node.name()) > 0;
-           });
-  }
-
   /// A node that has left the members stays down until it joins again.
   bool IsWanted(const Node& node) const {
     const Target& target = run_.setup.target;
@@ -60,27 +45,25 @@ class Supervisor : public RunPart, public std::enable_shared_from_this<Superviso
     return target.MustRecover(node) && (rules == nullptr || rules->ExitsOfOutsider(node).empty());
   }
 
+  /// It does nothing if somebody else has started the server meanwhile.
   static asio::awaitable<void> Restart(std::shared_ptr<Supervisor> self, Node* node) {
-    co_await Sleep(kPauseBeforeRestart);
-    while (self->supervises_ && !node->Running() && self->IsHeld(*node))
+    ActionBoard& board = self->run_.actions;
+    const auto due = std::chrono::steady_clock::now() + kPauseBeforeRestart;
+    do {
       co_await Sleep(kSupervisorsPoll);
-    self->waiting_.erase(node);
-    if (!self->supervises_ || node->Running() || !self->IsWanted(*node)) co_return;
-    ++self->starting_;
-    std::exception_ptr error;
-    try {
-      co_await self->run_.setup.target.Start(*node);
-    } catch (const std::exception&) {
-      error = std::current_exception();
-    }
-    --self->starting_;
-    if (error) std::rethrow_exception(error);
+      if (!self->supervises_ || node->Running()) co_return;
+    } while (std::chrono::steady_clock::now() < due || board.fault_at_work ||
+             board.servers_claimed);
+    if (!self->IsWanted(*node)) co_return;
+    const auto claim =
+        std::make_shared<ActionBoard::ServerClaim>(board, std::vector<std::string>());
+    self->claim_ = claim;
+    co_await self->run_.nemesis.context().holds.Start(self->run_.setup.target, *node);
   }
 
   const LiveRun& run_;
-  std::set<const Node*> waiting_;
-  int starting_ = 0;
-  bool supervises_ = false, nemesis_works_ = false, over_ = false;
+  std::weak_ptr<ActionBoard::ServerClaim> claim_;  // of the start that is under way
+  bool supervises_ = false, over_ = false;
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
-// Keeps the healing of one fault from undoing another. A fault that kills or pauses a server holds
-// its node. A start that another fault asks for meanwhile waits until the last holder lets go.
+// Starts the servers while faults are at work, so that nobody undoes another's fault. A fault that
+// kills or pauses a server holds its node. A start that somebody asks for meanwhile waits until the
+// last holder lets go.
 #pragma once
 
 #include <functional>
@@ -26,6 +27,7 @@ class ServerHolds {
   bool Owed(const Node& node) const;
 
   /// Prepares the node, and then starts its server unless it runs. Both wait while it is held.
+  /// A start of the same node that is under way ends first.
   asio::awaitable<void> Start(Target& target, Node& node, Preparation preparation = nullptr);
   /// The same with a stop before the start.
   asio::awaitable<void> Restart(Target& target, Node& node, std::chrono::milliseconds grace);
@@ -35,7 +37,7 @@ class ServerHolds {
   struct State {
     std::set<const Fault*> holders;
     std::vector<Preparation> preparations;
-    bool owed = false;
+    bool owed = false, starting = false;
   };
 
   std::map<const Node*, State> nodes_;

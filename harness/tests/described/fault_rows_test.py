@@ -1,4 +1,5 @@
 """fault_rows_test.py CLEAVE CLASS: faults keep their meaning in every spelling and company."""
+import json
 import re
 import sys
 
@@ -59,6 +60,19 @@ class Rows(Scheduled):
             self.assertIn(f"membership cannot be combined with {fault}", said)
         steps = [step("start-upgrade#2"), step("start-membership")]
         self.assertIn("membership cannot be combined", self.play(254, target, steps))
+
+    def test_a_server_that_exits_by_design_starts_again_while_a_fault_lasts(self):
+        target = store(exits=[{"code": 7}], actions={"leave": {"do": ["touch", "{data}/leave"]}})
+        target["start"][:0] = ["sh", "-c", """test -e leave && echo second start && exec "$@"
+            "$@" & until test -e leave; do sleep 0.05; done; kill $!; exit 7""", "sh"]
+        hold = {"strike": "hold-pair", "between": ["n2", "n3"], "ms": 100}
+        for fault in [step("start-storm", shape="strikes", drawn=[hold]),
+                      step("start-cpu", nodes=["n2"], percent=50)]:
+            steps = [fault, step("start-leave", 50, nodes=["n2"]),
+                     {"after": {"log": "second start"}, "f": "stop-leave"}]
+            self.run_store(0, target, *LOAD, "--schedule", self.write("s.json", {"faults": steps}),
+                           "--time-limit", "3s", "--no-audit")
+            self.assertNotIn("early", json.loads(self.stored("schedule.json"))["faults"][2])
 
     def test_a_stalled_line_proves_no_order(self):
         facts = [{"log": "in term (?P<term>[0-9]+)", "durable": ["term"], "committed": ["term"]}]
