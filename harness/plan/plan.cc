@@ -273,9 +273,11 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
 
 std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options) {
   std::shared_ptr<const TargetInfo> usual = RequireTarget(options.target);
-  if (!usual->with_flags) return usual;
-  return WithActionsDeclared(
-      std::make_shared<const TargetInfo>(usual->with_flags(options.target_flags)));
+  if (!usual->with_flags && options.avoid.empty()) return usual;
+  const auto target = std::make_shared<TargetInfo>(
+      usual->with_flags ? usual->with_flags(options.target_flags) : *usual);
+  target->avoid.append_range(options.avoid);
+  return WithActionsDeclared(target);
 }
 
 Plan MakePlan(const TestOptions& options_given) {

@@ -54,7 +54,8 @@ struct Plan {
 /// Finds a target by its name in the registry, or reads it from a JSON file (see IsTargetFile).
 /// Throws UsageError for an unknown name and for a wrong description.
 std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name);
-/// The target of these options, with the keys that their settings choose.
+/// The target of these options, with the keys that their settings choose. Its `avoid` also has
+/// the words of --avoid, so that everybody asks one list.
 std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options);
 
 /// Checks all options; starts nothing. Throws UsageError for an impossible combination and for an

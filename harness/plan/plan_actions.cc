@@ -136,7 +136,8 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
   }
   bool any = false;
   for (const StoreAction& action : target.actions) {
-    if (!WhyNoAction(action, options).empty() || IsAvoided(target.avoid, action.name)) continue;
+    if (!WhyNoAction(action, options).empty()) continue;
+    if (IsAvoided(AvoidedOnAnyNode(target), action.name)) continue;
     if (BreaksOwnWorkload(action, target, options.workload)) continue;
     if (action.changes_members || ClashesWithMembership(target, words, action.name)) continue;
     any = true;

@@ -52,12 +52,13 @@ void PlanPoints(Plan* plan) {
     throw UsageError(options.schedule.string() + " waits for a system call, but Cleave sees only " +
                      "the calls of servers that it starts, and this store is running already");
   }
-  if (plan->target->avoid.empty() || !options.schedule.empty()) return;
+  const std::vector<std::string> avoid = AvoidedOnAnyNode(*plan->target);
+  if (avoid.empty() || !options.schedule.empty()) return;
   std::vector<std::string> words;
   for (const std::string& word : options.nemesis) {
     std::vector<std::string> left;
     if (NamesPointFault(word) && !RequestedFault(word).shape) {
-      left = ShapesLeft(word, {options.nodes, {}, plan->target->avoid});
+      left = ShapesLeft(word, {options.nodes, {}, avoid});
       if (left == ShapesLeft(word, {options.nodes, {}})) left.clear();
     }
     if (left.empty()) left.push_back(word);

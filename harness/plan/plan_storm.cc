@@ -29,7 +29,7 @@ bool HasAvoidedClock(const Plan& plan) {
     return row != nullptr && row->strikes == Strikes::kClocks;
   };
   return std::ranges::any_of(plan.options.nemesis, is_clock) &&
-         std::ranges::any_of(plan.target->avoid, is_clock);
+         std::ranges::any_of(AvoidedOnAnyNode(*plan.target), is_clock);
 }
 
 void RequireLeaderStorm(const Plan& plan) {
@@ -90,12 +90,8 @@ StormEquipment EquipStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
   StormEquipment equipment;
   if (!AnyFaultHas(options.nemesis, kForcesElections)) return equipment;
-  std::set<std::string>& without = equipment.without = AvoidedInStorm(plan.target->avoid);
+  std::set<std::string>& without = equipment.without = AvoidedInStorm(AvoidedOnAnyNode(*plan.target));
   without.insert(options.storm_without.begin(), options.storm_without.end());
-  // A storm strikes any node, so it spares what any store of an application must be spared.
-  for (const StackRole& role : plan.target->stack) {
-    if (role.store) without.merge(AvoidedInStorm(role.store->avoid));
-  }
   std::vector<std::string> wanted = {"power-loss"};
   if (std::ranges::contains(options.nemesis, StormWord(kSnapshotsStorm))) {
     wanted.insert(wanted.end(), {"crash-point:kill", "error-point"});

@@ -2,6 +2,7 @@
 #include "harness/plan/play_sequences.h"
 
 #include <algorithm>
+#include <set>
 
 #include "harness/base/suggest.h"
 #include "harness/history/convergence.h"
@@ -28,6 +29,15 @@ void RequireBackground(const std::string& word) {
   }
 }
 
+std::set<std::string> FaultsInSequences(const std::vector<std::string>& names,
+                                        const SequenceLimits& limits) {
+  std::set<std::string> faults;
+  for (const FaultSequence* sequence : ChooseSequences(names, limits)) {
+    for (const auto& choice : FaultsFor(*sequence, limits)) faults.insert_range(choice.second);
+  }
+  return faults;
+}
+
 }  // namespace
 
 bool IsLeaderless(const TargetInfo& target, const TestOptions& options) {
@@ -49,15 +59,24 @@ bool HasSequences(const TargetInfo& target, const TestOptions& options) {
 }
 
 void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
-  if (target.avoid.empty()) return;
+  const std::vector<std::string> anywhere = AvoidedOnAnyNode(target);
+  if (anywhere.empty()) return;
+  const SequenceLimits limits = {options->nodes, options->nemesis, target.avoid, target.stack};
   std::vector<std::string> words;
   for (const std::string& fault : options->nemesis) {
-    const auto left = ShapesLeft(fault, {options->nodes, {}, target.avoid});
-    if (left.empty()) continue;
-    if (!options->sequences.empty() || left == ShapesLeft(fault, {options->nodes, {}})) {
+    std::vector<std::string> left = ShapesLeft(fault, {options->nodes, {}, anywhere});
+    if (left == ShapesLeft(fault, {options->nodes, {}})) {
       words.push_back(fault);
+    } else if (!options->sequences.empty()) {
+      // The steps of a sequence keep to the limits, but a fault that none uses would strike freely.
+      if (FaultsInSequences(options->sequences, limits).contains(fault)) words.push_back(fault);
+    } else if (left == ShapesLeft(fault, {options->nodes, {}, target.avoid})) {
+      words.append_range(left);
     } else {
-      words.insert(words.end(), left.begin(), left.end());
+      for (const StackRole& role : target.stack) {
+        if (!RoleSurvives(role, fault, target.avoid)) continue;
+        words.push_back(Join({fault, role.name, "one"}, ":"));
+      }
     }
   }
   options->nemesis = std::move(words);

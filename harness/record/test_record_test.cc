@@ -60,6 +60,7 @@ TestRecord Unusual() {
   o.sequences = {"one"};
   o.rounds = 2;
   o.storm_without = {"tail"};
+  o.avoid = {"clock"};
   o.failovers = 3;
   o.failover_timeout = 13;
   o.max_rto = 14;

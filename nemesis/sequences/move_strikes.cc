@@ -123,7 +123,7 @@ MoveTour::MoveTour(const SequenceLimits& limits) : MoveTour() {
   }
   const auto is_allowed = [&](const MoveStrike& strike) {
     return faults.contains(strike.fault()) &&
-           !IsAvoided(limits.avoid, strike.fault(), ShapeOfStrike(strike));
+           !IsAvoided(AvoidedOnAnyNode(limits), strike.fault(), ShapeOfStrike(strike));
   };
   std::erase_if(strikes_, [&](size_t strike) { return !is_allowed(MoveStrikes()[strike]); });
   restarts_ = faults.contains("partition") &&

@@ -93,13 +93,14 @@ NodeSet NodesCalled(const ScheduledFault& step, const std::vector<std::string>& 
   if (limits.nodes < sequence.nodes) {
     throw UsageError(subject + " needs --nodes " + std::to_string(sequence.nodes) + " or more");
   }
+  const std::vector<std::string> avoid = AvoidedOnAnyNode(limits);
   std::set<std::string> needs;
   for (const Json& step : sequence.steps) {
     if (step.contains("start")) needs.insert(Join(Alternatives(step.value("start", "")), " or "));
   }
   throw UsageError(subject + " needs these faults in --nemesis, without a selector: " +
                    Join({needs.begin(), needs.end()}, "; ") +
-                   (limits.avoid.empty() ? "" : "\n  the target avoids " + Join(limits.avoid)));
+                   (avoid.empty() ? "" : "\n  the target avoids " + Join(avoid)));
 }
 
 }  // namespace
@@ -136,6 +137,33 @@ bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
   });
 }
 
+std::vector<std::string> AvoidedOnAnyNode(const SequenceLimits& limits) {
+  std::vector<std::string> avoid = limits.avoid;
+  for (const StackRole& role : limits.roles) {
+    if (!role.store) continue;
+    for (const std::string& word : role.store->avoid) {
+      const RequestedFault avoided(word);
+      const FaultInfo* const info = FindFault(avoided.fault);
+      const bool chooses_nodes = std::ranges::contains(NodeShapes(), avoided.shape) ||
+                                 (info != nullptr && info->strikes == Strikes::kLinks);
+      avoid.push_back(chooses_nodes ? avoided.fault : word);
+    }
+  }
+  return avoid;
+}
+
+std::vector<std::string> AvoidedOnAnyNode(const TargetInfo& target) {
+  return AvoidedOnAnyNode(SequenceLimits{0, {}, target.avoid, target.stack});
+}
+
+bool RoleSurvives(const StackRole& role, const std::string& fault,
+                  const std::vector<std::string>& avoid) {
+  if (IsAvoided(avoid, fault, "one")) return false;
+  if (!role.store) return true;
+  const std::vector<std::string>& own = role.store->avoid;
+  return !IsAvoided(own, fault, "one") && (role.nodes > 1 || !IsAvoided(own, fault, "all"));
+}
+
 std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimits& limits) {
   const FaultInfo& info = *FindFault(fault);
   std::vector<std::string> words;
@@ -166,7 +194,8 @@ std::map<std::string, std::vector<std::string>> FaultsFor(const FaultSequence& s
 std::map<std::string, std::vector<std::string>> FaultsOfSteps(const FaultSequence& sequence,
                                                               const SequenceLimits& limits) {
   std::map<std::string, std::vector<std::string>> choices;
-  if (limits.nodes < sequence.nodes || IsAvoided(limits.avoid, sequence.name)) return {};
+  const std::vector<std::string> avoid = AvoidedOnAnyNode(limits);
+  if (limits.nodes < sequence.nodes || IsAvoided(avoid, sequence.name)) return {};
   for (const Json& step : sequence.steps) {
     const std::string start = step.value("start", "");
     if (start.empty()) continue;
@@ -177,8 +206,7 @@ std::map<std::string, std::vector<std::string>> FaultsOfSteps(const FaultSequenc
     }
     for (const std::string& shape : ShapesOfStep(ReadSequenceStep(step), limits.nodes)) {
       std::erase_if(faults, [&](const std::string& fault) {
-        return !std::ranges::contains(limits.faults, fault) ||
-               IsAvoided(limits.avoid, fault, shape);
+        return !std::ranges::contains(limits.faults, fault) || IsAvoided(avoid, fault, shape);
       });
     }
     if (faults.empty()) return {};
@@ -218,10 +246,10 @@ ScheduledFault ReadSequenceStep(Json written) {
       {"nodes", kNodes}, {"isolate", kIsolate}, {"apart", kApart},
       {"hub", kHub},     {"to", kTo},           {"cut", kCut}};
   static const std::map<std::string, Cue::Paced> kWaits = {
-      {"acting", Cue::kActing},          {"moving", Cue::kMoving},   {"failover", Cue::kFailover},
-      {"leader", Cue::kElection},        {"service", Cue::kService}, {"snapshot", Cue::kSnapshot},
-      {"writes", Cue::kSentWrites},      {"reads", Cue::kSentReads},
-      {"last-writes", Cue::kLastWrites}, {"lease", Cue::kLease},     {"answer", Cue::kAnswer}};
+      {"acting", Cue::kActing},     {"moving", Cue::kMoving},   {"failover", Cue::kFailover},
+      {"leader", Cue::kElection},   {"service", Cue::kService}, {"snapshot", Cue::kSnapshot},
+      {"writes", Cue::kSentWrites}, {"reads", Cue::kSentReads}, {"last-writes", Cue::kLastWrites},
+      {"lease", Cue::kLease},       {"answer", Cue::kAnswer}};
   if (written.contains("stop")) return StopStep(written.value("stop", ""));
   if (written.contains("beats")) return WaitStep(Cue::kBeats, written.value("beats", 0.0));
   const std::string event = written.value("wait", written.value("send", ""));

@@ -70,6 +70,13 @@ std::vector<std::string> Alternatives(const std::string& text, char separator = 
 /// "all", and "kill" covers every fault that ends servers.
 bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
                const std::string& shape = "");
+/// What a fault must avoid if it may strike any node. A few nodes of a stack may be all those of a
+/// store, so a role that avoids a fault on some of its nodes rules out the whole fault.
+std::vector<std::string> AvoidedOnAnyNode(const SequenceLimits& limits);
+std::vector<std::string> AvoidedOnAnyNode(const TargetInfo& target);
+/// Whether the fault may strike one node of this role. `avoid` is that of the whole stack.
+bool RoleSurvives(const StackRole& role, const std::string& fault,
+                  const std::vector<std::string>& avoid);
 /// The fault with each usual shape that is possible and not avoided: "kill:one", ….
 std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimits& limits);
 

@@ -9,7 +9,6 @@
 #include "harness/commands/explore/observe.h"
 #include "harness/commands/explore/trial.h"
 #include "harness/commands/suite/results/refused_workload.h"
-#include "harness/plan/plan_storm.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/move_strikes.h"
@@ -171,11 +170,6 @@ class Explorer : public RunSearch {
     try {
       const TestRequest options = space_.setup().parse(finding.words);
       const auto allowed = [this](const GivenOption& given) { return MayChoose(given); };
-      const TestOptions& chosen = options.options();
-      for (const std::string& avoided : AvoidedInStorm(space_.setup().avoid)) {
-        const bool has = !std::ranges::contains(chosen.storm_without, avoided);
-        if (has && AnyFaultHas(chosen.nemesis, kSendsRequests | kStrikesRequests)) return false;
-      }
       return std::ranges::all_of(options.given(), allowed) && space_.Refusal(options).empty();
     } catch (const UsageError&) {
       return false;

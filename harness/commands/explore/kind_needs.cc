@@ -6,7 +6,6 @@
 #include "harness/base/words.h"
 #include "harness/commands/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/plan/plan_storm.h"
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm_names.h"
@@ -41,13 +40,6 @@ TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
   std::vector<std::string> faults = companions;
   faults.insert(faults.begin(), StormWord(kind));
   options.Add(TestOptionNamed("nemesis"), Join(faults, ","));
-  std::set<std::string> avoided = AvoidedInStorm(space.setup().avoid);
-  if (kind == kStrikesKind && IsAvoided(space.setup().avoid, "disk-slow", "one")) {
-    avoided.insert("absence");
-  }
-  if (avoided.empty()) return options;
-  options.Add(TestOptionNamed("storm-without"),
-              Join(std::vector(avoided.begin(), avoided.end()), ","));
   return options;
 }
 

@@ -38,8 +38,7 @@ SearchSpace::SearchSpace(ExploreSetup setup)
     : setup_(std::move(setup)), base_(setup_.plan(setup_.request)) {
   fixed_ = FixedOptions(setup_.request);
   const TestOptions& options = base_.options;
-  limits_ = {options.nodes, {}, Both(base_.target->avoid, setup_.avoid), base_.target->stack};
-  RequireAvoidable(limits_.avoid);
+  limits_ = {options.nodes, {}, base_.target->avoid, base_.target->stack};
   needs_variant_ = std::ranges::contains(limits_.avoid, kTargetDefaults) &&
                    !std::ranges::contains(setup_.survives, kTargetDefaults) && !options.running &&
                    !base_.target->variants.empty();
@@ -363,7 +362,7 @@ void SearchSpace::AddAction(const StoreAction& action) {
 }
 
 bool SearchSpace::SurvivesOne(const std::string& fault) const {
-  return !IsAvoided(limits_.avoid, fault) && !IsAvoided(limits_.avoid, fault, "one") &&
+  return !IsAvoided(AvoidedOnAnyNode(*base_.target), fault, "one") &&
          !setup_.impossible.contains(fault);
 }
 

@@ -18,7 +18,7 @@ namespace cleave {
 
 struct ExploreSetup {
   TestRequest request;                            // its options stay fixed
-  std::vector<std::string> survives, avoid;       // beside those of TargetInfo
+  std::vector<std::string> survives;              // beside those of TargetInfo
   std::map<std::string, std::string> impossible;  // faults or FAULT:SELECTOR, with the reason
   std::set<std::string> refused;                  // see RefusedChoiceOf
   std::filesystem::path memory;

@@ -81,15 +81,12 @@ void SearchSpace::AddLargeValues() {
 
 void SearchSpace::AddStrikes() {
   const TestRequest storm = OptionsOfStorm(*this, kStrikesKind);
+  const std::vector<std::string> avoid = AvoidedOnAnyNode(*base_.target);
   const bool survived = base_.target->faults && SurvivesOne("partition") && SurvivesOne("hold") &&
-                        !IsAvoided(limits_.avoid, kStorm, kStrikesKind);
+                        !IsAvoided(avoid, kStorm, kStrikesKind);
   // A single node has no links to hold.
-  const bool strikes = limits_.nodes > 1 || !AvoidedInStorm(limits_.avoid).contains("kill");
-  const bool spares_role = std::ranges::any_of(limits_.roles, [](const StackRole& role) {
-    return role.store && (IsAvoided(role.store->avoid, "partition", "one") ||
-                          IsAvoided(role.store->avoid, "hold", "one"));
-  });
-  AddKind(kStrikesKind, survived && strikes && !spares_role && Refusal(storm).empty());
+  const bool strikes = limits_.nodes > 1 || !AvoidedInStorm(avoid).contains("kill");
+  AddKind(kStrikesKind, survived && strikes && Refusal(storm).empty());
   const auto has_transactions = [](const auto& workload) {
     return SendsKeyedTransactions(workload.first);
   };

@@ -10,7 +10,7 @@
 namespace cleave {
 
 std::vector<std::string> SearchSpace::ShapesOnRoles(const FaultInfo& fault) const {
-  if (StrikesAtPoints(fault) || IsAvoided(limits_.avoid, fault.name, "one")) return {};
+  if (StrikesAtPoints(fault)) return {};
   const std::vector<NodeRole> nodes = RolesOfNodes(base_.target->roles, limits_.nodes);
   std::vector<std::string> words;
   for (const StackRole& role : limits_.roles) {
@@ -20,9 +20,7 @@ std::vector<std::string> SearchSpace::ShapesOnRoles(const FaultInfo& fault) cons
     if (StrikesClients(fault) && std::ranges::none_of(nodes, serves)) continue;
     // Most applications write no files, so a bad disk would do nothing.
     if (!role.store && fault.package == "disk" && !fault.Has(kEndsServers)) continue;
-    if (role.store && IsAvoided(role.store->avoid, fault.name, role.nodes == 1 ? "all" : "one")) {
-      continue;
-    }
+    if (!RoleSurvives(role, fault.name, limits_.avoid)) continue;
     words.push_back(fault.name + ":" + role.name + ":one");
   }
   return words;

@@ -10,7 +10,7 @@ namespace cleave {
 
 /// What a test that explores may say beside the options of `cleave test`.
 struct SearchOptions {
-  std::vector<std::string> avoid = {}, survives = {};  // lists with commas, beside the target's own
+  std::vector<std::string> survives = {};  // lists with commas, beside the target's own
   bool favour_new = false;
   std::string shrink_budget = {};  // a duration; "": a third of the budget
   bool operator==(const SearchOptions&) const = default;

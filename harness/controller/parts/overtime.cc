@@ -34,7 +34,7 @@ std::vector<Json> ShapesInOvertime(const Plan& plan, const std::string& fault) {
   std::erase_if(shapes, [&](const Json& shape) {
     return !options.sequences.empty() && shape.contains("shape") &&
            std::ranges::contains(options.nemesis, fault) &&
-           IsAvoided(target.avoid, fault, shape["shape"].get<std::string>());
+           IsAvoided(AvoidedOnAnyNode(target), fault, shape["shape"].get<std::string>());
   });
   constexpr int kUndoSoon = 200;
   const StoreAction* action = FindAction(target.actions, fault);

@@ -16,7 +16,7 @@ class StrikeStormPart : public RunPart {
       : workload_(run.setup.workload), equipment_(EquipStorm(run.plan)) {
     stage_.without = equipment_.without;
     stage_.slows_disks = std::ranges::contains(equipment_.faults, "power-loss") &&
-                         !IsAvoided(run.plan.target->avoid, "disk-slow", "one");
+                         !IsAvoided(AvoidedOnAnyNode(*run.plan.target), "disk-slow", "one");
     const WorkloadInfo* const info = FindWorkload(run.plan.options.workload);
     has_free_transactions_ = info != nullptr && info->search.keyed;
     stage_.op_timeout = run.plan.options.op_timeout;

@@ -110,6 +110,10 @@ const std::vector<TestOption>& TestOptionTable() {
       {"Faults", "storm-without", &O::storm_without, "", kOfNemesis | kEachRun, 99,
        "ingredients that storm:leaders, snapshots or strikes leave out: kill, power-loss, pause, "
        "tail, …"},
+      {"Faults", "avoid", &O::avoid, "", 0, 98,
+       "faults, selectors, sequences and workloads that the store need not survive, beside those "
+       "of its target file: clock,kill:all",
+       "LIST"},
       {"Faults", "failovers", &O::failovers, "", kOfNemesis | kEachRun, 90,
        "cause this many failovers: by a crash, isolation, a switchover and a freeze, with and "
        "without lagging replicas; --nemesis chooses among kill, pause and partition (defaults "

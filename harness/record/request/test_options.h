@@ -32,6 +32,7 @@ struct TestOptions {
   std::vector<std::string> sequences;
   int rounds = 0;  // the main phase ends when each sequence was played so often; 0: no limit
   std::vector<std::string> storm_without;      // ingredients: see docs/storms.md
+  std::vector<std::string> avoid;              // RequireTarget adds it to TargetInfo::avoid
   int failovers = 0;                           // see nemesis/failovers/failover_schedule.h
   int64_t failover_timeout = 120'000'000'000;  // nanoseconds for each of its waits
   int64_t max_rto = 0;                         // nanoseconds; 0: no limit

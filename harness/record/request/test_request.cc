@@ -26,7 +26,7 @@ void TestOption::Parse(const std::string& text, TestOptions* options) const {
   }
   Visit(*options, [&]<class T>([[maybe_unused]] T& value) {
     if constexpr (std::is_same_v<T, std::vector<std::string>>) {
-      value.clear();
+      if (!Sets(&TestOptions::avoid)) value.clear();  // That option may be repeated.
       std::istringstream in(text);
       for (std::string part; std::getline(in, part, ',');) value.push_back(part);
       std::erase(value, "");

@@ -11,8 +11,6 @@ using testing::HasSubstr;
 TEST_F(Exploring, ItBeginsWithAStormOfLeadersAndSoonTakesThePower) {
   EXPECT_THAT(Trials("etcd", 3), ContainsRegex("^[^\n]*storm:leaders --rounds 40 .*blackout.*"
                                                "power-loss.*storm:snapshots"));
-  setup_.avoid = {"power-loss:all", "pause"};
-  EXPECT_THAT(Trials("etcd", 1), HasSubstr("--storm-without pause,power-loss"));
 }
 
 TEST_F(Exploring, TheStormsOfAShortSearchLeaveTimeForTheShortSequences) {
@@ -32,9 +30,9 @@ TEST_F(Exploring, TheStormsOfAShortSearchLeaveTimeForTheShortSequences) {
 TEST_F(Exploring, ItsStormsSoonGetTheOrdinaryFaultsThatTheStoreMustSurvive) {
   for (const std::string fault : {"disk-slow", "clock", "pause", "disk-errors"}) {
     const auto joins = ContainsRegex("storm:(leaders|snapshots),[^ ]*" + fault);
-    setup_.avoid = {};
+    avoid_ = {};
     EXPECT_THAT(Trials("raft", 8), joins);
-    setup_.avoid = {fault};
+    avoid_ = {fault};
     EXPECT_THAT(Trials("raft", 8), testing::Not(joins));
   }
 }
@@ -54,7 +52,7 @@ TEST_F(Exploring, ALateSyncIsFollowedOnceByPowerLossesOnSlowDisks) {
       run.explored.covered = {"sign=late-sync"};
       search->Learn(&run);
     }
-    setup_.avoid = {"storm"};
+    avoid_ = {"storm"};
   }
 }
 

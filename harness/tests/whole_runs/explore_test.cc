@@ -58,7 +58,7 @@ TEST_F(Exploring, TheCheapestSequencesComeFirstAndNoneRunsTwiceBeforeAllHaveRun)
 TEST_F(Exploring, ASingleNodeHasItsTransactionsTornUnlessPowerLossIsAvoided) {
   EXPECT_THAT(Trials("redis-sentinel", 20),
               testing::ContainsRegex("append --sequences torn-writes [^\n]*--nodes 1\n"));
-  setup_.avoid = {"power-loss"};
+  avoid_ = {"power-loss"};
   EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("torn-writes")));
 }
 
@@ -163,7 +163,7 @@ TEST_F(Exploring, WithoutFaultsTheRateIsHighAndKeysAreContended) {
 }
 
 TEST_F(Exploring, ItStaysWithinWhatTheStoreMustSurviveAndTheMachineCanDo) {
-  setup_.avoid = {"clock", "kill:all", "lock", "lock-fenced"};
+  avoid_ = {"clock", "kill:all", "lock", "lock-fenced"};
   setup_.survives = {"replace"};
   setup_.impossible["hold"] = "no packet sockets";
   const std::string words = Trials("etcd", 150);
@@ -183,7 +183,7 @@ TEST_F(Exploring, ItChangesMembersButNotBesideAnotherRemoval) {
 
 TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   setup_.survives = {"replace"};
-  setup_.avoid = {"membership"};  // Its sequences would need further runs.
+  avoid_ = {"membership"};  // Its sequences would need further runs.
   const std::string words = Trials("etcd --set compaction-batch=7", 150);
   EXPECT_THAT(words.substr(0, words.find('\n')), HasSubstr("--set "));
   for (const char* text :
@@ -195,7 +195,7 @@ TEST_F(Exploring, ThresholdsCombineAndTheLoadAndASingleNodeHaveTheirTurn) {
   for (const std::string& line : Alternatives(words, '\n')) {
     EXPECT_FALSE(line.ends_with("--nodes 1") && line.contains("replace")) << line;
   }
-  setup_.avoid = {"kill:all"};
+  avoid_ = {"kill:all"};
   EXPECT_THAT(Trials("etcd --rate 50 --small-thresholds", 30),
               Not(testing::ContainsRegex("--nodes 1|--burst|--ballast|--set")));
 }
@@ -244,7 +244,7 @@ TEST_F(Exploring, ASlowDiskStretchesSomeAdminOperations) {
 }
 
 TEST_F(Exploring, HalfOfTheStormsOfStrikesAndSomeOtherRunsHaveStallsAtLogLines) {
-  setup_.avoid = {"storm:leaders", "storm:snapshots"};
+  avoid_ = {"storm:leaders", "storm:snapshots"};
   int storms = 0, stalled_storms = 0, others = 0;
   for (const std::string& run : Alternatives(Trials("hashicorp-raft", 50), '\n')) {
     const bool storm = run.contains("storm:strikes");
@@ -254,7 +254,7 @@ TEST_F(Exploring, HalfOfTheStormsOfStrikesAndSomeOtherRunsHaveStallsAtLogLines) 
   EXPECT_NEAR(2 * stalled_storms, storms, 2);
   EXPECT_GE(stalled_storms, 2);
   EXPECT_GE(others, 1);
-  setup_.avoid = {"stall-point:log"};
+  avoid_ = {"stall-point:log"};
   EXPECT_THAT(Trials("hashicorp-raft", 10), Not(HasSubstr("stall-point:log")));
 }
 
@@ -294,7 +294,7 @@ TEST_F(Exploring, RandomRequestsGetTheirShareUnlessTheyAreAvoided) {
   EXPECT_GE(count("--workload api"), 10);
   EXPECT_GE(count("--beside api"), 2);
   EXPECT_THAT(Trials("redis-sentinel --workload set", 20), Not(HasSubstr("api")));
-  setup_.avoid = {"api"};
+  avoid_ = {"api"};
   EXPECT_THAT(Trials("redis-sentinel", 20), Not(HasSubstr("api")));
 }
 
@@ -397,7 +397,7 @@ TEST_F(Exploring, TheNextNightKnowsTheFindingsTheLogLinesAndThePace) {
   second->Learn(&slow);
   EXPECT_THAT(slow.explored.news, testing::ElementsAre("log: new"));
 
-  setup_.avoid = {"network", "process", "disk"};
+  avoid_ = {"network", "process", "disk"};
   EXPECT_NE(Search("raft")->Next(2, 1000).value().words, failed.explored.words);
 }
 

@@ -21,6 +21,7 @@ class Exploring : public testing::Test {
  protected:
   std::shared_ptr<RunSearch> Search(const std::string& words) {
     setup_.request = ParseTestLine(words);
+    for (const std::string& word : avoid_) setup_.request.Add(TestOptionNamed("avoid"), word);
     setup_.memory = top_ / "memory.json";
     setup_.plan = PlanOfRequest;
     setup_.parse = [](const std::vector<std::string>& some) { return ParseTestWords(some); };
@@ -53,6 +54,7 @@ class Exploring : public testing::Test {
   }
   TemporaryDirectory top_;
   ExploreSetup setup_;
+  std::vector<std::string> avoid_;
   size_t remembered_ = 0;
 };
 

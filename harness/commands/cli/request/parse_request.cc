@@ -34,8 +34,7 @@ class TestWordParser : public CLI::App {
     if (search != nullptr) *search = search_;
     if (search == nullptr && search_ != SearchOptions()) {
       throw UsageError(
-          "--avoid, --survives, --favour-new, --shrink-budget and --no-shrink are for a test that "
-          "explores");
+          "--survives, --favour-new, --shrink-budget and --no-shrink are for a test that explores");
     }
     TestRequest ordered;
     for (auto at = parse_order_.begin(); at != parse_order_.end(); ++at) {
@@ -101,7 +100,7 @@ void AddTestOptions(CLI::App* command, TestRequest* request) {
     if (!row.group.empty()) option->group(row.group);
   }
   command->get_option("--target")->required();
-  command->get_option("--set")->take_all();
+  for (const char* repeated : {"--set", "--avoid"}) command->get_option(repeated)->take_all();
   command->get_option("--rounds")->check(CLI::Range(0, 1'000'000));
   command->get_option("--nemesis-overlap")->check(CLI::IsMember({"none", "minority", "any"}));
   command->get_option("--connect")->check([](const std::string& url) {
@@ -111,13 +110,11 @@ void AddTestOptions(CLI::App* command, TestRequest* request) {
 }
 
 void AddSearchOptions(CLI::App* command, SearchOptions* search) {
-  const auto list = [command](const char* name, std::vector<std::string>& lists, const char* help) {
-    command->add_option(name, lists, help)->type_name("LIST")->allow_extra_args(false);
-  };
-  list(
-      "--avoid", search->avoid,
-      "faults, selectors, sequences and workloads that the store need not survive: clock,kill:all");
-  list("--survives", search->survives, "further faults that it must survive: replace,damage:flip");
+  command
+      ->add_option("--survives", search->survives,
+                   "further faults that the store must survive: replace,damage:flip")
+      ->type_name("LIST")
+      ->allow_extra_args(false);
   command->add_flag("--favour-new", search->favour_new,
                     "prefer options that showed new errors or log lines");
   command

@@ -60,7 +60,7 @@ TEST(TestRequest, AWrongWordIsNamedAndLeavesNothingForTheNextParse) {
                                           {"--nodes 3 --nodes 5", "--nodes"},
                                           {"--nodes", "--nodes"},
                                           {"--ndoes=3", "did you mean '--nodes'?"},
-                                          {"--avoid clock", "a test that explores"},
+                                          {"--survives clock", "a test that explores"},
                                           {"etcd", "unexpected argument 'etcd'"}}) {
     EXPECT_THAT([&] { ParseTestLine("raft --keep-going " + mistake.first); },
                 ThrowsMessage<UsageError>(HasSubstr(mistake.second)));
@@ -91,9 +91,11 @@ TEST(TestRequest, ARowFindsItsFilesBesideTheSuiteAndNothingElse) {
   Suite suite = ReadSuite(top.Write("night.json", R"({"tests": [{"name": "a", "explore": "1m",
     "args": "etcd --schedule=faults --avoid clock --bin etcd --favour-new --avoid=kill"}]})"));
   CheckSuiteRows(&suite);
-  EXPECT_EQ(LineOfRequest(suite.tests[0].request),
-            "etcd --schedule " + schedule + " --bin " + (top / "etcd").string());
-  EXPECT_EQ(suite.tests[0].search_options, (SearchOptions{{"clock", "kill"}, {}, true}));
+  EXPECT_EQ(LineOfRequest(suite.tests[0].request), "etcd --schedule " + schedule +
+                                                       " --avoid clock --avoid kill --bin " +
+                                                       (top / "etcd").string());
+  EXPECT_EQ(suite.tests[0].request.options().avoid, (std::vector<std::string>{"clock", "kill"}));
+  EXPECT_EQ(suite.tests[0].search_options, (SearchOptions{{}, true}));
 }
 
 TEST(TestRequest, TheErrorOfARowHidesItsPasswords) {

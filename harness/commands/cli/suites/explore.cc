@@ -29,9 +29,11 @@ struct ExploreArguments {
 
 /// As a row of a suite would have them. A search may be resumed with another budget for shrinking.
 std::vector<std::string> WrittenWordsOf(const SuiteTest& test) {
-  std::vector<std::string> words = test.request.Words();
+  // The memory of a search is stored under these words, so their order must stay.
+  const auto avoids = [](const GivenOption& one) { return one.option->Sets(&TestOptions::avoid); };
+  std::vector<std::string> words = test.request.Edited(std::not_fn(avoids)).Words();
+  words.append_range(test.request.Edited(avoids).Words());
   const SearchOptions& search = test.search_options;
-  for (const std::string& list : search.avoid) words.insert(words.end(), {"--avoid", list});
   for (const std::string& list : search.survives) words.insert(words.end(), {"--survives", list});
   if (search.favour_new) words.emplace_back("--favour-new");
   return words;
@@ -109,6 +111,7 @@ void AddExplore(CLI::App& app, Action* action) {
     option->group(kUnlistedGroup);
   }
   command->get_option("--target")->description("as for `cleave test`");
+  command->get_option("--avoid")->group("Choice of runs");
   AddSearchGroup(command, a.get());
   command->footer(R"(It also takes the options of `cleave test`, which then stay fixed.
 Exit: 0 nothing found, 1 a finding, 2 undecided, 130 interrupted by Ctrl-C, 254 bad usage,

@@ -30,7 +30,6 @@ ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
   setup.request = test.request;
   setup.plan = PlanOfRequest;
   setup.parse = [](const std::vector<std::string>& words) { return ParseTestWords(words); };
-  setup.avoid = Alternatives(Join(test.search_options.avoid, ","), ',');
   setup.survives = Alternatives(Join(test.search_options.survives, ","), ',');
   setup.favour_new = test.search_options.favour_new;
   setup.has_known_failures = test.expectation.LooksBeyondAnomalies();
@@ -103,8 +102,9 @@ void AddSearches(const SuiteArguments& arguments, Suite* suite) {
       test.agreed = true;
     }
     if (!arguments.list) {
-      const auto words = MajorityWords(FindWayBack(widest).guarded);
-      setup.avoid.insert(setup.avoid.end(), words.begin(), words.end());
+      for (const std::string& word : MajorityWords(FindWayBack(widest).guarded)) {
+        setup.request.Add(TestOptionOf(&TestOptions::avoid), word);
+      }
     }
     if (!arguments.list) setup.impossible = AskMachines(widest);
     setup.bugs = KnownBugsOf(*widest.target);
