@@ -38,6 +38,21 @@ TEST(StackFile, RolesGetTheirNodesInOrderAndTheFirstWithFollowersLeads) {
   EXPECT_TRUE(single.traits.leader.none);
 }
 
+TEST(StackFile, ARoleTakesItsOptionsInEverySpellingOfTheCommandLine) {
+  const auto flags = [](const std::string& words) {
+    return StackWith(DumpJson({{"roles", {{"cache", {{"target", words}}}}}})).stack[0].flags;
+  };
+  using Flags = std::map<std::string, std::string>;
+  for (const char* words : {"raft --set a='b c'", "raft --set='a=b c'", R"(--set "a=b c" raft)",
+                            "'raft' --set a=x --set 'a=b c'"}) {
+    EXPECT_EQ(flags(words), (Flags{{"a", "b c"}})) << words;
+  }
+  EXPECT_EQ(flags("postgres --topology=standby"), (Flags{{"topology", "standby"}}));
+  EXPECT_EQ(flags("etcd --serializable"), (Flags{{"serializable", "true"}}));
+  EXPECT_EQ(flags("etcd --serializable=false"), Flags());
+  EXPECT_NE(flags("etcd --small-thresholds"), Flags());
+}
+
 TEST(StackFile, EveryStoreThatCleaveStartsCanBeARole) {
   int stores = 0;
   for (const TargetInfo& store : Targets()) {
@@ -55,6 +70,8 @@ TEST(StackFile, AMistakeIsNamed) {
       {R"({"roles": {"cache": {"target": "s3"}}})", "store that Cleave starts"},
       {R"({"roles": {"cache": {"target": "postgres --topologi x"}}})", "--topology"},
       {R"({"roles": {"cache": {"target": "postgres --topology"}}})", "needs a value"},
+      {R"({"roles": {"cache": {"target": "postgres --nodes=2"}}})", "beside \"target\""},
+      {R"({"roles": {"cache": {"target": "postgres --rate 5"}}})", "--rate"},
       {R"({"roles": {"my-db": {"nodes": 3}}})", "runs on 2 nodes"},
       {R"({"roles": {"cache": 1}})", "an object for each role"},
       {R"({"roles": {"all": {"start": ["x"]}}})", "cannot be called all"},

@@ -2,11 +2,12 @@
 #include "targets/stack/store_role.h"
 
 #include <algorithm>
-#include <sstream>
 
 #include "harness/base/words.h"
+#include "targets/common/tuning/tuning.h"
 #include "targets/described/description.h"
 #include "targets/described_targets.h"
+#include "targets/option_parser.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -30,34 +31,27 @@ std::string WithSettings(const DescriptionReader& file, const JsonReader& role,
   return Fill(text, values);
 }
 
-/// Reads options as `cleave test` takes them: --NAME, --NAME VALUE and --set NAME=VALUE.
-void ReadStoreOptions(const JsonReader& in, std::istream& words,
-                      const std::filesystem::path& folder, StackRole* role) {
-  const std::vector<TargetFlag>& flags = role->store->flags;
-  std::vector<std::string> known = {"--set", "--bug"};
-  for (const TargetFlag& flag : flags) {
-    if (!IsSetting(*role->store, flag.name)) known.push_back("--" + flag.name);
-  }
-  for (std::string word; words >> word;) {
-    if (word == "--nodes") in.Fail(R"(give the number of nodes as "nodes", beside "target")");
-    if (!std::ranges::contains(known, word))
-      in.Fail(UnknownWord("option of " + role->store->name, word, known));
-    std::string name = word.substr(2), value = "true";
-    const auto named = [&] { return std::ranges::find(flags, name, &TargetFlag::name); };
-    const bool is_switch = named() != flags.end() && named()->values.empty() &&
-                           named()->number.empty() && named()->folder.empty();
-    if (!is_switch && !(words >> value)) in.Fail(word + " needs a value");
-    if (name == "set") {
-      const size_t equals = value.find('=');
-      if (equals == std::string::npos) in.Fail("--set needs NAME=VALUE, not " + value);
-      name = value.substr(0, equals);
-      value.erase(0, equals + 1);
+void ReadStore(const JsonReader& in, const std::filesystem::path& folder, StackRole* role) {
+  TestOptions options;
+  try {
+    const TestRequest request = ParseStoreLine(role->words);
+    if (request.Has(&TestOptions::nodes)) {
+      throw UsageError(R"(give the number of nodes as "nodes", beside "target")");
     }
-    const bool known_flag = named() != flags.end();
-    if (known_flag && (!named()->folder.empty() || named()->any == "PATH")) value = folder / value;
-    if (known_flag && named()->number == "N") in.Number(word, TryParseJson(value), INT32_MAX);
-    (word == "--bug" ? role->bug : role->flags[name]) = value;
+    options = request.options();
+  } catch (const UsageError& error) {
+    in.Fail(error.what());
   }
+  const TargetInfo store = StoreNamed(options.target, folder, in);
+  role->bug = options.bug;
+  role->flags = options.target_flags;
+  for (const TargetFlag& flag : store.flags) {
+    if (!role->flags.contains(flag.name) || (flag.folder.empty() && flag.any != "PATH")) continue;
+    role->flags[flag.name] = folder / role->flags[flag.name];
+  }
+  if (options.small_thresholds) ChooseSmallThresholds(store, &role->flags);
+  role->store =
+      std::make_shared<TargetInfo>(store.with_flags ? store.with_flags(role->flags) : store);
 }
 
 int NodesOfStore(const JsonReader& in, const StackRole& role) {
@@ -80,14 +74,7 @@ StackRole ReadStoreRole(const DescriptionReader& file, const JsonReader& role,
   role.RequireKeys({"target", "nodes"});
   StackRole read;
   read.words = WithSettings(file, role, settings);
-  std::istringstream words(read.words);
-  std::string name;
-  words >> name;
-  read.store = std::make_shared<const TargetInfo>(StoreNamed(name, file.Folder(), role));
-  ReadStoreOptions(role, words, file.Folder(), &read);
-  if (read.store->with_flags) {
-    read.store = std::make_shared<const TargetInfo>(read.store->with_flags(read.flags));
-  }
+  ReadStore(role, file.Folder(), &read);
   read.nodes = NodesOfStore(role, read);
   return read;
 }

@@ -13,24 +13,6 @@
 namespace cleave {
 namespace {
 
-/// Targets that share a flag share one row, whose help names the meaning for each.
-void AddTargetFlag(const std::string& target, const TargetFlag& flag,
-                   std::vector<TestOption>* rows) {
-  const std::string meaning =
-      ": " + flag.summary + (flag.values.empty() ? "" : ": " + Join(flag.values));
-  const auto known = std::ranges::find(*rows, flag.name, &TestOption::name);
-  if (known == rows->end()) {
-    const bool path = !flag.folder.empty() || flag.number == "FILE";
-    const int traits = TestOption::kOfTarget | (path ? int{TestOption::kPath} : 0);
-    rows->push_back({kTargetFlagsGroup, flag.name, &TestOptions::target_flags, "", traits, 0,
-                     target + meaning, flag.values.empty() ? flag.number + flag.folder : "TEXT"});
-    return;
-  }
-  const bool same = known->help.ends_with(meaning);
-  if (same) known->help.resize(known->help.size() - meaning.size());
-  known->help += (same ? ", " : "; ") + target + meaning;
-}
-
 /// --bin FILE means its folder. A file that the target does not start would silently go untested.
 std::filesystem::path FolderOfServer(const std::filesystem::path& program,
                                      const std::string& target) {
@@ -58,19 +40,6 @@ std::filesystem::path FolderOfServer(const std::filesystem::path& program,
 }
 
 }  // namespace
-
-const std::vector<TestOption>& TestOptionsWithTargets() {
-  static const std::vector<TestOption> all = [] {
-    std::vector<TestOption> rows = TestOptionTable();
-    for (const TargetInfo& target : CompiledTargets()) {  // The others take only --set.
-      for (const TargetFlag& flag : target.flags) {
-        if (!IsSetting(target, flag.name)) AddTargetFlag(target.name, flag, &rows);
-      }
-    }
-    return rows;
-  }();
-  return all;
-}
 
 TestRequest WithAbsoluteFolders(const TestRequest& request, const TestRequest& test) {
   const bool cluster = test.Has(&TestOptions::cluster);

@@ -2,12 +2,9 @@
 #pragma once
 
 #include "harness/commands/cli/test_arguments.h"
+#include "targets/option_parser.h"
 
 namespace cleave {
-
-/// The table of options, and a row for each flag of a target. plan.cc checks whether the chosen
-/// target accepts the flag and its value.
-const std::vector<TestOption>& TestOptionsWithTargets();
 
 /// A run may be repeated from elsewhere, so it names the folders of these flags from the root. With
 /// a cluster they are on the nodes. Throws UsageError if one is missing. `test` names the target

@@ -6,6 +6,7 @@
 #include "harness/commands/cli/usage/jepsen_words.h"
 #include "harness/commands/cli/usage/parse_errors.h"
 #include "nemesis/package.h"
+#include "targets/option_parser.h"
 
 namespace cleave {
 namespace {
@@ -64,34 +65,21 @@ TestWordParser& SharedWordParser() {
 }  // namespace
 
 CLI::Option* AddTestOption(CLI::App* command, const TestOption& row, TestRequest* request) {
-  std::string names = "--" + row.name, help = row.help;
-  if (row.Sets(&TestOptions::target)) names = "target," + names;
-  if (row.Sets(&TestOptions::yes)) names += ",-y";
-  if (row.Sets(&TestOptions::workload)) names += ",-w";
-  if (row.Is(TestOption::kHasNo)) names += ",!--no-" + row.name;
+  std::string help = row.help;
   if (const size_t at = help.find("{packages}"); at != std::string::npos) {
     help.replace(at, std::strlen("{packages}"), Join(Packages()));
   }
-  std::string kind = row.Is(TestOption::kTime) ? "TIME" : row.kind;
-  row.Visit(request->options(), [&kind]<class T>(const T&) {
-    if (kind.empty()) kind = std::is_integral_v<T> ? "INT" : std::is_scalar_v<T> ? "FLOAT" : "TEXT";
-  });
-  CLI::Option* option =
-      row.IsSwitch() ? command->add_flag(names) : command->add_option(names)->type_name(kind);
-  if (kind == "N") option->check(CLI::Range(1, 1'000'000).description(""));
-  return option->description(help)->default_str(row.usual)->each([&row, request](std::string text) {
-    if (bool on = false; row.IsSwitch()) {
-      if (!CLI::detail::lexical_cast(text, on)) throw CLI::ValidationError("it takes no value");
-      text = on ? "true" : "false";
-    }
+  // CLI11 calls a transformation before the checks.
+  const auto refuse_jepsen_values = [&row, request](std::string text) {
     try {
       if (row.Sets(&TestOptions::concurrency)) RefuseClientsPerNode(text, *request);
       if (row.Sets(&TestOptions::nodes)) RefuseNamesOfNodes(text);
-      request->Add(row, text);
     } catch (const UsageError& error) {
       throw CLI::ValidationError(error.what());
     }
-  });
+    return text;
+  };
+  return AddOptionOfRow(command, row, request)->description(help)->transform(refuse_jepsen_values);
 }
 
 void AddTestOptions(CLI::App* command, TestRequest* request) {
@@ -100,7 +88,6 @@ void AddTestOptions(CLI::App* command, TestRequest* request) {
     if (!row.group.empty()) option->group(row.group);
   }
   command->get_option("--target")->required();
-  for (const char* repeated : {"--set", "--avoid"}) command->get_option(repeated)->take_all();
   command->get_option("--rounds")->check(CLI::Range(0, 1'000'000));
   command->get_option("--nemesis-overlap")->check(CLI::IsMember({"none", "minority", "any"}));
   command->get_option("--connect")->check([](const std::string& url) {

@@ -15,9 +15,6 @@ std::vector<std::string> OptionNames(const CLI::App& command);
 /// nearest option.
 std::string UnknownOption(const CLI::App& command, const std::string& word);
 
-/// For a value that is missing, doubled or wrong.
-std::string InOwnWords(const CLI::ParseError& error);
-
 /// For any error of the program's own command line. `command` is the one that was being parsed.
 std::string ExplainParseError(const CLI::App& command, const CLI::ParseError& error);
 
