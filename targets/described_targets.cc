@@ -23,15 +23,11 @@ bool IsTargetFile(std::string_view target) {
   return name.ends_with(".json") || name.ends_with(".jsonc") || IsPiped(target);
 }
 
-TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores) {
+TargetInfo DescribedTarget(const std::filesystem::path& file,
+                           std::optional<std::span<const TargetInfo>> stores) {
   const Json json = ReadDescriptionFile(file);
-  if (IsMigration(json)) return MigrationTarget(file, stores);
-  return IsStack(json) ? StackTarget(file) : UserTarget(file);
-}
-
-TargetInfo DescribedTarget(const std::filesystem::path& file) {
-  return IsMigration(ReadDescriptionFile(file)) ? DescribedTarget(file, Targets())
-                                                : DescribedTarget(file, {});
+  if (IsMigration(json)) return MigrationTarget(file, stores ? *stores : Targets());
+  return IsStack(json) ? StackTarget(file, json) : UserTarget(file, json);
 }
 
 TargetInfo StoreNamed(const std::string& name, const std::filesystem::path& folder,
@@ -47,7 +43,7 @@ TargetInfo StoreNamed(const std::string& name, const std::filesystem::path& fold
       if (json.contains(key) && json[key] != false)
         in.Fail(name + " has \"" + key + R"(", which no role can have: give the role a "start")");
     }
-    TargetInfo store = UserTarget(folder / name);
+    TargetInfo store = UserTarget(folder / name, json);
     if (store.connect.only) in.Fail(name + R"( has no "start")");
     return store;
   }

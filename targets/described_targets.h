@@ -18,11 +18,10 @@ namespace cleave {
 /// target.
 bool IsTargetFile(std::string_view target);
 
-/// The store or the migration that the file describes. A migration may move data between `stores`.
-/// Throws DescriptionError.
-TargetInfo DescribedTarget(const std::filesystem::path& file, std::span<const TargetInfo> stores);
-/// The same with the shipped stores, which are read only for a migration.
-TargetInfo DescribedTarget(const std::filesystem::path& file);
+/// The store, the stack or the migration that the file describes. A migration may move data between
+/// `stores`, which are the shipped ones by default. Throws DescriptionError.
+TargetInfo DescribedTarget(const std::filesystem::path& file,
+                           std::optional<std::span<const TargetInfo>> stores = {});
 
 /// For a target that joins others: the shipped store with this name, or that of a file in `folder`.
 /// Its mistakes are those of `in`.

@@ -15,6 +15,7 @@ class Option;
 
 namespace cleave {
 
+/// The heading of the options that belong to single targets. The help has only their names.
 inline constexpr char kTargetFlagsGroup[] = "Options of single targets";
 
 /// The table of options, and a row for each flag of a target. plan.cc checks whether the chosen

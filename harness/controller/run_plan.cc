@@ -35,7 +35,6 @@
 #include "harness/plan/plan_failovers.h"
 #include "harness/plan/plan_files.h"
 #include "harness/plan/plan_points.h"
-#include "harness/plan/plan_storm.h"
 #include "harness/plan/running/connect_plan.h"
 #include "harness/plan/running/harm_to_store.h"
 #include "harness/plan/running/remote_look.h"
@@ -82,9 +81,9 @@ TestOutcome RunToEnd(asio::io_context& io, TestSetup& setup) {
   return outcome;
 }
 
-std::vector<std::string> FaultsWithIngredients(const Plan& plan) {
-  std::vector<std::string> faults = FaultsToEquip(plan);
-  std::ranges::move(EquipStorm(plan).faults, std::back_inserter(faults));
+std::vector<const FaultInfo*> FaultsWithIngredients(const Plan& plan) {
+  std::vector<const FaultInfo*> faults = plan.faults;
+  faults.append_range(plan.storm.faults);
   return faults;
 }
 
@@ -98,14 +97,13 @@ void RequireMechanisms(const Plan& plan) {
     throw std::runtime_error("--time-rate is impossible on this machine: " +
                              WhyMachineLacks(kClocksMechanism));
   }
-  for (const std::string& word : FaultsWithIngredients(plan)) {
-    const FaultInfo& fault = *ResolveFault(word);
-    const std::string why = WhyImpossible(fault), no_disk = WhyMachineLacks(fault.also_needs);
+  for (const FaultInfo* fault : plan.faults) {
+    const std::string why = WhyImpossible(*fault), no_disk = WhyMachineLacks(fault->also_needs);
     if (why.empty() && !no_disk.empty()) {
       std::cerr << "cleave: note: crash points only kill, for lack of " << no_disk << "\n";
     }
     if (why.empty()) continue;
-    throw std::runtime_error("the fault " + fault.name + " is impossible on this machine: " + why);
+    throw std::runtime_error("the fault " + fault->name + " is impossible on this machine: " + why);
   }
 }
 

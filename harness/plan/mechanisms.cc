@@ -19,15 +19,14 @@ std::vector<std::string> MechanismsOf(const std::string& word) {
   return needs;
 }
 
-LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes,
+LocalClusterOptions ClusterFor(const std::vector<const FaultInfo*>& faults, int nodes,
                                const std::filesystem::path& run_directory) {
   std::set<std::string> needs;
   bool only_logs = true;
-  for (const std::string& word : faults) {
-    const FaultInfo& row = *ResolveFault(word);
-    if (row.needs == kCallsMechanism && row.Word() != kLogStalls) only_logs = false;
-    needs.insert(row.needs);
-    if (WhyMachineLacks(row.also_needs).empty()) needs.insert(row.also_needs);
+  for (const FaultInfo* row : faults) {
+    if (row->needs == kCallsMechanism && row->Word() != kLogStalls) only_logs = false;
+    needs.insert(row->needs);
+    if (WhyMachineLacks(row->also_needs).empty()) needs.insert(row->also_needs);
   }
   return {.nodes = nodes,
           .run_directory = run_directory,

@@ -12,7 +12,7 @@
 namespace cleave {
 
 /// The options of a cluster on which these faults are possible. The faults may have shapes.
-LocalClusterOptions ClusterFor(const std::vector<std::string>& faults, int nodes,
+LocalClusterOptions ClusterFor(const std::vector<const FaultInfo*>& faults, int nodes,
                                const std::filesystem::path& run_directory);
 
 /// What the nodes need for a word of --nemesis. It may be only for some of the fault's shapes.

@@ -30,6 +30,7 @@
 #include "harness/run/nodes/two_configurations.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
+#include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/sequences.h"
 #include "targets/described/description.h"
@@ -247,9 +248,7 @@ Schedule TakeFaultsFromSchedule(const TargetInfo& target, TestOptions* options) 
     if (!operation || !operation->starts) continue;
     // FaultsToProve excuses the word of such a selector, but never the fault's plain name.
     const FaultInfo& row = *ResolveFault(*operation, fault.value);
-    faults.insert(MayMiss(row, fault.value) || row.Has(kForcesElections)
-                      ? row.Word()
-                      : row.name);
+    faults.insert(MayMiss(row, fault.value) || row.Has(kForcesElections) ? row.Word() : row.name);
   }
   options->nemesis.assign(faults.begin(), faults.end());
   return schedule;
@@ -271,22 +270,41 @@ std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name) {
   return WithActionsDeclared({std::shared_ptr<const TargetInfo>(), target});  // not owned
 }
 
-std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options) {
-  std::shared_ptr<const TargetInfo> usual = RequireTarget(options.target);
-  if (!usual->with_flags && options.avoid.empty()) return usual;
-  const auto target = std::make_shared<TargetInfo>(
-      usual->with_flags ? usual->with_flags(options.target_flags) : *usual);
+std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options,
+                                                std::shared_ptr<const TargetInfo> named) {
+  if (!named) named = RequireTarget(options.target);
+  const bool has_flags = named->with_flags && !options.target_flags.empty();
+  if (!has_flags && options.avoid.empty()) return named;
+  const auto target =
+      std::make_shared<TargetInfo>(has_flags ? named->with_flags(options.target_flags) : *named);
   target->avoid.append_range(options.avoid);
   return WithActionsDeclared(target);
 }
 
-Plan MakePlan(const TestOptions& options_given) {
+void ResolveFaults(Plan* plan) {
+  std::vector<const FaultInfo*>& faults = plan->faults = {};
+  for (const std::string& word : plan->options.nemesis) faults.push_back(ResolveFault(word));
+  std::vector<const FaultInfo*> selected;
+  for (const ScheduledFault& step : plan->schedule.faults) {
+    const auto operation = FaultOperation::Parse(step.f);
+    if (!operation || !operation->starts) continue;
+    // The options name only the fault, and its selectors may need more or less than that.
+    std::erase(faults, FindFault(operation->fault));
+    selected.push_back(ResolveFault(*operation, step.value));
+  }
+  if (WaitsForACall(plan->schedule)) selected.push_back(FindFault(kStallPoint));
+  for (const FaultInfo* row : selected) {
+    if (!std::ranges::contains(faults, row)) faults.push_back(row);
+  }
+}
+
+Plan MakePlan(const TestOptions& options_given, std::shared_ptr<const TargetInfo> named) {
   if (TestsDirectory(options_given)) return PlanDirectory(options_given);
   TestOptions options = options_given;
   if (options.schedule == "-") options.schedule = "/dev/stdin";
   RequireRanges(options);
   Plan plan;
-  plan.target = RequireTarget(options);
+  plan.target = RequireTarget(options, std::move(named));
   plan.schedule = TakeFaultsFromSchedule(*plan.target, &options);
   TakeClusterFile(&options);
   // An absolute path, so that the recorded command works in every directory.
@@ -307,7 +325,7 @@ Plan MakePlan(const TestOptions& options_given) {
     if (!IsSecretName(name)) options.target_flags[name] = value;
   }
   options.workload = source.word;
-  options.command = ToCommand(options);
+  options.command = ToCommand(options, *plan.target);
   options.workload = source.name;
   TakeCommands(*plan.target, &options);
   plan.options = options;
@@ -340,6 +358,8 @@ Plan MakePlan(const TestOptions& options_given) {
   if (const auto problem =
           ValidateNemesis(options.nemesis, options.nodes, RolesOfRun(*plan.target, options)))
     throw UsageError(*problem);
+  PlanPoints(&plan);
+  ResolveFaults(&plan);
   RequireCountableLoss(plan);
   RequireActions(plan);
   RequireLeaderStorm(plan);
@@ -347,10 +367,10 @@ Plan MakePlan(const TestOptions& options_given) {
   HasClientClocks(plan);  // throws
   RequireTimeRate(plan);
   RequireAudit(plan);
-  PlanPoints(&plan);
   RequireFaultCommands(options);
   RequireReplacements(*plan.target, options);
   RequireUpgrade(*plan.target, options);
+  plan.storm = EquipStorm(plan);
   return plan;
 }
 

@@ -2,10 +2,12 @@
 // workload needs, and the faults and the schedule are possible.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,13 +32,28 @@ struct WayBack {
   std::string excuse = {};                // see TestSetup
 };
 
+/// What a storm has, and what it must leave out. Empty if the run has no storm.
+struct StormEquipment {
+  std::set<std::string> without;  // by the user's wish, the target's, or for lack of a mechanism
+  std::vector<const FaultInfo*> faults;  // whose mechanisms the other ingredients use
+  std::vector<std::string> lacking;      // a warning for each ingredient that the machine denies
+};
+
 struct Plan {
+  bool HasFault(unsigned any_trait) const {
+    return std::ranges::any_of(faults, [=](const FaultInfo* row) { return row->Has(any_trait); });
+  }
+
   TestOptions options;
   std::shared_ptr<const TargetInfo> target;
   /// For a user's file, options.workload is its name, and the command has its path.
   Workload workload = {};
   /// The content of options.schedule, with the target's roles replaced by nodes.
   Schedule schedule;
+  /// The rows of options.nemesis and of the schedule's selectors. A schedule that waits for a call
+  /// also has a fault at points.
+  std::vector<const FaultInfo*> faults = {};
+  StormEquipment storm = {};
   /// Print errors only: the caller reads the results from the run directory.
   bool brief = false;
   /// Those of a running store, as LookAtMachines has seen them.
@@ -55,13 +72,18 @@ struct Plan {
 /// Throws UsageError for an unknown name and for a wrong description.
 std::shared_ptr<const TargetInfo> RequireTarget(const std::string& name);
 /// The target of these options, with the keys that their settings choose. Its `avoid` also has
-/// the words of --avoid, so that everybody asks one list.
-std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options);
+/// the words of --avoid, so that everybody asks one list. `named` is the result of the function
+/// above, if the caller has it already. Then the file is not read again.
+std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options,
+                                                std::shared_ptr<const TargetInfo> named = nullptr);
 
 /// Checks all options; starts nothing. Throws UsageError for an impossible combination and for an
 /// unknown target, workload, fault, bug or flag; the message then names the nearest known word and
-/// lists all.
-Plan MakePlan(const TestOptions& options);
+/// lists all. `named` is as for RequireTarget.
+Plan MakePlan(const TestOptions& options, std::shared_ptr<const TargetInfo> named = nullptr);
+
+/// Sets Plan::faults. Call it again after a change of the options' faults.
+void ResolveFaults(Plan* plan);
 
 /// The target with the plan's options.
 std::unique_ptr<Target> MakeTarget(const Plan& plan);

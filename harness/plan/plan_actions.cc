@@ -6,7 +6,6 @@
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/plan/plan_points.h"
 #include "harness/plan/running/remote_plan.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/request/run_place.h"
@@ -71,11 +70,10 @@ bool NamesFault(const std::vector<std::string>& words, const std::string& fault)
 }
 
 void RequireNeedsOfRows(const Plan& plan) {
-  for (const std::string& word : FaultsToEquip(plan)) {
-    const FaultInfo& row = *ResolveFault(word);
-    if (!row.Has(kNeedsLocalCluster) || IsLocal(plan.options)) continue;
-    if (!row.Has(kForcesElections)) throw UsageError(word + " needs a local cluster");
-    throw UsageError("a " + row.name +
+  for (const FaultInfo* row : plan.faults) {
+    if (!row->Has(kNeedsLocalCluster) || IsLocal(plan.options)) continue;
+    if (!row->Has(kForcesElections)) throw UsageError(row->Word() + " needs a local cluster");
+    throw UsageError("a " + row->name +
                      " counts the messages of all links in one place, so it needs a local "
                      "cluster: use --nemesis hold with a short --nemesis-interval");
   }
@@ -110,8 +108,7 @@ std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
   }
   if (options.nodes < action.nodes) return "it needs " + std::to_string(action.nodes) + " nodes";
   const WorkloadInfo* workload = FindWorkload(options.workload);
-  if (workload != nullptr &&
-      std::ranges::contains(action.not_with, workload->make({}).interface)) {
+  if (workload != nullptr && std::ranges::contains(action.not_with, workload->make({}).interface)) {
     return "it would break the workload " + options.workload;
   }
   return "";
@@ -149,7 +146,7 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
 }
 
 void RequireActions(const Plan& plan) {
-  const std::vector<std::string> words = FaultsToEquip(plan);
+  const std::vector<std::string>& words = plan.options.nemesis;
   for (const std::string& word : words) {
     const std::string name = RequestedFault(word).fault;
     if (const std::string change = ClashingChange(*plan.target, words, word); !change.empty()) {

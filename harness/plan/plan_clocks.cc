@@ -26,8 +26,8 @@ std::string WhyNoClientClocks(const Plan& plan) {
   }
   // Linux lets only one process answer the system calls of a program.
   if (!plan.options.run.empty()) return "it cannot be combined with --run";
-  for (const std::string& word : plan.options.nemesis) {
-    if (StrikesClients(*ResolveFault(word))) return "it cannot be combined with " + word;
+  for (const FaultInfo* fault : plan.faults) {
+    if (StrikesClients(*fault)) return "it cannot be combined with " + fault->name;
   }
   return "";
 }

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
-#include <set>
 
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/points/point_book.h"
@@ -17,12 +16,6 @@ namespace {
 
 constexpr char kPointsVariable[] = "CLEAVE_POINTS", kPointsFolder[] = "points";
 
-bool WaitsForACall(const Schedule& schedule) {
-  return std::ranges::any_of(schedule.faults, [](const ScheduledFault& fault) {
-    return fault.after && !fault.after->call.empty();
-  });
-}
-
 bool NamesPointFault(const std::string& word) {
   const FaultInfo* fault = ResolveFault(word);
   return fault != nullptr && StrikesAtPoints(*fault);
@@ -30,20 +23,10 @@ bool NamesPointFault(const std::string& word) {
 
 }  // namespace
 
-std::vector<std::string> FaultsToEquip(const Plan& plan) {
-  std::vector<std::string> faults = plan.options.nemesis;
-  std::set<std::string> selected;
-  for (const ScheduledFault& fault : plan.schedule.faults) {
-    const auto operation = FaultOperation::Parse(fault.f);
-    if (!operation || !operation->starts || FindFault(operation->fault)->selectors.empty())
-      continue;
-    // The options name only the fault, and its selectors may need more or less than that.
-    std::erase(faults, operation->fault);
-    selected.insert(ResolveFault(*operation, fault.value)->Word());
-  }
-  if (WaitsForACall(plan.schedule)) selected.insert(kStallPoint);
-  faults.insert(faults.end(), selected.begin(), selected.end());
-  return faults;
+bool WaitsForACall(const Schedule& schedule) {
+  return std::ranges::any_of(schedule.faults, [](const ScheduledFault& fault) {
+    return fault.after && !fault.after->call.empty();
+  });
 }
 
 void PlanPoints(Plan* plan) {

@@ -10,9 +10,7 @@ namespace cleave {
 
 class PointBook;
 
-/// The faults whose mechanisms the nodes need: those of the plan, and a fault at points if the
-/// schedule waits for a call. A crash point that only kills needs no disk of its own.
-std::vector<std::string> FaultsToEquip(const Plan& plan);
+bool WaitsForACall(const Schedule& schedule);
 
 /// Throws UsageError if the schedule waits for a call of a store that Cleave does not start. Leaves
 /// out the shapes of these faults that the target's "avoid" rules out.

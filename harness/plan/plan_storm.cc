@@ -14,22 +14,21 @@ namespace cleave {
 namespace {
 
 /// Once such a fault has ended, the same members have all their data.
-bool CanJoinStorm(const TargetInfo& target, const std::string& word) {
-  const FaultInfo* const row = ResolveFault(word);
-  if (row == nullptr || !MixesFreely(*row)) return false;
-  const StoreAction* const action = FindAction(target.actions, row->name);
+bool CanJoinStorm(const TargetInfo& target, const FaultInfo& fault) {
+  if (!MixesFreely(fault)) return false;
+  const StoreAction* const action = FindAction(target.actions, fault.name);
   return action == nullptr || (!action->changes_members && action->then == StoreAction().then);
 }
 
 }  // namespace
 
 bool HasAvoidedClock(const Plan& plan) {
-  const auto is_clock = [](const std::string& word) {
-    const FaultInfo* const row = ResolveFault(word);
+  const auto is_clock = [](const FaultInfo* row) {
     return row != nullptr && row->strikes == Strikes::kClocks;
   };
-  return std::ranges::any_of(plan.options.nemesis, is_clock) &&
-         std::ranges::any_of(AvoidedOnAnyNode(*plan.target), is_clock);
+  const auto names_clock = [&](const std::string& word) { return is_clock(ResolveFault(word)); };
+  return std::ranges::any_of(plan.faults, is_clock) &&
+         std::ranges::any_of(AvoidedOnAnyNode(*plan.target), names_clock);
 }
 
 void RequireLeaderStorm(const Plan& plan) {
@@ -49,7 +48,7 @@ void RequireLeaderStorm(const Plan& plan) {
   }
   for (const std::string& other : options.nemesis) {
     if (other == *storm || AnyFaultHas({other}, kOnlySharpens)) continue;
-    if (!CanJoinStorm(*plan.target, other)) {
+    if (!CanJoinStorm(*plan.target, *ResolveFault(other))) {
       throw UsageError(*storm + " cannot be combined with " + other +
                        ", because it must know which nodes can serve");
     }
@@ -57,7 +56,7 @@ void RequireLeaderStorm(const Plan& plan) {
     throw UsageError(*storm + " lasts for the whole run, so " + other +
                      " would never start with --nemesis-overlap none");
   }
-  if (!AnyFaultHas({*storm}, kSendsRequests)) return;
+  if (!plan.HasFault(kSendsRequests)) return;
   if (!plan.workload.write_once) {
     throw UsageError(*storm + " sends its own requests, so it needs --workload register, and a " +
                      "store that promises more than eventual consistency");
@@ -89,8 +88,9 @@ std::set<std::string> AvoidedInStorm(const std::vector<std::string>& avoid) {
 StormEquipment EquipStorm(const Plan& plan) {
   const TestOptions& options = plan.options;
   StormEquipment equipment;
-  if (!AnyFaultHas(options.nemesis, kForcesElections)) return equipment;
-  std::set<std::string>& without = equipment.without = AvoidedInStorm(AvoidedOnAnyNode(*plan.target));
+  if (!plan.HasFault(kForcesElections)) return equipment;
+  std::set<std::string>& without = equipment.without =
+      AvoidedInStorm(AvoidedOnAnyNode(*plan.target));
   without.insert(options.storm_without.begin(), options.storm_without.end());
   std::vector<std::string> wanted = {"power-loss"};
   if (std::ranges::contains(options.nemesis, StormWord(kSnapshotsStorm))) {
@@ -100,7 +100,7 @@ StormEquipment EquipStorm(const Plan& plan) {
     const FaultInfo& row = *ResolveFault(word);
     if (without.contains("kill") || without.contains(row.name)) continue;
     if (const std::string why = WhyImpossible(row); why.empty()) {
-      equipment.faults.push_back(word);
+      equipment.faults.push_back(&row);
     } else {
       without.insert(row.name);
       equipment.lacking.push_back("the storm had no " + row.name + ", for lack of " + why);

@@ -1,4 +1,4 @@
-// What a storm of leaders, snapshots or strikes needs, and what it must leave out.
+// What a storm needs, and what it must leave out.
 #pragma once
 
 #include <set>
@@ -16,12 +16,7 @@ bool HasAvoidedClock(const Plan& plan);
 /// The ingredients that a store with this list of faults to avoid need not survive.
 std::set<std::string> AvoidedInStorm(const std::vector<std::string>& avoid);
 
-struct StormEquipment {
-  std::set<std::string> without;     // by the user's wish, the target's, or for lack of a mechanism
-  std::vector<std::string> faults;   // whose mechanisms the other ingredients use
-  std::vector<std::string> lacking;  // a warning for each ingredient that the machine denies
-};
-/// Empty if the run has no such storm. The first call may probe the machine.
+/// The first call may probe the machine.
 StormEquipment EquipStorm(const Plan& plan);
 
 }  // namespace cleave

@@ -5,7 +5,6 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/words.h"
-#include "harness/plan/plan.h"
 #include "harness/record/logins/store_url.h"
 #include "harness/record/request/test_request.h"
 #include "nemesis/package.h"
@@ -14,16 +13,34 @@
 namespace cleave {
 namespace {
 
-std::vector<std::string> RepeatingWords(const TestOption& row, const TestOptions& options) {
+/// The words of a command line that give the target these flags.
+std::vector<std::string> TargetWords(const TargetInfo& target,
+                                     const std::map<std::string, std::string>& flags) {
+  std::vector<std::string> words;
+  for (const auto& [flag, value] : flags) {
+    // One that the target lacks is a setting of the workload.
+    const bool setting =
+        IsSetting(target, flag) || !std::ranges::contains(target.flags, flag, &TargetFlag::name);
+    words.push_back(setting ? "--set" : "--" + flag);
+    if (setting) {
+      words.push_back(flag + "=" + value);
+    } else if (value != kSwitchedOn) {
+      words.push_back(value);
+    }
+  }
+  return words;
+}
+
+std::vector<std::string> RepeatingWords(const TestOption& row, const TestOptions& options,
+                                        const TargetInfo& target) {
   static const TestRequest usual;
   if (row.place == 0 || (row.Is(TestOption::kOfNemesis) && !options.schedule.empty()) ||
       (row.Is(TestOption::kOfCommand) && options.fault_inject.empty())) {
     return {};
   }
-  if (row.Sets(&TestOptions::target_flags))
-    return TargetWords(options.target, options.target_flags);
+  if (row.Sets(&TestOptions::target_flags)) return TargetWords(target, options.target_flags);
   if (row.Sets(&TestOptions::upgrade_flags) && !options.upgrade_flags.empty()) {
-    std::vector<std::string> upgrade = TargetWords(options.target, options.upgrade_flags);
+    std::vector<std::string> upgrade = TargetWords(target, options.upgrade_flags);
     for (std::string& word : upgrade) {
       if (word.contains(' ')) word = "'" + word + "'";
     }
@@ -38,25 +55,7 @@ std::vector<std::string> RepeatingWords(const TestOption& row, const TestOptions
 
 }  // namespace
 
-std::vector<std::string> TargetWords(const std::string& target,
-                                     const std::map<std::string, std::string>& flags) {
-  const auto info = RequireTarget(target);
-  std::vector<std::string> words;
-  for (const auto& [flag, value] : flags) {
-    // One that the target lacks is a setting of the workload.
-    const bool setting =
-        IsSetting(*info, flag) || !std::ranges::contains(info->flags, flag, &TargetFlag::name);
-    words.push_back(setting ? "--set" : "--" + flag);
-    if (setting) {
-      words.push_back(flag + "=" + value);
-    } else if (value != kSwitchedOn) {
-      words.push_back(value);
-    }
-  }
-  return words;
-}
-
-std::vector<std::string> ToCommand(const TestOptions& options) {
+std::vector<std::string> ToCommand(const TestOptions& options, const TargetInfo& target) {
   TestOptions said = options;
   said.connect = PublicStoreUrls(options.connect);
   said.nemesis = options.packages;
@@ -67,7 +66,7 @@ std::vector<std::string> ToCommand(const TestOptions& options) {
   for (const TestOption& row : TestOptionTable()) rows.emplace(row.place, &row);
   std::vector<std::string> command = {CleaveAsCalled(), "test"};
   for (const auto& [place, row] : rows) {
-    std::ranges::move(RepeatingWords(*row, said), std::back_inserter(command));
+    std::ranges::move(RepeatingWords(*row, said, target), std::back_inserter(command));
   }
   return command;
 }

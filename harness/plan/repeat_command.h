@@ -6,17 +6,14 @@
 #include <vector>
 
 #include "harness/record/request/test_options.h"
+#include "harness/run/target.h"
 
 namespace cleave {
 
 constexpr const char* kSwitchedOn = "true";  // CLI11's word for a switch that was given
 
-/// The words of a command line that give the target these flags.
-std::vector<std::string> TargetWords(const std::string& target,
-                                     const std::map<std::string, std::string>& flags);
-
 /// The command line that repeats a run: parsing it gives the same options. Its first word is
 /// CLEAVE_COMMAND, which the launcher sets to the name by which the user called it, or "cleave".
-std::vector<std::string> ToCommand(const TestOptions& options);
+std::vector<std::string> ToCommand(const TestOptions& options, const TargetInfo& target);
 
 }  // namespace cleave

@@ -366,6 +366,8 @@ struct TargetInfo {
   int default_nodes = 0;
   /// Makes this row for other values of the flags. Empty if no flag changes it.
   std::function<TargetInfo(const std::map<std::string, std::string>& flags)> with_flags = {};
+  /// What was read from `file`, with the keys that the flags choose. The file may change meanwhile.
+  Json content = {};
   /// Empty unless the target joins an application and its stores. `roles` has the same nodes.
   std::vector<StackRole> stack = {};
 };

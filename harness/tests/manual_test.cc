@@ -43,7 +43,7 @@ std::vector<std::string> CommandsShownOn(const std::filesystem::path& page) {
 /// Why `cleave test ARGUMENTS` would not start; "" if it would.
 std::string WhyNotPlanned(const std::string& arguments) {
   try {
-    MakePlan(ToTestOptions(ParseTestLine(arguments)));
+    PlanOfTestRequest(ParseTestLine(arguments));
     return "";
   } catch (const std::exception& error) {
     return error.what();

@@ -36,12 +36,13 @@ TargetInfo::Storms ReadStorms(const DescriptionReader& file, const UserDescripti
 
 }  // namespace
 
-TargetInfo UserTarget(const std::filesystem::path& file,
+TargetInfo UserTarget(const std::filesystem::path& file, const Json& content,
                       const std::map<std::string, std::string>& settings) {
-  const UserDescription description = ReadUserDescription(file, settings);
+  const UserDescription description =
+      DescriptionOfJson(file, WithChosenKeys(file, content, settings));
   TargetInfo info = TargetOfDescription(description);
   if (!SettingsThatChooseKeys(DescriptionReader(file, description.json)).empty()) {
-    info.with_flags = [file](const auto& flags) { return UserTarget(file, flags); };
+    info.with_flags = [=](const auto& flags) { return UserTarget(file, content, flags); };
   }
   return info;
 }
@@ -98,6 +99,7 @@ TargetInfo TargetOfDescription(const UserDescription& described) {
   info.nemesis_interval = description->nemesis_interval;
   info.actions = description->actions;
   info.file = description->file;
+  info.content = description->json;
   info.make = [description](const TargetOptions& options) {
     return MakeDescribedStore(*description, options, {});
   };

@@ -379,9 +379,8 @@ const std::vector<std::string>& UserPlaceholders() {
   return kPlaceholders;
 }
 
-UserDescription ReadUserDescription(const std::filesystem::path& file,
-                                    const std::map<std::string, std::string>& settings) {
-  return DescriptionOfJson(file, WithChosenKeys(file, ReadDescriptionFile(file), settings));
+UserDescription ReadUserDescription(const std::filesystem::path& file) {
+  return DescriptionOfJson(file, WithChosenKeys(file, ReadDescriptionFile(file), {}));
 }
 
 UserDescription DescriptionOfJson(const std::filesystem::path& file, const Json& content,

@@ -131,9 +131,7 @@ const std::vector<std::string>& UserDescriptionFields();
 const std::vector<std::string>& UserPlaceholders();
 
 /// Throws DescriptionError. For an unknown field, the message suggests the most similar field.
-/// `settings` choose among the entries of "when".
-UserDescription ReadUserDescription(const std::filesystem::path& file,
-                                    const std::map<std::string, std::string>& settings = {});
+UserDescription ReadUserDescription(const std::filesystem::path& file);
 /// The same for a content without "when", which stands for the file or for a part of it.
 UserDescription DescriptionOfJson(const std::filesystem::path& file, const Json& content,
                                   const std::vector<std::string>& given = {});

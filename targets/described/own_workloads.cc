@@ -1,14 +1,14 @@
 // See own_workloads.h.
 #include "targets/described/own_workloads.h"
 
+#include "harness/base/json_at.h"
+
 namespace cleave {
 namespace {
 
 OwnWorkloads AllOwnWorkloadsOf(const TargetInfo& target) {
-  // A piped description has a path that cannot be read again, and then it lists none.
-  if (std::error_code none; !is_regular_file(target.file, none)) return {};
-  const Json json = ReadDescriptionFile(target.file);
-  return ReadOwnWorkloads(DescriptionReader(target.file, json), target.file);
+  if (!target.content.is_object()) return {};
+  return ReadOwnWorkloads(DescriptionReader(target.file, target.content), target.file);
 }
 
 }  // namespace
@@ -51,14 +51,11 @@ std::map<std::string, ListedCommands> ListedCommandsOf(const TargetInfo& target)
   return AllOwnWorkloadsOf(target).commands;
 }
 
-bool HasDescribedClient(const TargetInfo& target) {
-  return ReadDescriptionFile(target.file).contains("client");
-}
+bool HasDescribedClient(const TargetInfo& target) { return target.content.contains("client"); }
 
 bool HasBuiltInClient(const TargetInfo& target) {
-  if (std::error_code none; !is_regular_file(target.file, none)) return target.file.empty();
-  const Json client = ReadDescriptionFile(target.file).value("client", Json());
-  return client.is_string() || client.is_object();
+  const Json& client = At(target.content, "client");
+  return target.file.empty() || client.is_string() || client.is_object();
 }
 
 }  // namespace cleave

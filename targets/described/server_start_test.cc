@@ -10,6 +10,7 @@
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/nodes/two_configurations.h"
 #include "targets/described/user_target.h"
+#include "targets/described_targets.h"
 #include "targets/testing/target_test_fixture.h"
 
 namespace cleave {
@@ -30,7 +31,7 @@ class ServerStartTest : public TargetTestFixture {
   void Add(const char* fields) { json_.update(ParseJson(fields)); }
   TargetInfo Info() {
     directory_.Write("mine.json", DumpJson(json_));
-    return UserTarget(directory_ / "mine.json");
+    return DescribedTarget(directory_ / "mine.json");
   }
   std::unique_ptr<Target> Make() {
     TargetOptions options;

@@ -40,7 +40,7 @@ class UserTargetTest : public TargetTestFixture {
     TargetOptions options;
     options.interface = "register";
     options.flags = settings;
-    return UserTarget(directory_ / "mine.json").make(options);
+    return DescribedTarget(directory_ / "mine.json").make(options);
   }
   std::string Refusal() {
     cluster_.emplace(1);
@@ -312,7 +312,7 @@ TEST_F(UserTargetTest, ItsRowHoldsWhatTheFileSays) {
   json_["settings"] = {{"mode", {"slow", "fast"}}};
   json_["nodes"] = 3;
   const auto target = Make();
-  const TargetInfo info = UserTarget(directory_ / "mine.json");
+  const TargetInfo info = DescribedTarget(directory_ / "mine.json");
   EXPECT_EQ(info.name, "mine");
   EXPECT_EQ(info.nodes, 3);
   ASSERT_EQ(info.flags.size(), 2u);

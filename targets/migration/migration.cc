@@ -5,6 +5,7 @@
 
 #include "harness/base/words.h"
 #include "targets/described/description.h"
+#include "targets/described/description_reader.h"
 #include "targets/described/user_target.h"
 #include "targets/described_targets.h"
 
@@ -22,7 +23,8 @@ const Offer* RowsOf(const TargetInfo& store) {
 TargetInfo StoreOf(const char* field, const std::string& name, const std::filesystem::path& file,
                    std::span<const TargetInfo> stores) {
   if (IsTargetFile(name)) {
-    const TargetInfo store = UserTarget(file.parent_path() / name);
+    const std::filesystem::path own = file.parent_path() / name;
+    const TargetInfo store = UserTarget(own, ReadDescriptionFile(own));
     if (RowsOf(store) != nullptr) return store;
     throw DescriptionError(store.file.string() + ": \"offers\" must contain \"rows\", because " +
                            file.string() + " moves its data");

@@ -46,6 +46,7 @@ TargetInfo MigrationTarget(const std::filesystem::path& file, std::span<const Ta
   info.nemesis_interval = 3 * kSecond;
   info.steps = description.StepsWithClients();
   info.file = description.file;
+  info.content = description.json;
   info.make = [migration](const TargetOptions& options) {
     return MakeMigrationRun(migration, options);
   };

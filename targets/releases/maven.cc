@@ -110,7 +110,7 @@ std::optional<MavenRecipe> ReadMaven(const std::filesystem::path& file, const Js
 std::optional<MavenRecipe> MavenOf(const TargetInfo& target) {
   const ReleaseSources& sources = target.releases;
   if (sources.store.empty() || !sources.debian.empty() || !sources.conda.empty()) return {};
-  return ReadMaven(target.file, ReadDescriptionFile(target.file));
+  return ReadMaven(target.file, target.content);
 }
 
 }  // namespace cleave

@@ -132,10 +132,10 @@ bool IsStack(const Json& file) {
          std::any_of(roles.begin(), roles.end(), std::mem_fn(&Json::is_object));
 }
 
-StackFile ReadStackFile(const std::filesystem::path& file,
+StackFile ReadStackFile(const std::filesystem::path& file, const Json& content,
                         const std::map<std::string, std::string>& settings) {
   StackFile stack;
-  stack.json = WithChosenKeys(file, ReadDescriptionFile(file), settings);
+  stack.json = WithChosenKeys(file, content, settings);
   const DescriptionReader written(file, stack.json);
   for (const std::string& key : kKeysOfRole) {
     if (written.Find(key)) written.Fail("move \"" + key + R"(" into one of the "roles")");

@@ -30,7 +30,7 @@ struct StackFile {
 bool IsStack(const Json& file);
 
 /// Throws DescriptionError.
-StackFile ReadStackFile(const std::filesystem::path& file,
+StackFile ReadStackFile(const std::filesystem::path& file, const Json& content,
                         const std::map<std::string, std::string>& settings);
 
 }  // namespace cleave

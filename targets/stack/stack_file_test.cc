@@ -21,7 +21,7 @@ TargetInfo StackWith(const std::string& patch,
                 "app": {"nodes": 2, "start": ["app"]}}})");
   json.merge_patch(ParseJson(patch));
   AssumeDescriptionFile("stack-of-a-test.json", json);
-  return StackTarget("stack-of-a-test.json", settings);
+  return StackTarget("stack-of-a-test.json", json, settings);
 }
 
 TEST(StackFile, RolesGetTheirNodesInOrderAndTheFirstWithFollowersLeads) {

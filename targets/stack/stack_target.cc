@@ -38,10 +38,11 @@ void RequireStackInstalled(const StackFile& stack) {
 
 }  // namespace
 
-TargetInfo StackTarget(const std::filesystem::path& file,
+TargetInfo StackTarget(const std::filesystem::path& file, const Json& content,
                        const std::map<std::string, std::string>& settings) {
-  const auto stack = std::make_shared<const StackFile>(ReadStackFile(file, settings));
+  const auto stack = std::make_shared<const StackFile>(ReadStackFile(file, content, settings));
   TargetInfo info = TargetOfDescription(stack->front);
+  info.content = stack->json;
   info.stack = stack->roles;
   info.roles = NodeRolesOf(*stack);
   info.nodes = FewestNodes(info.roles);
@@ -61,7 +62,7 @@ TargetInfo StackTarget(const std::filesystem::path& file,
     if (!has_own) info.offers = store.offers;
     if (!has_own && !stack->json.contains("promises")) info.promises = store.promises;
   }
-  info.with_flags = [file](const auto& flags) { return StackTarget(file, flags); };
+  info.with_flags = [=](const auto& flags) { return StackTarget(file, content, flags); };
   info.make = [stack](const TargetOptions& options) { return MakeStackRun(stack, options); };
   info.require_installed = [stack] { RequireStackInstalled(*stack); };
   return info;

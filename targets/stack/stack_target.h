@@ -8,7 +8,7 @@
 namespace cleave {
 
 /// The stack that the file describes with these settings. Throws DescriptionError.
-TargetInfo StackTarget(const std::filesystem::path& file,
+TargetInfo StackTarget(const std::filesystem::path& file, const Json& content,
                        const std::map<std::string, std::string>& settings = {});
 
 }  // namespace cleave

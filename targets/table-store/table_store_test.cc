@@ -10,6 +10,7 @@
 #include "harness/run/nodes/command.h"
 #include "targets/common/cache.h"
 #include "targets/described/user_target.h"
+#include "targets/described_targets.h"
 #include "targets/install.h"
 #include "targets/testing/target_test_fixture.h"
 
@@ -29,14 +30,14 @@ std::string WhyNotInstalled() {
   for (const bool again : {false, true}) {
     try {
       why = "";
-      UserTarget(kFile).require_installed();
+      DescribedTarget(kFile).require_installed();
       break;
     } catch (const std::runtime_error& error) {
       why = error.what() + ("\n" + said);
     }
     if (again) break;
     testing::internal::CaptureStderr();
-    RunInstallCommands(UserTarget(kFile));
+    RunInstallCommands(DescribedTarget(kFile));
     said = testing::internal::GetCapturedStderr();
   }
   close(lock);
@@ -45,7 +46,7 @@ std::string WhyNotInstalled() {
 
 class TableStoreTest : public TargetTestFixture {
  protected:
-  TableStoreTest() : TargetTestFixture(UserTarget(kFile), 30s, {"server.log"}) {}
+  TableStoreTest() : TargetTestFixture(DescribedTarget(kFile), 30s, {"server.log"}) {}
   void SetUp() override {
     const std::string why = WhyNotInstalled();
     if (!why.empty()) GTEST_SKIP() << why;

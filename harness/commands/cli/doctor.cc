@@ -29,7 +29,7 @@ int RehearseFile(const std::string& file, const TestRequest& options) {
   // A file without a client is for the commands of --run, which a dry run does not start.
   if (RequireTarget(file)->workload == kCommandsWorkload)
     words.insert(words.end(), {"--run", "true"});
-  const Plan plan = MakePlan(ToTestOptions(ParseTestWords(words).With(options)));
+  const Plan plan = PlanOfTestRequest(ParseTestWords(words).With(options));
   if (plan.target->file.empty() || !plan.target->steps.empty()) {
     throw UsageError(file + " is no target file of a store, so a dry run is not possible");
   }

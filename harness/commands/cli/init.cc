@@ -182,7 +182,7 @@ int InitWorkload(const InitArguments& arguments) {
 
 Plan PlanWithoutFaults(const std::string& file, std::vector<std::string> words = {}) {
   words.insert(words.end(), {file, "--nemesis", "none"});
-  return MakePlan(ToTestOptions(ParseTestWords(words)));
+  return PlanOfTestRequest(ParseTestWords(words));
 }
 
 std::vector<std::string> WorkloadsOfFile(const std::string& file) {

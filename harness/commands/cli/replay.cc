@@ -60,7 +60,7 @@ int ReplayUntilHeld(const Original& original, const Rerun& rerun) {
   while (done < rerun.limits.fresh_runs && age.seconds() < rerun.limits.budget) {
     std::cerr << "cleave: replay " << ++done << " of at most " << rerun.limits.fresh_runs << "\n";
     request.Set(&TestOptions::seed, original.replay.seed.value_or(seeds.Below(1'000'000'000)));
-    Plan plan = MakePlan(ToTestOptions(request));
+    Plan plan = PlanOfTestRequest(request);
     plan.options.store = rerun.output;
     const PlanOutcome outcome = RunPlan(plan);
     if (outcome.interrupted || outcome.exit_code == 1 || outcome.exit_code == kEnvironment) {

@@ -32,7 +32,7 @@ Plan PlanOfStates(const RerunArguments& arguments, const TestOptions& recorded) 
   const auto executed = [&](const GivenOption& given) {
     return given.option->Sets(judging) && !changes.Mentions(given);
   };
-  const Plan plan = MakePlan(ToTestOptions(stored.With(changes)));
+  const Plan plan = PlanOfTestRequest(stored.With(changes));
   TakeCommandsOfRun(arguments.run, stored.Edited(executed), arguments.yes);
   return plan;
 }

@@ -43,7 +43,7 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
   if (order.parent != 0) SetExitCodeOfCrash(kCrashedChild);
   if (order.haste > 0) HasteOfAudits() = order.haste;
   const auto began = std::chrono::steady_clock::now();
-  Plan plan = MakePlan(ToTestOptions(request));
+  Plan plan = PlanOfTestRequest(request);
   // Only now, so that the recorded command does not repeat the run into the suite's directory.
   if (!store.empty()) plan.options.store = store;
   if (order.search_seconds) {

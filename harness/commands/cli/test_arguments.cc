@@ -31,7 +31,7 @@ namespace cleave {
 namespace {
 
 /// An empty list counts, so that --nemesis "$UNSET" strikes nothing.
-bool GivesList(const TestRequest& request, std::vector<std::string> TestOptions::*list) {
+bool GivesList(const TestRequest& request, std::vector<std::string> TestOptions::* list) {
   return request.Mentions({&TestOptionOf(list), ""});
 }
 
@@ -131,11 +131,11 @@ void GoBeyondQuorum(std::vector<std::string>* faults) {
 
 }  // namespace
 
-TestOptions ToTestOptions(const TestRequest& typed) {
+TestOptions ToTestOptions(const TestRequest& typed, std::shared_ptr<const TargetInfo> named) {
   if (!typed.Has(&TestOptions::target)) throw UsageError("target is required");
   if (TestsDirectory(typed.options())) return OptionsOfDirectory(typed);
   RefuseOptionsOfDirectory(typed);
-  const auto target = RequireTarget(typed.options());
+  const auto target = RequireTarget(typed.options(), std::move(named));
   const TestRequest request = WithoutJepsenNames(typed, *target);
   TestOptions options = WithAbsoluteFolders(request, request).options();
   if (!request.Has(&TestOptions::workload)) {
@@ -152,9 +152,8 @@ TestOptions ToTestOptions(const TestRequest& typed) {
   }
   if (request.Text(TestOptionNamed("beyond-quorum").member) == "true") {
     if (!options.schedule.empty()) {
-      throw UsageError(
-          R"(a schedule takes no --beyond-quorum: put "beyond-quorum": true into the )"
-          "value of its start-damage");
+      throw UsageError(R"(a schedule takes no --beyond-quorum: put "beyond-quorum": true into the )"
+                       "value of its start-damage");
     }
     GoBeyondQuorum(&options.nemesis);
   }
@@ -179,6 +178,12 @@ TestOptions ToTestOptions(const TestRequest& typed) {
   }
   options.upgrade_flags = UpgradeFlagsOf(request);
   return options;
+}
+
+Plan PlanOfTestRequest(const TestRequest& request) {
+  const auto named =
+      request.Has(&TestOptions::target) ? RequireTarget(request.options().target) : nullptr;
+  return MakePlan(ToTestOptions(request, named), named);
 }
 
 }  // namespace cleave

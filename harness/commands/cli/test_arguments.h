@@ -11,6 +11,9 @@
 
 namespace cleave {
 
+struct Plan;
+struct TargetInfo;
+
 /// These add options to a command: one row of the table, all of them with the targets' flags, or
 /// those of a search. The last argument must outlive the parse. A request gets its options in the
 /// order of the table.
@@ -26,7 +29,10 @@ TestRequest ParseTestLine(const std::string& line);
 /// The same for TestRequest::With. Here a switch may have an empty value, too.
 TestRequest ParseTestChanges(const std::vector<std::string>& words);
 
-/// Throws UsageError for options that do not fit together.
-TestOptions ToTestOptions(const TestRequest& typed);
+/// Throws UsageError for options that do not fit together. `named` is as for RequireTarget.
+TestOptions ToTestOptions(const TestRequest& typed,
+                          std::shared_ptr<const TargetInfo> named = nullptr);
+/// Does that and makes the plan, from one reading of the target's file.
+Plan PlanOfTestRequest(const TestRequest& request);
 
 }  // namespace cleave

@@ -6,7 +6,10 @@
 #include <filesystem>
 
 #include "harness/base/suggest.h"
+#include "harness/base/temporary_directory_test.h"
+#include "harness/plan/plan.h"
 #include "harness/record/test_record.h"
+#include "nemesis/registry.h"
 
 namespace cleave {
 namespace {
@@ -42,18 +45,31 @@ TEST(TestArguments, TheCommandThatRepeatsARunGivesTheSameOptions) {
            {"etcd", "--nemesis", "upgrade:all", "--upgrade", "--bin /usr/bin --serializable"},
            {"etcd", "--serializable", "--time-limit", "1.5m", "--op-timeout", "250ms"}}) {
     const TestOptions options = Parse(words);
-    std::vector<std::string> command = ToCommand(options);
+    std::vector<std::string> command = ToCommand(options, *RequireTarget(options));
     command.erase(command.begin(), command.begin() + 2);  // "cleave test"
     EXPECT_EQ(ToJson(NewTestRecord(Parse(command))), ToJson(NewTestRecord(options)))
         << words.back();
   }
 }
 
+TEST(TestArguments, APlanNeedsOnlyOneReadingOfItsTargetFile) {
+  const TemporaryDirectory top;
+  const std::string file = top.Write("kv.json", R"({"name": "kv", "ports": {"port": 1},
+      "start": ["true", "{mode}"], "ready": "tcp://{ip}:{port}", "settings": {"mode": ["a", "b"]},
+      "when": {"mode=b": {"avoid": ["kill"]}}, "client": {"register": {
+        "read": {"url": "http://{ip}:{port}/{key}"},
+        "write": {"url": "http://{ip}:{port}/{key}", "body": "{value}"}}}})");
+  const auto named = RequireTarget(file);
+  top.Write("kv.json", "half of an edit");
+  const Plan plan = MakePlan(ToTestOptions(ParseTestLine(file + " --set mode=b"), named), named);
+  EXPECT_EQ(plan.faults, (std::vector{FindFault("partition"), FindFault("pause")}));
+}
+
 TEST(TestArguments, TheCommandBeginsAsTheUserCalledTheProgram) {
   unsetenv("CLEAVE_COMMAND");
-  EXPECT_EQ(ToCommand(Parse({"raft"})).front(), "cleave");
+  EXPECT_EQ(PlanOfTestRequest(ParseTestLine("raft")).options.command.front(), "cleave");
   setenv("CLEAVE_COMMAND", "./cleave", 1);
-  EXPECT_EQ(ToCommand(Parse({"raft"})).front(), "./cleave");
+  EXPECT_EQ(PlanOfTestRequest(ParseTestLine("raft")).options.command.front(), "./cleave");
   unsetenv("CLEAVE_COMMAND");
 }
 

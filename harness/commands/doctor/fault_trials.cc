@@ -6,6 +6,7 @@
 
 #include <cstdio>
 #include <iostream>
+#include <ranges>
 
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/processes/private_namespaces.h"
@@ -274,12 +275,12 @@ std::vector<std::string> FaultsWithTrials() {
 }
 
 int TryFaults() {
-  std::vector<std::string> possible;
+  std::vector<const FaultInfo*> possible;
   for (const FaultInfo& fault : Faults()) {
-    if (fault.needs == kNeedsPods) continue;  // No machine could offer it.
+    if (fault.needs == kNeedsPods) continue;    // No machine could offer it.
     if (fault.Has(kForcesElections)) continue;  // A storm needs the clients of a test.
     const std::string why = WhyImpossible(fault);
-    if (why.empty()) possible.push_back(fault.name);
+    if (why.empty()) possible.push_back(&fault);
     if (!why.empty()) PrintFault("MISSING", fault.name, why);
   }
   return EnterPrivateNamespaces([&possible] {
@@ -287,7 +288,8 @@ int TryFaults() {
       // Nothing of it is left on the disk, however this process ends.
       Checked(mount("tmpfs", kScratch, "tmpfs", 0, nullptr), "mounting a tmpfs");
       asio::io_context io;
-      return TryAll(io, possible, [&] {
+      const auto names = possible | std::views::transform(&FaultInfo::name);
+      return TryAll(io, std::ranges::to<std::vector>(names), [&] {
         return std::make_unique<TrialCluster>(
             MakeLocalCluster(io, ClusterFor(possible, 3, kScratch)));
       });

@@ -39,10 +39,8 @@ void SetUpLateAnswers(const LiveRun& run) {
 }
 
 void SetUpRelay(const LiveRun& run) {
-  const bool needed = std::ranges::any_of(run.plan.options.nemesis, [](const std::string& word) {
-    return StrikesClients(*ResolveFault(word));
-  });
-  if (!needed) return;
+  const auto strikes_clients = [](const FaultInfo* fault) { return StrikesClients(*fault); };
+  if (std::ranges::none_of(run.plan.faults, strikes_clients)) return;
   const auto clients = std::make_shared<DivertedClients>(run.io);
   run.nemesis.context().clients = clients->relay();
   const auto divert = [clients](const ClientOpener& open) -> ClientOpener {

@@ -137,7 +137,7 @@ void SetUpStorms(const LiveRun& run) {
                             !LiesIn(info.file, TargetsFolder().native()) &&
                             !std::ranges::contains(info.avoid, "restart-container");
   const TestOptions& options = run.plan.options;
-  if (AnyFaultHas(options.nemesis, kForcesElections)) {
+  if (run.plan.HasFault(kForcesElections)) {
     run.setup.client_pause = PauseInStorm(options);
     run.setup.parts.push_back(FirstElectionPart(&context));
   }

@@ -55,7 +55,7 @@ class LastLook : public RunPart {
 void SetUpLastLook(const LiveRun& run) {
   const Workload& workload = run.setup.workload;
   if (!workload.repeatable_reads || workload.convergence) return;
-  if (!AnyFaultHas(run.plan.options.nemesis, kHealsByRestart)) return;
+  if (!run.plan.HasFault(kHealsByRestart)) return;
   const auto look = std::make_shared<LastLook>(run.setup);
   run.setup.parts.push_back(look);
   run.nemesis.context().before_restart = std::bind_front(&LastLook::At, look.get());

@@ -42,8 +42,8 @@ class StormFilter : public gen::Wrapper {
 
 class LeaderStormPart : public RunPart {
  public:
-  LeaderStormPart(const LiveRun& run, const StormEquipment& equipment)
-      : run_(run), stage_{run.setup.workload, equipment.without}, equipment_(equipment) {
+  explicit LeaderStormPart(const LiveRun& run)
+      : run_(run), stage_{run.setup.workload, run.plan.storm.without} {
     const TargetTraits& traits = run.setup.target.Traits();
     const bool cheap =
         !traits.users_client || traits.types_for_bursts.contains(stage_.workload.interface);
@@ -66,9 +66,7 @@ class LeaderStormPart : public RunPart {
       }
       return words;
     };
-    stage_.slow_disks = std::ranges::any_of(run.plan.options.nemesis, [](const std::string& word) {
-      return RequestedFault(word).fault == "disk-slow";
-    });
+    stage_.slow_disks = std::ranges::contains(run.plan.faults, "disk-slow", &FaultInfo::name);
     stage_.blames = !HasAvoidedClock(run.plan);
     run.nemesis.context().leader_storm = &stage_;
   }
@@ -79,8 +77,8 @@ class LeaderStormPart : public RunPart {
     clients = std::make_shared<StormFilter>(clients, [this](const Step&, int64_t) {
       return stage_.playing ? StormFilter::kWait : StormFilter::kPass;
     });
-    const auto aims = [](const std::string& word) { return StrikesAtPoints(*ResolveFault(word)); };
-    if (std::ranges::none_of(equipment_.faults, aims)) co_return;
+    const auto aims = [](const FaultInfo* fault) { return StrikesAtPoints(*fault); };
+    if (std::ranges::none_of(run_.plan.storm.faults, aims)) co_return;
     const Json task = {{"do", "points"}};
     for (const auto& node : run_.setup.cluster.nodes()) {
       const Json points = co_await node->Perform(task);
@@ -108,7 +106,7 @@ class LeaderStormPart : public RunPart {
     return std::make_shared<LastRound>(this);
   }
 
-  std::vector<std::string> Warnings() const override { return equipment_.lacking; }
+  std::vector<std::string> Warnings() const override { return run_.plan.storm.lacking; }
 
  private:
   std::vector<Nemesis::FaultInForce> OtherFaults() const {
@@ -167,14 +165,13 @@ class LeaderStormPart : public RunPart {
 
   const LiveRun& run_;
   LeaderStormStage stage_;
-  const StormEquipment equipment_;
 };
 
 }  // namespace
 
 void SetUpLeaderStorm(const LiveRun& run) {
-  if (!AnyFaultHas(run.plan.options.nemesis, kSendsRequests)) return;
-  run.setup.parts.push_back(std::make_shared<LeaderStormPart>(run, EquipStorm(run.plan)));
+  if (!run.plan.HasFault(kSendsRequests)) return;
+  run.setup.parts.push_back(std::make_shared<LeaderStormPart>(run));
 }
 
 }  // namespace cleave

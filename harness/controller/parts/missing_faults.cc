@@ -48,13 +48,11 @@ void SetUpMissingFaults(const LiveRun& run) {
     if (!why.empty()) faults.push_back({name, why, true});
   }
   // These take power losses as one of their means, and otherwise only kill.
-  const auto does_less = [](const std::string& word) {
-    const FaultInfo* const row = ResolveFault(word);
-    return row != nullptr && (row->Has(kForcesElections) ||
-                              (row->Has(kHasFallback) && !row->also_needs.empty()));
+  const auto does_less = [](const FaultInfo* row) {
+    return row->Has(kForcesElections) || (row->Has(kHasFallback) && !row->also_needs.empty());
   };
   const FaultInfo& power = *FindFault("power-loss");
-  if (IsLocal(options) && std::ranges::any_of(options.nemesis, does_less) &&
+  if (IsLocal(options) && std::ranges::any_of(run.plan.faults, does_less) &&
       !std::ranges::contains(faults, power.name, &MissingFault::fault)) {
     if (const std::string why = WhyFaultIsMissing(run, power); !why.empty())
       faults.push_back({power.name, why});

@@ -73,10 +73,10 @@ void SetUpOvertime(const LiveRun& run) {
                          std::ranges::none_of(network.Traffic(), is_used);
     return useless ? std::vector<Json>() : ShapesInOvertime(plan, fault);
   };
-  stage.busy = [&nemesis, &options](const std::string& fault) -> std::optional<bool> {
+  stage.busy = [&nemesis, &plan](const std::string& fault) -> std::optional<bool> {
     // A fault in the background has no end to wait for. It gets overtime only if it is alone.
-    const bool alone = options.nemesis.size() == 1;
-    if (alone && AnyFaultHas(options.nemesis, kInBackground)) return std::nullopt;
+    const bool alone = plan.faults.size() == 1;
+    if (alone && plan.HasFault(kInBackground)) return std::nullopt;
     if (StrikesAtPoints(*FindFault(fault))) return nemesis.points().busy.contains(fault);
     if (IsAction(*FindFault(fault))) return nemesis.context().actions->Of(fault).busy;
     return std::nullopt;

@@ -2,7 +2,6 @@
 #include "nemesis/strikes/strike_storm.h"
 
 #include "harness/controller/parts/parts.h"
-#include "harness/plan/plan_storm.h"
 #include "nemesis/sequences/sequences.h"
 #include "workloads/registry.h"
 #include "workloads/types/data_types.h"
@@ -13,9 +12,9 @@ namespace {
 class StrikeStormPart : public RunPart {
  public:
   explicit StrikeStormPart(const LiveRun& run)
-      : workload_(run.setup.workload), equipment_(EquipStorm(run.plan)) {
+      : workload_(run.setup.workload), equipment_(run.plan.storm) {
     stage_.without = equipment_.without;
-    stage_.slows_disks = std::ranges::contains(equipment_.faults, "power-loss") &&
+    stage_.slows_disks = std::ranges::contains(equipment_.faults, "power-loss", &FaultInfo::name) &&
                          !IsAvoided(AvoidedOnAnyNode(*run.plan.target), "disk-slow", "one");
     const WorkloadInfo* const info = FindWorkload(run.plan.options.workload);
     has_free_transactions_ = info != nullptr && info->search.keyed;
@@ -59,7 +58,7 @@ class StrikeStormPart : public RunPart {
   }
 
   Workload& workload_;
-  const StormEquipment equipment_;
+  const StormEquipment& equipment_;
   /// Whether a transaction's steps may be changed without misleading the checker.
   bool has_free_transactions_ = false;
   StrikeStage stage_;
@@ -69,7 +68,7 @@ class StrikeStormPart : public RunPart {
 }  // namespace
 
 void SetUpStrikeStorm(const LiveRun& run) {
-  if (!AnyFaultHas(run.plan.options.nemesis, kStrikesRequests)) return;
+  if (!run.plan.HasFault(kStrikesRequests)) return;
   run.setup.parts.push_back(std::make_shared<StrikeStormPart>(run));
 }
 

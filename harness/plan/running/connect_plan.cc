@@ -237,9 +237,7 @@ std::unique_ptr<Target> MakeRunningTarget(const Plan& plan) {
   return target;
 }
 
-bool SpeaksS3(const TargetInfo& target) {
-  return !target.file.empty() && SpeaksS3(ReadDescriptionFile(target.file));
-}
+bool SpeaksS3(const TargetInfo& target) { return !target.file.empty() && SpeaksS3(target.content); }
 
 double RequestsToBucket(const Plan& plan) {
   const TestOptions& options = plan.options;

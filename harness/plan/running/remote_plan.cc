@@ -3,13 +3,13 @@
 
 #include <algorithm>
 #include <iostream>
+#include <ranges>
 
 #include "harness/base/suggest.h"
 #include "harness/cluster/remote/kubernetes/pod_machines.h"
 #include "harness/cluster/remote/look/fault_risk.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/mechanisms.h"
-#include "harness/plan/plan_points.h"
 #include "harness/plan/repeat_command.h"
 #include "harness/plan/running/remote_look.h"
 #include "harness/record/request/run_place.h"
@@ -213,9 +213,8 @@ std::vector<std::string> ClusterActions(const Plan& plan) {
   const TestOptions& options = plan.options;
   if (!OnMachines(options)) return {};
   std::vector<std::string> faults = options.nemesis;
-  std::erase_if(faults, [](const std::string& word) {
-    return WorksOnController(*ResolveFault(word));
-  });
+  std::erase_if(faults,
+                [](const std::string& word) { return WorksOnController(*ResolveFault(word)); });
   std::vector<std::string> actions =
       ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
   const ClusterFile whole = WithMembers(MachinesOfPlan(plan), options);
@@ -272,6 +271,7 @@ void KeepFaultsOn(RemoteCluster& cluster,
     cluster.Close();
     throw std::runtime_error(why);
   }
+  ResolveFaults(plan);
   for (size_t i = known; i < options.warnings.size() && !plan->brief; ++i) {
     std::cerr << "cleave: note: " << options.warnings[i] << "\n";
   }
@@ -280,7 +280,9 @@ void KeepFaultsOn(RemoteCluster& cluster,
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
   const TestOptions& options = plan->options;
   if (!OnMachines(options)) return nullptr;
-  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), FaultsToEquip(*plan));
+  const auto words = plan->faults | std::views::transform(&FaultInfo::Word);
+  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options),
+                            std::ranges::to<std::vector>(words));
   KeepFaultsOn(
       *cluster, [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, plan);
   return cluster;

@@ -37,7 +37,7 @@ int ToleratedBeforeRun(const Plan& plan) {
   if (!target.file.empty() && target.steps.empty()) {
     const std::string& word = plan.options.target;
     const std::string file = IsTargetFile(word) ? word : target.file.string();
-    groups = ReadUserDescription(file, plan.options.target_flags).groups;
+    groups = DescriptionOfJson(file, target.content).groups;
   }
   if (groups.fixed.empty() && groups.ask.empty()) return MinorityOf(plan.options.nodes);
   return StoreShape{groups.fixed}.Tolerates();
@@ -166,6 +166,7 @@ void KeepWayBack(Plan* plan) {
   };
   const std::string why = KeepPossibleFaults(refusal, &plan->options);
   if (!why.empty()) throw std::runtime_error(why);
+  ResolveFaults(plan);
   if (way.guarded.empty()) return;
   const auto target = std::make_shared<TargetInfo>(*plan->target);
   for (const std::string& word : MajorityWords(way.guarded)) target->avoid.push_back(word);

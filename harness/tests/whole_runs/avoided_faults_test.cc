@@ -7,7 +7,6 @@
 #include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/commands/cli/test_arguments.h"
 #include "harness/plan/plan_audit.h"
-#include "harness/plan/plan_storm.h"
 #include "nemesis/package.h"
 #include "nemesis/sequences/sequence_order.h"
 #include "nemesis/sequences/sequences.h"
@@ -39,7 +38,8 @@ class AvoidedFaults : public testing::Test {
     int most = 0;
     if (options.sequences.empty()) {
       const auto roles = RolesOfNodes(plan.target->roles, options.nodes);
-      for (const Json& start : ShapesOfStarts(fault, options.nemesis, options.nodes, roles, {}, {})) {
+      for (const Json& start :
+           ShapesOfStarts(fault, options.nemesis, options.nodes, roles, {}, {})) {
         if (!start.contains("nodes")) return store.nodes;
         const std::string nodes = DumpJson(start["nodes"]);
         const auto is_named = [&nodes](const std::string& node) { return nodes.contains(node); };
@@ -48,7 +48,8 @@ class AvoidedFaults : public testing::Test {
       return most;
     }
     SequenceOrder order(options, plan.target->avoid, {}, plan.target->stack);
-    for (FaultSteps steps = order.Next(); !steps.empty() && order.round() < 3; steps = order.Next()) {
+    for (FaultSteps steps = order.Next(); !steps.empty() && order.round() < 3;
+         steps = order.Next()) {
       for (const ScheduledFault& step : steps) {
         if (step.started() != fault) continue;
         if (step.names.empty()) return store.nodes;
@@ -81,7 +82,7 @@ TEST_F(AvoidedFaults, AStoreIsSparedAsARoleOfAStack) {
 TEST_F(AvoidedFaults, FaultsThatStrikeAnyNodeSpareEveryRole) {
   EXPECT_THAT(PlanOfStack("power-loss", 3, true, "--nemesis crash-point").options.nemesis,
               testing::Contains("crash-point:kill"));
-  EXPECT_THAT(EquipStorm(PlanOfStack("kill:all", 3, true, "--nemesis storm")).without,
+  EXPECT_THAT(PlanOfStack("kill:all", 3, true, "--nemesis storm").storm.without,
               testing::Contains("kill"));
   EXPECT_THROW(PlanOfStack("kill:all", 3, true, "--sequences crash-all"), UsageError);
 }
@@ -91,7 +92,7 @@ TEST_F(AvoidedFaults, TheCommandLineCountsLikeTheTargetFile) {
   EXPECT_THAT(plan.options.nemesis, testing::ElementsAre("kill"));
   EXPECT_THAT(plan.options.command, testing::Contains("partition,pause,clock"));
   const Plan storm = PlanOfRequest(ParseTestLine("raft --nemesis storm --avoid kill,partition"));
-  EXPECT_THAT(EquipStorm(storm).without, testing::Contains("kill"));
+  EXPECT_THAT(storm.storm.without, testing::Contains("kill"));
   EXPECT_EQ(HandoverOfRun(storm.options, storm.target->avoid), AuditPlan::Handover::kNone);
 }
 

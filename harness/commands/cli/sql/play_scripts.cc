@@ -25,7 +25,7 @@ std::optional<ScriptRun> PlayScripts(const TestRequest& request,
   std::filesystem::create_directories(directory);
   const std::filesystem::path file = directory / "scripts.json";
   WriteFile(file, ScriptFileText(scripts, times));
-  Plan plan = MakePlan(ToTestOptions(RequestOfScripts(request, file, scripts)));
+  Plan plan = PlanOfTestRequest(RequestOfScripts(request, file, scripts));
   plan.options.store = directory;
   plan.brief = true;
   const PlanOutcome outcome = RunPlan(plan);

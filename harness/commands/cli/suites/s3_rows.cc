@@ -87,7 +87,7 @@ void AddS3Promises(Suite* suite) {
 }
 
 int TestS3Promises(const TestRequest& request) {
-  const Plan plan = MakePlan(ToTestOptions(request));
+  const Plan plan = PlanOfTestRequest(request);
   if (IsPiped(plan.options.target) || IsPiped(plan.options.schedule) ||
       IsPiped(plan.options.cluster)) {
     throw UsageError("each promise has its own run, and a pipe can be read only once: name a file");

@@ -101,7 +101,7 @@ Plan PlanOfRequest(const TestRequest& request) {
     if (option->Sets(&TestOptions::store))
       throw UsageError("the suite sets --store; give it --output");
   }
-  return MakePlan(ToTestOptions(request));
+  return PlanOfTestRequest(request);
 }
 
 Plan PlanOfRow(const std::vector<std::string>& words) {

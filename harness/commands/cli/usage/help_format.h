@@ -9,7 +9,6 @@
 
 namespace cleave {
 
-/// The heading of the options that belong to single targets. The help has only their names.
 /// The group of options that the help of another command has. Options without a group are hidden
 /// too, but CLI11 then leaves their names out of its errors.
 inline constexpr char kUnlistedGroup[] = "Unlisted";
