@@ -57,6 +57,9 @@ struct CheckOptions {
   /// Somebody has stated `consistency_models`, as every run does. Checkers with a narrow question
   /// then ask for more (with_promise.h).
   bool promised = false;
+  /// The history will go on. The verdict is then invalid only if no continuation can be valid, so a
+  /// checker concludes nothing from what has not happened yet, and no read counts as final.
+  bool prefix = false;
   /// The moment from which `timeout` counts. RunChecker sets it if it is empty, so that a checker
   /// and all those that it calls share one limit.
   std::optional<std::chrono::steady_clock::time_point> began = std::nullopt;

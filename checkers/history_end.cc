@@ -12,8 +12,11 @@
 
 namespace cleave {
 
-HistoryEnd::HistoryEnd(const History& history)
-    : history_(history), marks_(MarksFinalReads(history)), phase_(FinalPhase(history)) {
+HistoryEnd::HistoryEnd(const History& history, const CheckOptions& options)
+    : history_(history),
+      prefix_(options.prefix),
+      marks_(MarksFinalReads(history)),
+      phase_(FinalPhase(history)) {
   for (const RunMark& event : history.course().Marks({kOverdueMark, kCaughtUpMark})) {
     if (event.position < phase_) continue;
     if (event.name == kOverdueMark) overdue_ = event.position;
@@ -23,6 +26,7 @@ HistoryEnd::HistoryEnd(const History& history)
 }
 
 std::vector<uint32_t> HistoryEnd::ReadsOf(std::span<const uint32_t> operations) {
+  if (prefix_) return {};
   std::vector<uint32_t> reads = FinalReads(history_, operations, marks_, phase_);
   LastReads of_result(history_);
   bool written = false, asked = false;

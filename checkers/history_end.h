@@ -12,11 +12,11 @@ namespace cleave {
 
 class HistoryEnd {
  public:
-  explicit HistoryEnd(const History& history);
+  HistoryEnd(const History& history, const CheckOptions& options);
 
   /// The final reads among the operations of one key, in call order. They are those of FinalReads,
   /// and each other result that a replica has returned after kOverdueMark. Call it once for each
-  /// key. O(operations).
+  /// key. A prefix has none. O(operations).
   std::vector<uint32_t> ReadsOf(std::span<const uint32_t> operations);
   /// Lists the written keys for which ReadsOf found nothing as not checked. If their final reads
   /// have failed, a valid result becomes unknown.
@@ -33,7 +33,7 @@ class HistoryEnd {
 
  private:
   const History& history_;
-  const bool marks_;
+  const bool prefix_, marks_;
   const Position phase_;
   Position overdue_ = kNever;
   std::set<Json> caught_up_;

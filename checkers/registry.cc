@@ -12,6 +12,7 @@
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/object/object.h"
 #include "checkers/predicates/predicates.h"
+#include "checkers/promise.h"
 #include "checkers/queue/jobs.h"
 #include "checkers/queue/queue.h"
 #include "checkers/register/after_write.h"
@@ -129,6 +130,15 @@ void PutTheClearestFirst(const History& history, std::vector<Anomaly>* anomalies
                    [&](const Anomaly& a, const Anomaly& b) { return place(a) < place(b); });
 }
 
+/// Without real time, a write that has not been called yet may still explain a read.
+bool AwaitsWrite(const CheckResult& result, const CheckOptions& options) {
+  if (!options.prefix || (options.promised && ForbidsStaleReads(options.consistency_models)))
+    return false;
+  return std::ranges::any_of(result.anomalies, [](const Anomaly& anomaly) {
+    return anomaly.name == "unwritten" || anomaly.name == "read-of-unwritten";
+  });
+}
+
 }  // namespace
 
 std::span<const CheckerInfo> Checkers() {
@@ -168,6 +178,11 @@ CheckResult RunChecker(const CheckerInfo& checker, const History& history,
     CheckOptions begun = options;
     begun.began = options.began.value_or(Budget::Now());
     result = CheckOrProveStronger(checker, history, begun);
+    if (AwaitsWrite(result, options)) {
+      result = {};
+      result.verdict = Verdict::kUnknown;
+      result.reason = "a value was read that nobody has written yet";
+    }
     PutTheClearestFirst(history, &result.anomalies);
   } catch (const std::bad_alloc&) {
     result = {};

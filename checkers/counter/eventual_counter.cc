@@ -140,7 +140,7 @@ class EventualCounter {
 }  // namespace
 
 CheckResult CheckEventualCounter(const History& history, const CheckOptions& options) {
-  HistoryEnd end(history);
+  HistoryEnd end(history, options);
   CheckResult result = Judged("eventual-counter", history, options, [&](Findings* findings) {
     EventualCounter counter(findings, end);
     const Moments moments(history);

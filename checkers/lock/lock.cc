@@ -94,6 +94,8 @@ class LockSweep {
   Position Begin(const Holding& h) const { return op(h.acquire).ret; }
   Position End(const Holding& h) const { return h.end == kNone ? kNever : op(h.end).call; }
   bool Counts(const Holding& h) const {
+    // A commit that the store refuses may still end it.
+    if (findings_.options().prefix && (h.end == kNone || op(h.end).ret == kNever)) return false;
     if (h.end == kNone) return commit_ == kNoFunction && !only_finished_;
     return op(h.end).function != commit_ || op(h.end).outcome == Outcome::kOk;
   }
@@ -182,7 +184,9 @@ class LockSweep {
     const bool repeated =
         std::exchange(owner->unsure, name != kNoValue && outcome == Outcome::kInfo);
     if (owner->open.empty()) {
-      if (outcome == Outcome::kOk && !repeated) NotHeld(i);
+      // Another process may still be acquiring the lock for a named owner.
+      const bool undecided = findings_.options().prefix && name != kNoValue;
+      if (outcome == Outcome::kOk && !repeated && !undecided) NotHeld(i);
       return;
     }
     figures_.refused += outcome == Outcome::kFail;

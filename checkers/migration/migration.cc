@@ -161,6 +161,7 @@ CheckResult CheckMigration(const History& history, const CheckOptions& options) 
   std::string summary;
   std::vector<std::string> left_out;
   CheckResult result = Judged("migration", history, options, [&](Findings* findings) {
+    if (options.prefix) return Shown{"", "only the last scans show what has arrived"};
     return Migration(findings).Run(&summary, &left_out);
   });
   if (result.verdict == Verdict::kInvalid && !summary.empty()) result.reason = summary;

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
+#include <ranges>
+#include <utility>
 
 #include "checkers/findings.h"
 #include "checkers/predicates/cell_words.h"
@@ -68,6 +70,14 @@ std::map<int64_t, TableOperations> OperationsByTable(const History& history) {
     }
   }
   return tables;
+}
+
+/// A table may be dumped again until the next one has been created.
+void AwaitLastDumps(std::map<int64_t, TableOperations>* tables) {
+  for (TableOperations& table : *tables | std::views::values | std::views::reverse) {
+    if (table.dump != kNone) table.earlier_dumps.push_back(std::exchange(table.dump, kNone));
+    if (table.create != kNone) return;
+  }
 }
 
 /// An error is a symbol, or a list that begins with one.
@@ -180,7 +190,9 @@ class SqlJudge {
   }
 
   Shown JudgeAll() {
-    for (const auto& [number, operations] : OperationsByTable(findings_.history())) {
+    std::map<int64_t, TableOperations> tables = OperationsByTable(findings_.history());
+    if (findings_.options().prefix) AwaitLastDumps(&tables);
+    for (const auto& [number, operations] : tables) {
       try {
         const uint64_t before = reports_;
         JudgeTable(operations);

@@ -59,8 +59,8 @@ class JobSweep {
     for (const Job& job : jobs_) {
       accepted += Accepted(job);
       if (!Accepted(job) || job.runs > 0) continue;
-      const bool awaited =
-          drain_ != kNone && findings_.op(job.enqueue).ret < findings_.op(drain_).call;
+      const bool awaited = drain_ != kNone && !findings_.options().prefix &&
+                           findings_.op(job.enqueue).ret < findings_.op(drain_).call;
       awaited ? NeverRan(job.enqueue) : void(++not_awaited);
     }
     shown->data.update({{"acknowledged", accepted},
@@ -111,6 +111,7 @@ class JobSweep {
     constexpr int64_t kTimeOfJob = 5'000'000'000;
     const int64_t submitted = history_.times()[job.enqueue].call, ran = history_.times()[run].ret;
     return std::ranges::any_of(faster_.hurried(), [&](const FasterSpan& span) {
+      if (!span.end) return span.begin.time < ran;
       return submitted < span.end.time && span.begin.time < ran && ran < span.end.time + kTimeOfJob;
     });
   }

@@ -46,7 +46,7 @@ class QueueOfKey {
         Call(m.operation);
       }
     }
-    if (total_) Missing();
+    if (total_ && !findings_.options().prefix) Missing();
     for (const ValueId v : touched_) {
       const InQueue& e = elements_[v];
       const uint32_t sure = std::min(e.out, e.attempts);

@@ -119,7 +119,7 @@ class EventualRegister {
 }  // namespace
 
 CheckResult CheckEventualRegister(const History& history, const CheckOptions& options) {
-  HistoryEnd end(history);
+  HistoryEnd end(history, options);
   CheckResult result = Judged("eventual-register", history, options, [&](Findings* findings) {
     const Json initial = ParseJson(options.initial);
     const ByKey keys(history);

@@ -44,7 +44,7 @@ std::vector<MissingWrite> FinalTable::MissingEverywhere(LaterWrites later,
 
 std::optional<CheckResult> FinalTable::LostKeys() const {
   const auto ops = history_.operations();
-  const HistoryEnd end(history_);
+  const HistoryEnd end(history_, {});
   const auto absent = [&](const ReplicaEnd& last, const KeyChange&, bool first) {
     return first && TokenOf(last.value) == kNullToken && !end.CaughtUp(ops[last.read].key);
   };

@@ -240,7 +240,8 @@ class ConsistencyJudge {
         budget_(budget),
         registers_(history, budget_, options.initial),
         unusable_(registers_.Ambiguity()),
-        lost_(FinalTable(history, {}, {}).ReplacedValue(registers_.initial)) {
+        lost_(options.prefix ? std::nullopt
+                             : FinalTable(history, {}, {}).ReplacedValue(registers_.initial)) {
     if (!unusable_.empty()) return;
     if (!CheckObservations(registers_, options, &observed_)) {
       observed_.anomaly_count = 1;  // as for all levels: the first is enough

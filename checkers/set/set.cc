@@ -69,7 +69,7 @@ class SetOfKey {
     figures_.final_reads += reads_.size() - final_;
     for (uint32_t rank = static_cast<uint32_t>(reads_.size()); rank-- > 0;) Read(rank);
     if (stale_allowed_) FindSurvivors(converged, end);
-    if (converged.empty()) CompareReplicas(end);
+    if (converged.empty() && !findings_.options().prefix) CompareReplicas(end);
     for (const ValueId v : touched_) Judge(v);
     for (const auto& [read, missing] : lost_) Lost(read, missing);
     for (const auto& [read, missing] : stale_) Stale(read, missing);
@@ -86,6 +86,8 @@ class SetOfKey {
  private:
   const Operation& op(uint32_t i) const { return findings_.op(i); }
   std::string Text(ValueId v) const { return findings_.Text(v); }
+
+  bool HasFinalRead() const { return final_ < reads_.size() && !findings_.options().prefix; }
 
   std::span<const ValueId> Seen(uint32_t read) const {
     const ValueId out = op(read).output;
@@ -254,7 +256,7 @@ class SetOfKey {
         }
       }
       Latency(known, missed ? reads_[absent] : kNone);
-    } else if (missed && (!stale_allowed_ || final_ < reads_.size())) {
+    } else if (missed && (!stale_allowed_ || HasFinalRead())) {
       if (!caught_up_) ListValue(&figures_.lost, findings_.values(), v);
       elements_[v].lost = true;
       Miss(v, known, kNone, &lost_[reads_[absent]]);
@@ -441,7 +443,7 @@ class SetOfKey {
 /// `converges`: whether final reads must be complete even if the history does not mark them.
 CheckResult JudgeSets(const History& history, const CheckOptions& options, bool converges) {
   const bool marks = !ForbidsStaleReads(options.consistency_models) && MarksFinalReads(history);
-  HistoryEnd ending(history);
+  HistoryEnd ending(history, options);
   CheckResult result = Judged("set", history, options, [&](Findings* findings) {
     findings->Hold(history.values().size() * sizeof(Element), "the elements");
     std::vector<Element> elements(history.values().size());

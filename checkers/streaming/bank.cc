@@ -109,7 +109,8 @@ class BankOfKey {
   /// Whether a read shows all accounts. Only a transaction may leave some out.
   bool Complete(ValueId sheet) const {
     if (!values().IsList(sheet) || IsBalanceList(sheet)) return true;
-    if (Size(sheet) < accounts_) return false;
+    // A later transaction may name a further account.
+    if (Size(sheet) < accounts_ || findings_.options().prefix) return false;
     std::vector<ValueId> named;
     for (const ValueId mop : values().Elements(sheet)) {
       named.push_back(same_(values().Elements(mop)[1]));
@@ -208,7 +209,8 @@ class BankOfKey {
     const Sheet sheet = Add(i, value);
     const bool partial = !Complete(value);
     figures_.partial += partial;
-    if (sheet.foreign != kNoValue && complete_ != kNone) Foreign(i, sheet.foreign);
+    const bool knows_accounts = complete_ != kNone && !findings_.options().prefix;
+    if (sheet.foreign != kNoValue && knows_accounts) Foreign(i, sheet.foreign);
     if (sheet.nil != kNoValue) {
       Nil(i, sheet.nil);
     } else if (!partial && complete_ != kNone && sheet.total != expected_) {

@@ -29,13 +29,14 @@ class Logs {
     Order();
     for (const LogMessage& m : log_.messages) Origin(m);
     Shown shown;
-    if (log_.seeks.empty()) {
+    const bool ended = !findings_.options().prefix;  // Until then, any message may still be polled.
+    if (!log_.seeks.empty()) {
+      shown.unknown = JudgeSeeks(&log_, &findings_);
+    } else if (ended) {
       LostWrites();
       shown.unknown = JudgeFinalPolls(&log_, &findings_);
-    } else {
-      shown.unknown = JudgeSeeks(&log_, &findings_);
     }
-    JudgeAtomicity(&log_, &findings_);
+    if (ended) JudgeAtomicity(&log_, &findings_);
     if (shown.unknown.empty()) shown.unknown = WhyUnseen(log_, findings_);
     for (const LogOperation& o : log_.operations) Follow(o);
     JudgeRealTime(log_, &findings_);

@@ -24,6 +24,7 @@ class ConsumerGroup {
     for (const LogOperation& o : log_.operations) {
       if (o.subscribed && !o.aborted) Consume(o);
     }
+    if (findings_.options().prefix) return progress_;  // The group may still go back to a gap.
     if (!perhaps_.empty()) DropLateCommits();
     std::ranges::sort(blind_, {}, &BlindPoll::from);
     for (auto& [key, gaps] : FindGaps()) JudgeGaps(&gaps);

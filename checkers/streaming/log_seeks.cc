@@ -62,7 +62,7 @@ class Seeks {
 
   void Judge(const LogSeek& poll) {
     const Operation& op = findings_.op(poll.operation);
-    const bool final = op.call > final_ || op.final;
+    const bool final = (op.call > final_ || op.final) && !findings_.options().prefix;
     const std::vector<Record> records = SortedRecords(poll);
     if (final) NoteWait(poll, records.empty());
     const bool gapless = final && GoesOn(poll, records);

@@ -63,7 +63,7 @@ class MonotonicOfKey {
   void Run(std::span<const uint32_t> operations) {
     for (const uint32_t i : operations) Take(i);
     for (const uint32_t read : reads_) Read(read);
-    Lost();
+    if (!findings_.options().prefix) Lost();
     for (const ValueId v : touched_) adds_[v] = {};
   }
 

@@ -14,7 +14,7 @@ namespace cleave {
 Sightings::Sightings(Findings* findings, Words words)
     : findings_(*findings),
       words_(std::move(words)),
-      final_phase_(FinalPhase(findings->history())),
+      final_phase_(findings->options().prefix ? kNever : FinalPhase(findings->history())),
       strict_(ForbidsStaleReads(findings->options().consistency_models)) {}
 
 Sightings::Fate& Sightings::FateOf(uint32_t read, uint32_t source, uint32_t part) {

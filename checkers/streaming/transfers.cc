@@ -232,7 +232,8 @@ Shown AccountForTransfers(Findings* findings) {
     unknown += op.function == kTransfer && op.outcome == Outcome::kInfo;
   }
   const bool strict = ForbidsStaleReads(findings->options().consistency_models);
-  const LateReads late = strict ? LateReads() : FindLateReads(history);
+  const LateReads late =
+      strict || findings->options().prefix ? LateReads() : FindLateReads(history);
   const uint32_t fresh = strict ? 0 : late.settled;
   SameNumbers same(history.values());
   const Moments moments(history);

@@ -5,7 +5,6 @@
 
 #include "checkers/object/fast_paths.h"
 #include "checkers/object/search.h"
-#include "checkers/online/online.h"
 #include "checkers/register/linearizable.h"
 #include "checkers/register/register_frontier.h"
 #include "checkers/register/register_ops.h"
@@ -13,7 +12,6 @@
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/random_history.h"
 #include "checkers/testing/random_object.h"
-#include "harness/history/excerpt.h"
 
 namespace cleave {
 namespace {
@@ -46,12 +44,6 @@ std::optional<bool> ByFrontier(const RegisterKey& key) {
   return std::nullopt;
 }
 
-bool Online(const History& history) {
-  const auto online = MakeOnlineChecker("linearizable");
-  for (const Event& event : EventsOf(history)) online->Take(event);
-  return !online->violation();
-}
-
 TEST(LargeHistories, EnginesForRegistersAgree) {
   TestRandom random(41);
   std::vector<uint32_t> scratch;
@@ -76,7 +68,6 @@ TEST(LargeHistories, EnginesForRegistersAgree) {
       const std::optional<bool> frontier = ByFrontier(key);
       undecided += !frontier;
       ASSERT_EQ(frontier.value_or(expected), expected) << size.operations << " number " << i;
-      ASSERT_EQ(Online(history), expected) << size.operations << " number " << i;
     }
   }
   printf("registers: %llu possible, %llu impossible, the frontier left %llu\n",

@@ -202,6 +202,26 @@ void RecordLastPhases(const std::filesystem::path& directory, std::chrono::nanos
   }
 }
 
+/// Later events can explain a violation better: an element that seemed lost may come back.
+void NameViolationLikeVerdict(const Judgement& judgement, RecordedRun* run) {
+  TestRecord& test = *run->test;
+  const auto has_name = [&](const CheckResult& result) {
+    return std::ranges::contains(result.anomalies, test.early.name, &Anomaly::name);
+  };
+  if (test.violation.empty() || std::ranges::any_of(judgement.results, has_name)) return;
+  const auto data = std::ranges::find(judgement.results, true, &CheckResult::judged_data);
+  if (data == judgement.results.end() || data->anomalies.empty()) return;
+  const std::string& name = data->anomalies.front().name;
+  test.violation.replace(0, test.early.name.size(), name);
+  test.early.name = name;
+  try {
+    Json json = ReadJson(run->directory / "test.json");
+    json.update({{"violation", test.violation}, {"violation_name", name}});
+    ReplaceFile(run->directory / "test.json", DumpJson(json, 2) + "\n");
+  } catch (const std::exception&) {  // the verdict does not depend on the name
+  }
+}
+
 void PrintKnownCauses(const Judgement& judgement) {
   if (!judgement.summary) return;
   for (const KnownCause& one : judgement.summary->known) {
@@ -253,6 +273,13 @@ int JudgeAndReport(const std::filesystem::path& directory, const TestOutcome& ou
   NoteOutcome(outcome, &*run.test);  // A full disk may have kept it from test.json.
   const Judgement judgement = JudgeAndSummarize(run, JudgesOf(run));
   const auto judged_at = std::chrono::steady_clock::now();
+  NameViolationLikeVerdict(judgement, &run);
+  // On a screen, the verdict follows at once and tells of the violation.
+  if (!run.test->violation.empty() && !brief && !PrintsToScreen()) {
+    std::cerr << "cleave: " << (plan.options.keep_going ? "" : "stopped at ")
+              << "a violation: " << run.test->violation
+              << (plan.options.keep_going ? "\n" : " (use --keep-going to go on)\n");
+  }
   std::error_code ignored;
   const bool of_states = TestsDirectory(plan.options);
   if (judgement.verdict == Verdict::kInvalid && !of_states) {
@@ -335,12 +362,6 @@ int RunInside(Plan* fitted, const CallerSide& caller, SharedText* path) {
   }
   if (outcome.interrupted && !plan.brief) {
     std::cerr << "cleave: interrupted; judging what was recorded\n";
-  }
-  // On a screen, the verdict follows at once and tells of the violation.
-  if (!outcome.violation.empty() && !plan.brief && !PrintsToScreen()) {
-    std::cerr << "cleave: " << (plan.options.keep_going ? "" : "stopped at ")
-              << "a violation: " << outcome.violation
-              << (plan.options.keep_going ? "\n" : " (use --keep-going to go on)\n");
   }
   if (!plan.brief && outcome.error_cause != kSetupFailed) {
     const std::string paths =

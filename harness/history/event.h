@@ -1,6 +1,5 @@
 // One event of a run that is still going, as it is written to history.jsonl: an invocation, its
-// completion, or a fault. Of the checkers, only the online ones use this type; the others read the
-// columns of history.h.
+// completion, or a fault. The checkers read the columns of history.h instead.
 #pragma once
 
 #include <cstdint>

@@ -26,6 +26,12 @@ class NodeClients;
 class SpareClients;
 class StoreView;
 
+struct VerdictSoFar {
+  bool valid = false;
+  std::string violation = {};  // "stale-read of key 1 at event 9"; "": none was found
+  EarlyViolation early = {};
+};
+
 /// What a test is made of. Everything that it refers to must outlive the test.
 struct TestSetup {
   TestOptions options;
@@ -38,16 +44,11 @@ struct TestSetup {
   GeneratorPtr nemesis_generator = nullptr;  // for the main phase; may be endless
   int64_t setup_time = 120 * kSecond;        // nanoseconds until all nodes must be ready
   std::vector<NodeRole> roles = {};          // of each node; empty: clients talk to all nodes
-  /// Judges the history during the test. `take` gets every invocation and completion once it is
-  /// recorded. It returns the first violation in words, and "" as long as there is none. At a
-  /// violation the main phase ends, unless options.keep_going. `words` gives the verdict for the
-  /// live line. If both are empty, nothing judges during the test.
-  struct Online {
-    std::function<std::string(const Event& event)> take;
-    std::function<std::string()> words;
-    std::function<EarlyViolation()> found = nullptr;  // what `take` has returned; may be empty
-  };
-  Online online = {};
+  /// Judges the first `bytes` of the history's file in about `timeout`, beside the event loop. The
+  /// test calls it again and again in its main phase, which ends at a violation, unless
+  /// options.keep_going. If it is empty, nothing judges during the test.
+  std::function<asio::awaitable<VerdictSoFar>(uint64_t bytes, std::chrono::milliseconds timeout)>
+      online = nullptr;
   Json machines = Json::object();  // see TestRecord
   std::string excuse = {};  // why the store is not to blame if it does not recover
   std::shared_ptr<SpareClients> spare = nullptr;  // a part must give it the events

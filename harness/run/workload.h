@@ -118,8 +118,7 @@ struct Workload {
   std::shared_ptr<const WorkloadFile> file = nullptr;
   /// Whether the first checker judges a consistency level, and not an invariant of its own.
   bool follows_promise = true;
-  /// Whether it writes numbers, each only once to a key. Online checkers and large values need
-  /// that.
+  /// Whether it writes numbers, each only once to a key. Large values need that.
   bool usual_values = true;
   /// The later stages of the final reads, if the store promises only to converge; else nullptr.
   std::shared_ptr<ConvergenceReads> convergence = nullptr;

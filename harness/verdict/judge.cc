@@ -390,4 +390,15 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
   return judgement;
 }
 
+CheckResult JudgePrefix(const RecordedRun& run, Judges judges) {
+  if (std::optional<CheckResult> torn = FindTornValues(run.history)) return std::move(*torn);
+  judges.checkers.resize(1);
+  judges.options.prefix = true;
+  Judgement judgement = Judge(run.history, judges);
+  const std::string checker = judgement.results.front().checker;
+  // Their doubts may excuse the anomalies, and then the run must go on looking for others.
+  if (judgement.verdict == Verdict::kInvalid) AddChecksOfRun(run, judges, &judgement);
+  return std::move(*std::ranges::find(judgement.results, checker, &CheckResult::checker));
+}
+
 }  // namespace cleave

@@ -89,5 +89,8 @@ Judges JudgesOf(const RecordedRun& run, CheckOptions options = {},
                 std::vector<std::string> levels = {});
 /// Judges the history, and adds what test.json records. Every verdict on a run comes from here.
 Judgement Judge(const RecordedRun& run, const Judges& judges);
+/// Judges only the data of a run that goes on. The result is invalid only if that of the whole run
+/// will be: see CheckOptions::prefix.
+CheckResult JudgePrefix(const RecordedRun& run, Judges judges);
 
 }  // namespace cleave

@@ -27,23 +27,6 @@ constexpr size_t kMostNearFaults = 3;
 using NeedNames = std::set<std::string>;
 using RequestsByScope = std::map<std::string, NeedNames>;
 
-/// From the first event of the evidence to its last one. The audit sees only the end of the run,
-/// and the operations that it cites are mere hints.
-std::pair<Position, Position> TimeOfAnomaly(const History& history, const Anomaly& anomaly) {
-  if (anomaly.detail.contains("event") && anomaly.operations.empty()) {
-    const auto event = static_cast<Position>(CountAt(anomaly.detail, "event"));
-    return {event, event};
-  }
-  if (anomaly.operations.empty() || anomaly.detail.contains("paths")) return {0, kNever};
-  Position first = kNever, last = 0;
-  for (const uint32_t index : anomaly.operations) {
-    const Operation& op = history.operations()[index];
-    first = std::min(first, op.call);
-    last = std::max(last, op.ret == kNever ? op.call : op.ret);
-  }
-  return {first, last};
-}
-
 AnomalyContext::Names ListOfNames(const NeedNames& names) {
   return std::vector<std::string>(names.begin(), names.end());
 }
@@ -205,6 +188,21 @@ bool HoldsWhateverFollows(const std::string& checker, const Anomaly& anomaly) {
 }
 
 }  // namespace
+
+std::pair<Position, Position> TimeOfAnomaly(const History& history, const Anomaly& anomaly) {
+  if (anomaly.detail.contains("event") && anomaly.operations.empty()) {
+    const auto event = static_cast<Position>(CountAt(anomaly.detail, "event"));
+    return {event, event};
+  }
+  if (anomaly.operations.empty() || anomaly.detail.contains("paths")) return {0, kNever};
+  Position first = kNever, last = 0;
+  for (const uint32_t index : anomaly.operations) {
+    const Operation& op = history.operations()[index];
+    first = std::min(first, op.call);
+    last = std::max(last, op.ret == kNever ? op.call : op.ret);
+  }
+  return {first, last};
+}
 
 void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckResult>* results) {
   const auto has_none = [](const CheckResult& result) { return result.anomalies.empty(); };

@@ -5,6 +5,10 @@
 
 namespace cleave {
 
+/// From the first event of the evidence to its last one. The audit sees only the end of the run,
+/// and the operations that it cites are mere hints.
+std::pair<Position, Position> TimeOfAnomaly(const History& history, const Anomaly& anomaly);
+
 /// Adds the faults and the requests to the AnomalyContext of each anomaly.
 void AddNeeds(const RecordedRun& run, const Judges& judges, std::vector<CheckResult>* results);
 

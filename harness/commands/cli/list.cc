@@ -6,7 +6,6 @@
 #include <iostream>
 
 #include "checkers/checker.h"
-#include "checkers/online/online.h"
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
@@ -146,7 +145,6 @@ void ListCheckers() {
       if (alias.name == checker.name) aliases.emplace_back(alias.alias);
     }
     if (!aliases.empty()) Line("", "also called " + Join(aliases), width);
-    if (MakeOnlineChecker(checker.name)) Line("", "can judge during a run", width);
   }
 }
 

@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/controller/conformance/saboteur_cases_test.h"
 #include "harness/history/checks.h"
+#include "harness/history/reading/history_editor.h"
 #include "reports/screen/summary.h"
 
 namespace cleave {
@@ -67,6 +68,16 @@ bool IsBeyondTheEnd(const SabotagedRun& played) {
   return (type == "lock" || type == "queue") && played.store().misdeeds() == 0;
 }
 
+/// Whether a check during the run could have found a violation.
+bool StopsEarly(RecordedRun run) {
+  if (run.workload && run.workload->HasOwnCheck()) return false;
+  for (Position end = run.history.event_count(); end > 0; end = end * 3 / 4) {
+    HistoryEditor(&run.history).CutAt(end);
+    if (JudgePrefix(run, JudgesOf(run)).verdict == Verdict::kInvalid) return true;
+  }
+  return false;
+}
+
 void ExpectLawsOfEnd(const SabotagedRun& played) {
   const SabotagedTest& test = played.test();
   const RecordedRun run = played.Recorded();
@@ -76,6 +87,9 @@ void ExpectLawsOfEnd(const SabotagedRun& played) {
                            std::to_string(played.store().misdeeds_after_faults()) + "\n" +
                            Summary(judgement, run.history, 1);
   EXPECT_EQ(run.test->error, "") << "ERROR " << what;
+  if (judgement.verdict != Verdict::kInvalid) {
+    EXPECT_FALSE(StopsEarly(run)) << "STOP " << what;
+  }
   if (!test.how.Lasts() || !played.store().begun()) {
     for (const CheckResult& result : judgement.results) {
       // In so short a run, the few calls of a rare function may all be refused.

@@ -1,42 +1,64 @@
-// Judges the history while the run goes on.
-#include "checkers/online/online.h"
+// Judges the history so far with the workload's checker, while the run goes on.
+#include <fcntl.h>
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <format>
+
 #include "checkers/promise.h"
-#include "checkers/transactions/consistency_models.h"
+#include "harness/base/scoped_fd.h"
 #include "harness/controller/parts/parts.h"
-#include "harness/run/clients/large_values.h"
+#include "harness/controller/phases/write_record.h"
+#include "harness/run/nodes/work_aside.h"
 #include "harness/verdict/judge.h"
+#include "harness/verdict/needs.h"
 
 namespace cleave {
 namespace {
 
-std::string ViolationWords(const OnlineViolation& violation) {
-  return violation.anomaly + (violation.key.empty() ? "" : " of key " + violation.key) +
-         " at event " + std::to_string(violation.event);
+/// The journal goes on writing behind these bytes.
+History ReadBeginningOfHistory(const std::filesystem::path& path, uint64_t bytes) {
+  const ScopedFd file(Checked(open(path.c_str(), O_RDONLY | O_CLOEXEC), path));
+  void* const text = mmap(nullptr, bytes, PROT_READ, MAP_SHARED, file.get(), 0);
+  if (text == MAP_FAILED) ThrowErrno(path);
+  const auto unmap = [bytes](void* block) { munmap(block, bytes); };
+  const std::unique_ptr<void, decltype(unmap)> mapping(text, unmap);
+  return ReadHistoryText({static_cast<const char*>(text), bytes}, path.string());
 }
 
-/// The verdict so far, for the progress line.
-std::string OnlineWords(const OnlineChecker& online) {
-  if (online.violation()) return "INVALID: " + online.violation()->anomaly;
-  if (online.judged() == 0) return "no verdict yet";
-  if (online.left_out() == 0) return "valid so far";
-  return "valid so far (" + std::to_string(online.left_out()) + " operations left to the end)";
+VerdictSoFar VerdictOfPrefix(const History& history, const CheckResult& result) {
+  if (result.verdict != Verdict::kInvalid || result.anomalies.empty())
+    return {.valid = result.verdict == Verdict::kValid};
+  const auto proven_at = [&](const Anomaly& one) { return TimeOfAnomaly(history, one).second; };
+  const Anomaly& first = *std::ranges::min_element(result.anomalies, {}, proven_at);
+  const Position event = std::min(proven_at(first), history.event_count() - 1);
+  const std::string key =
+      first.key == kNoKey ? ""
+                          : " of key " + history.values().ToShortText(history.keys()[first.key]);
+  return {.violation = std::format("{}{} at event {}", first.name, key, event),
+          .early = {first.name, event}};
 }
 
-/// `large`: values can be torn.
-TestSetup::Online JudgeOnline(const std::shared_ptr<OnlineChecker>& checker, bool large) {
-  const auto found = std::make_shared<EarlyViolation>();
-  const auto take = [checker, large, found](const Event& event) -> std::string {
-    if (large && (HasTornValue(event.value) || HasTornValue(event.observed))) {
-      *found = {"torn-value", event.index};
-      return "torn-value at event " + std::to_string(event.index);
-    }
-    checker->Take(event);
-    const auto& violation = checker->violation();
-    if (!violation) return "";
-    *found = {violation->anomaly, static_cast<int64_t>(violation->event)};
-    return ViolationWords(*violation);
+asio::awaitable<VerdictSoFar> JudgeOnline(const TestSetup* setup, uint64_t bytes,
+                                          std::chrono::milliseconds timeout) {
+  // The thread must not look at the setup, which the event loop changes.
+  RecordedRun run = {.directory = setup->directory.path(),
+                     .history = {},
+                     .test = RecordOf(*setup, {}),
+                     .schedule = nullptr,
+                     .workload = setup->workload.file};
+  const std::filesystem::path file = setup->directory.history();
+  VerdictSoFar found;
+  const std::function<Json()> judge = [&] {
+    run.history = ReadBeginningOfHistory(file, bytes);
+    CheckOptions options;
+    options.timeout = timeout;
+    found = VerdictOfPrefix(run.history, JudgePrefix(run, JudgesOf(run, options)));
+    run.history = {};
+    return Json();
   };
-  return {take, [checker] { return OnlineWords(*checker); }, [found] { return *found; }};
+  co_await WorkAside(judge);
+  co_return found;
 }
 
 }  // namespace
@@ -46,11 +68,10 @@ void SetUpOnlineCheck(const LiveRun& run) {
   const Workload& workload = run.plan.workload;
   run.setup.fresh_reads = FindConsistencyModel(options.consistency) != nullptr &&
                           ForbidsStaleReads({options.consistency});
-  if (!options.online || !workload.usual_values || !workload.follows_promise) return;
-  const Judges judges = JudgesOf(workload.checkers, {options.consistency});
-  const std::shared_ptr<OnlineChecker> checker =
-      MakeOnlineChecker(judges.checkers.front(), judges.options);
-  if (checker) run.setup.online = JudgeOnline(checker, options.value_size > 0);
+  // A user's own check may need the whole history. A user's operations may also write a value
+  // again, and without real time that write could explain an earlier read.
+  const bool needs_end = workload.file && !(workload.follows_promise && run.setup.fresh_reads);
+  if (options.online && !needs_end) run.setup.online = std::bind_front(JudgeOnline, &run.setup);
 }
 
 }  // namespace cleave

@@ -43,7 +43,6 @@ std::string FitWorkload(const Plan& plan, TestSetup* setup) {
   }
   setup->workload = workload;
   if (!weakens) return note.empty() ? "" : note + ", as you have asked";
-  setup->online = {};  // It checks the planned promise.
   return "the run is checked as " + setup->options.consistency + ", not as " + planned + ". " +
          advice;
 }

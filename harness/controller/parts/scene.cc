@@ -59,8 +59,8 @@ class KeptScene : public FailureScene {
     // agents must hear from the event loop meanwhile.
     std::optional<RecordedRun> run;
     if (IsLocal(plan_.options)) run = ReadRun(setup_.directory.path());
-    const std::function<Json()> judge = [this, outcome, &run] {
-      return JudgeSoFar(run ? std::move(*run) : ReadRun(setup_.directory.path()), outcome);
+    const std::function<Json()> judge = [this, outcome, phase, &run] {
+      return JudgeSoFar(run ? std::move(*run) : ReadRun(setup_.directory.path()), outcome, phase);
     };
     const Json found = co_await WorkAside(judge);
     idle_ = found != Json("");
@@ -140,7 +140,7 @@ class KeptScene : public FailureScene {
     if (outcome.audit.contains("findings")) return true;
     // A valid run has no use for a copy, so it must not pay much for the question.
     const bool own_check = plan_.workload.file && plan_.workload.file->HasOwnCheck();
-    return !own_check && !setup_.online.take && events_ <= kMostEventsJudgedEarly;
+    return !own_check && events_ <= kMostEventsJudgedEarly;
   }
 
   std::chrono::nanoseconds TimeForCopies() const {
@@ -178,10 +178,11 @@ class KeptScene : public FailureScene {
     if (!why.empty()) setup_.options.warnings.push_back("the data was not saved: " + why);
   }
 
-  std::string JudgeSoFar(RecordedRun run, const TestOutcome& outcome) const {
+  std::string JudgeSoFar(RecordedRun run, const TestOutcome& outcome, RunPhase phase) const {
     run.workload = plan_.workload.file;
     NoteOutcome(outcome, &run.test.value());
     CheckOptions options;
+    options.prefix = phase == RunPhase::kMain;
     if (!Holds()) options.timeout = 1s;
     for (const CheckResult& result : Judge(run, JudgesOf(run, options)).results) {
       if (result.verdict != Verdict::kInvalid) continue;

@@ -61,10 +61,9 @@ TEST_F(NodeClientsTest, RequestsAtOnceShareNoProcessWithEachOtherOrWithAThread) 
   setup_.client_pause = 0;
   setup_.workload.generator = gen::Repeat(MakeOp("write", 1, "throws"));
   std::set<int32_t> processes;
-  setup_.online.take = [&](const Event& event) {
+  setup_.parts.push_back(PartOf({.take = [&](const Event& event) {
     if (event.f == "write") processes.insert(event.process);
-    return "";
-  };
+  }}));
   const NodeRequests writes(60, {&n2_, MakeOp("write", 1, 60)});
   RunAsFault([&](NodeClients& clients) -> asio::awaitable<void> {
     co_await clients.AskAll(writes, Recorded::kYes);

@@ -107,6 +107,7 @@ asio::awaitable<TestOutcome> RunningTest::Run() {
   for (const auto& node : setup_.cluster.nodes()) node->SetWatcher(nullptr);
   NoticeLoss();
   for (const auto& part : parts_) co_await part->Release(&outcome_.warnings);
+  co_await AwaitOnlineCheck();
   Enter(kDone);
   co_await Guarded(&RunningTest::NoteEnd);
   on_spawn_error = nullptr;

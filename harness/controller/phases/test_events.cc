@@ -69,13 +69,6 @@ void RunningTest::Publish(const Event& event) {
   }
   if (Phase() == kMain) clock_.Progress(event.time);
   for (const auto& part : parts_) part->Take(event, Phase());
-  if (!setup_.online.take || !outcome_.violation.empty()) return;
-  outcome_.violation = setup_.online.take(event);
-  if (outcome_.violation.empty()) return;
-  if (setup_.online.found) outcome_.early = setup_.online.found();
-  Log("violation: " + outcome_.violation);
-  Violated("the first violation: " + outcome_.violation);
-  StopFor(outcome_.early.name);
 }
 
 void RunningTest::RecordEffect(Event event) {

@@ -1,5 +1,5 @@
-// The state of RunTest. test.cc has its phases, test_events.cc passes on its events, and
-// test_watch.cc has what goes on beside them.
+// The state of RunTest. test.cc has its phases, test_events.cc passes on its events, test_online.cc
+// has them judged, and test_watch.cc has what else goes on beside them.
 #pragma once
 
 #include "harness/controller/phases/final/last_phase.h"
@@ -31,8 +31,8 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   std::unique_ptr<Client> Open(Node& node, int32_t process) const;
   /// Takes the runner's events.
   void Observe(const Event& event);
-  /// Gives any recorded event to the parts and the online check.
   void RecordEffect(Event event);  // see TestSetup::record
+  /// Gives any recorded event to the parts.
   void Publish(const Event& event);
   /// Every violation comes here, whichever check has found it.
   void Violated(const std::string& what);
@@ -104,6 +104,9 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   void KeepDeadline();
   /// A lost machine or a full disk is the cause of all other failures, so the run ends at once.
   void NoticeLoss();
+  void StartCheckIfDue();
+  asio::awaitable<void> CheckOnline();
+  asio::awaitable<void> AwaitOnlineCheck();
   void TickLater();
   void Draw();
 
@@ -136,6 +139,9 @@ class RunningTest : public std::enable_shared_from_this<RunningTest> {
   bool stood_still_ = false;  // see kStandstillMark
   int64_t warm_up_time_ = 0, main_at_ = 0, healed_at_ = 0, violated_at_ = 0;
   int64_t restarts_ = 0;  // of servers, before the final reads
+  bool checking_ = false;  // TestSetup::online is at work
+  int64_t next_check_ = 0;
+  std::string verdict_so_far_;  // for the live line
 };
 
 }  // namespace cleave

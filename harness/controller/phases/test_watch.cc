@@ -155,6 +155,7 @@ void RunningTest::TickLater() {
       for (const auto& part : self->parts_) part->Hurry();
     }
     self->NoticeLoss();
+    self->StartCheckIfDue();
     if (!self->nemesis_works_ && (self->Phase() == kMain || self->AtEnd()))
       self->crashes_.RestartInterrupted(self->redraw_.get_executor(), self->setup_.cluster);
     if (self->progress_.shown() && !self->held_) self->Draw();
@@ -170,7 +171,7 @@ void RunningTest::Draw() {
     state.failovers = setup_.options.failovers;
   }
   state.has_counts = setup_.options.run.empty();
-  if (setup_.online.words) state.verdict = setup_.online.words();
+  state.verdict = verdict_so_far_;
   const bool starts = Phase() == kSetup || Phase() == kRecovery;
   if (starts && !start_notice_.InBrief().empty()) state.verdict = start_notice_.InBrief();
   if (setup_.nemesis != nullptr) state.faults = setup_.nemesis->Active();

@@ -18,7 +18,7 @@ void NoteOutcome(const TestOutcome& outcome, TestRecord* record) {
   record->audit = outcome.audit;
 }
 
-void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
+TestRecord RecordOf(const TestSetup& setup, const TestOutcome& outcome) {
   TestRecord record = NewTestRecord(setup.options);
   record.cleave = setup.version;
   record.started = UtcText(setup.directory.started());
@@ -32,6 +32,11 @@ void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
   }
   record.machines = setup.machines;
   NoteOutcome(outcome, &record);
+  return record;
+}
+
+void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
+  TestRecord record = RecordOf(setup, outcome);
   // Until the end says otherwise: this process may be killed.
   if (!done) record.interrupted = true;
   record.warnings = setup.options.warnings;

@@ -8,6 +8,9 @@ namespace cleave {
 /// Copies what the verdict depends on.
 void NoteOutcome(const TestOutcome& outcome, TestRecord* record);
 
+/// What test.json would get now.
+TestRecord RecordOf(const TestSetup& setup, const TestOutcome& outcome);
+
 void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done);
 
 }  // namespace cleave

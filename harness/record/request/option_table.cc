@@ -177,7 +177,7 @@ const std::vector<TestOption>& TestOptionTable() {
        "the run is invalid if a node misses an acknowledged write for longer while no fault is "
        "active; 0: no limit"},
       {"Verdict", "online", &O::online, "", kHasNo, 33,
-       "check during the run (the default if the checker can: see `cleave list checkers`)"},
+       "check the history about once a second during the run (the default)"},
       {"Verdict", "keep-going", &O::keep_going, "", kEachRun, 34,
        "do not stop at the first violation"},
       {"Verdict", "known", &O::known, "", 0, 48,

@@ -12,8 +12,8 @@
 
 namespace cleave {
 
-/// A recorded request is in the history. The online check, the parts and the StoreView get its
-/// events, but the workload does not.
+/// A recorded request is in the history. The parts and the StoreView get its events, but the
+/// workload does not.
 enum class Recorded : bool { kNo, kYes };
 
 struct NodeRequest {

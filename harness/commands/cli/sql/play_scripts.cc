@@ -27,6 +27,7 @@ std::optional<ScriptRun> PlayScripts(const TestRequest& request,
   WriteFile(file, ScriptFileText(scripts, times));
   Plan plan = PlanOfTestRequest(RequestOfScripts(request, file, scripts));
   plan.options.store = directory;
+  plan.options.online = false;  // An anomaly of one script must not keep the others from playing.
   plan.brief = true;
   const PlanOutcome outcome = RunPlan(plan);
   if (outcome.interrupted) return std::nullopt;

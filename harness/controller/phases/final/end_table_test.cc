@@ -125,9 +125,12 @@ TEST_F(SettlingTest, AStoreThatMayLagGetsTimeToShowTheLaterWriteOfASession) {
 
 TEST_F(SettlingTest, AfterAViolationTheHistoryGetsTheLeaderOfTheEnd) {
   target_.traits.leader.elected = true;
-  setup_.online.take = [this](const Event&) {
+  setup_.options.ops = 0;
+  setup_.options.time_limit = 3600 * kSecond;
+  setup_.options.rate = 100;
+  setup_.online = [this](auto...) -> asio::awaitable<VerdictSoFar> {
     target_.leader = "n3";
-    return "stale-read";
+    co_return VerdictSoFar{.violation = "stale-read"};
   };
   Run();
   EXPECT_EQ(DumpJson(LastValueOf("leader")), R"({"node":"n3"})");
