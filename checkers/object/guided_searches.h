@@ -28,6 +28,11 @@ GuidedResult SearchAsTransactions(const ObjectHistory& object, ValueId initial,
 GuidedResult SearchOneWayCounter(const ObjectHistory& object, ValueId initial,
                                  const Budget& budget);
 
+/// For a stack whose values are unique, if the first guess of its fast path has failed. It finds no
+/// violations.
+GuidedResult SearchStackWithCrashedPops(const ObjectHistory& object, ValueId initial,
+                                        const Budget& budget);
+
 /// For linearizable-set. It tries only one order, and finds no violations.
 GuidedResult SearchSetWithRemoves(const ObjectHistory& object, ValueId initial,
                                   const Budget& budget);

@@ -17,6 +17,8 @@ constexpr HardModel kHardModels[] = {
      "listing"},
     {"multi-register", "--model rw-register checks the registers whose values are unique",
      SearchAsTransactions},
+    {"stack", "the check is quick if the values are unique, and every pop has an answer",
+     SearchStackWithCrashedPops},
     {"fifo-queue", kAdviceForQueues},
     {"unordered-queue", kAdviceForQueues},
     {"priority-queue", kAdviceForQueues},

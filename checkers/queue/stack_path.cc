@@ -4,14 +4,17 @@
 // such moment, some value lies at the bottom all the time: its push may come first and its pop
 // last. Any such value may be taken away without changing the verdict. If there is none, there is
 // no linearization.
-#include <optional>
-#include <set>
+#include <algorithm>
+#include <string>
+#include <vector>
 
 #include "checkers/object/fast_columns.h"
 #include "checkers/object/fast_paths.h"
+#include "checkers/object/guided_searches.h"
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "checkers/queue/cover_tree.h"
+#include "checkers/queue/crashed_pops.h"
 #include "checkers/queue/passages.h"
 #include "harness/history/columns/column.h"
 
@@ -52,9 +55,10 @@ class StackPeeler {
     LinkLonger();
   }
 
-  /// Returns the first stretch in which no remaining value can lie under the others. Returns
-  /// nothing if all values can be peeled off.
-  std::optional<Stretch> Run() {
+  /// Returns the stretches in which no remaining value can lie under the others, in the order of
+  /// time. There are none if all values can be peeled off.
+  std::vector<Stretch> Run() {
+    std::vector<Stretch> stuck;
     BigVector<uint32_t> counts(ends_.size(), 0), bare;
     uint32_t depth = 0;
     for (uint32_t e = 0; e < ends_.size(); ++e) {
@@ -67,7 +71,10 @@ class StackPeeler {
       const Stretch stretch = todo_.back();
       todo_.pop_back();
       const uint32_t bottom = FindBottom(stretch);
-      if (bottom == kNone) return stretch;
+      if (bottom == kNone) {
+        stuck.push_back(stretch);
+        continue;
+      }
       removed_[bottom] = true;
       if (peeled_ != nullptr) {
         peeled_->push_back({values_[ends_[stretch.from] / 2].put_ret,
@@ -78,7 +85,7 @@ class StackPeeler {
       cover.Remove(number_[2 * bottom], number_[2 * bottom + 1], &bare);
       Split(stretch, bare);
     }
-    return std::nullopt;
+    return stuck;
   }
 
   /// The fewest remaining values that cover the stretch. None of them can lie under the others.
@@ -89,6 +96,17 @@ class StackPeeler {
     }
     return FewestToCover(values_, order, values_[ends_[stretch.from] / 2].put_ret,
                          values_[ends_[stretch.to] / 2].take_call);
+  }
+
+  /// The stretch must end before the last of the values that may lie at its bottom is popped.
+  NeededGap GapIn(const Stretch& stretch) const {
+    NeededGap gap = {values_[ends_[stretch.from] / 2].put_ret, 0};
+    for (uint32_t e = stretch.from; e <= stretch.to; ++e) {
+      if (ends_[e] % 2 != 0 || removed_[ends_[e] / 2]) continue;
+      const Passage& p = gap.values.emplace_back(values_[ends_[e] / 2]);
+      if (p.put_call < gap.from) gap.until = std::max(gap.until, p.take_ret);
+    }
+    return gap;
   }
 
  private:
@@ -222,8 +240,10 @@ std::vector<uint32_t> StackOrder(const ObjectHistory& object, const Passages& pa
   return InOrderOfPlaces(std::move(places));
 }
 
-/// Judges the passages as they are: a crashed pop happens only if a value was given to it.
-FastResult PeelStack(const ObjectHistory& object, Passages passages, std::vector<uint32_t>* order) {
+/// Judges the passages as they are: a crashed pop happens only if a value was given to it. If that
+/// fails, *needed (unless it is null) gets the places.
+FastResult PeelStack(const ObjectHistory& object, Passages passages, std::vector<uint32_t>* order,
+                     std::vector<NeededGap>* needed = nullptr) {
   // A value whose push and pop overlap can come and go in one moment, and is in nobody's way.
   BigVector<Passage> brief;  // those values, if an order is wanted
   std::erase_if(passages.values, [&](const Passage& p) {
@@ -232,10 +252,12 @@ FastResult PeelStack(const ObjectHistory& object, Passages passages, std::vector
   });
   BigVector<Bottom> peeled;
   StackPeeler peeler(passages.values, order == nullptr ? nullptr : &peeled);
-  if (const auto stretch = peeler.Run()) {
+  if (const std::vector<Stretch> stuck = peeler.Run(); !stuck.empty()) {
+    for (size_t i = 0; needed != nullptr && i < stuck.size(); ++i)
+      needed->push_back(peeler.GapIn(stuck[i]));
     const auto given = [](const Passage& p) { return p.take == kNone && p.take_call != kNever; };
     if (std::ranges::any_of(passages.values, given)) return NotApplicable();  // only a guess failed
-    return NoBottom(object, passages.values, peeler.Evidence(*stretch));
+    return NoBottom(object, passages.values, peeler.Evidence(stuck.front()));
   }
   FastResult result;
   BigVector<Position> empty_gaps;
@@ -244,6 +266,11 @@ FastResult PeelStack(const ObjectHistory& object, Passages passages, std::vector
         InOrderOfTime(static_cast<uint32_t>(passages.values.size()),
                       [&](uint32_t i) { return passages.values[i].put_ret; });
     result = CheckEmptyAnswers(object, passages, by_put_ret, &empty_gaps);
+    if (!result.linearizable() && needed != nullptr) {
+      const ModelOp& answer = object.ops[passages.empty_answers[empty_gaps.size()]];
+      NeededGap& gap = needed->emplace_back(answer.call, answer.ret);
+      for (const uint32_t v : by_put_ret) gap.values.push_back(passages.values[v]);
+    }
   }
   if (result.linearizable() && order != nullptr) {
     *order = StackOrder(object, passages, peeled, brief, empty_gaps);
@@ -251,40 +278,15 @@ FastResult PeelStack(const ObjectHistory& object, Passages passages, std::vector
   return result;
 }
 
-/// The values that no completed pop took, each after the time by which it probably left. That is
-/// the return of the next pop that found the stack empty, or that took a value from under it;
-/// kNever if there is none. O(n log n).
-std::vector<std::pair<Position, uint32_t>> ByUrgency(const ObjectHistory& object,
-                                                     const Passages& passages) {
-  const auto& values = passages.values;
-  std::set<std::pair<Position, Position>> pops;  // call and return
-  for (const uint32_t i : passages.empty_answers) {
-    pops.emplace_hint(pops.end(), object.ops[i].call, object.ops[i].ret);
-  }
-  const BigVector<uint32_t> by_put_ret = InOrderOfTime(
-      static_cast<uint32_t>(values.size()), [&](uint32_t i) { return values[i].put_ret; });
-  std::vector<std::pair<Position, uint32_t>> urgent;
-  size_t under = 0;
-  for (uint32_t v = 0; v < values.size(); ++v) {
-    if (values[v].take != kNone) continue;
-    for (; under < by_put_ret.size() && values[by_put_ret[under]].put_ret < values[v].put_call;
-         ++under) {
-      const Passage& u = values[by_put_ret[under]];
-      if (u.take != kNone && u.take_call > values[v].put_call)
-        pops.emplace(u.take_call, u.take_ret);
-    }
-    const auto next = pops.lower_bound({values[v].put_ret, 0});
-    urgent.emplace_back(next == pops.end() ? kNever : next->second, v);
-  }
-  std::sort(urgent.begin(), urgent.end());
-  return urgent;
+Passages PassagesOfStack(const ObjectHistory& object) {
+  return PairPutsAndTakes(object, FunctionNamed(*object.history, "push"),
+                          FunctionNamed(*object.history, "pop"));
 }
 
 }  // namespace
 
 FastResult CheckStackPath(const ObjectHistory& object, std::vector<uint32_t>* order) {
-  Passages passages = PairPutsAndTakes(object, FunctionNamed(*object.history, "push"),
-                                       FunctionNamed(*object.history, "pop"));
+  Passages passages = PassagesOfStack(object);
   if (passages.decided) return std::move(passages.result);
   // Crashed pops need not have happened. They can only have taken values that stayed.
   const auto stays = [](const Passage& p) { return p.take == kNone; };
@@ -298,19 +300,26 @@ FastResult CheckStackPath(const ObjectHistory& object, std::vector<uint32_t>* or
   if (FastResult rest = PeelStack(object, std::move(without), nullptr); !rest.linearizable()) {
     return rest;
   }
-  // The first crashed pop gets the most urgent value, and so on. If that fails, those that seem
-  // free to stay get one too.
-  const auto urgent = ByUrgency(object, passages);
-  const size_t most = std::min(urgent.size(), passages.crashed_takes.size());
-  size_t given = 0;
-  for (const bool all : {false, true}) {
-    for (; given < most && (all || urgent[given].first != kNever); ++given) {
-      passages.values[urgent[given].second].take_call =
-          object.ops[passages.crashed_takes[given]].call;
-    }
-    if (PeelStack(object, passages, order).linearizable()) return {};
-  }
+  CrashedPops(object, &passages).Assign();
+  if (PeelStack(object, std::move(passages), order).linearizable()) return {};
   return NotApplicable();
+}
+
+GuidedResult SearchStackWithCrashedPops(const ObjectHistory& object, ValueId,
+                                        const Budget& budget) {
+  Passages passages = PassagesOfStack(object);
+  if (passages.decided) return {};
+  CrashedPops pops(object, &passages);
+  for (;;) {  // Each round makes a deadline earlier.
+    budget.Step(object.ops.size(), [] { return std::string("while crashed pops get values"); });
+    pops.Assign();
+    std::vector<uint32_t> order;
+    std::vector<NeededGap> needed;
+    if (PeelStack(object, passages, &order, &needed).linearizable()) return {.order = order};
+    for (const NeededGap& gap : needed) {
+      if (!pops.Open(gap)) return {};
+    }
+  }
 }
 
 }  // namespace cleave

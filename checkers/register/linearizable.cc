@@ -30,12 +30,15 @@ namespace {
 
 constexpr size_t kThreads = 2;
 constexpr size_t kMostListedKeys = 100;
+/// Up to here the frontier is quick even if values repeat, and its evidence has all their writes.
+constexpr uint32_t kEasyConcurrency = 24;
 
 struct KeyResult {
   KeyId key = kNoKey;
   Verdict verdict = Verdict::kValid;
   const char* engine = nullptr;  // the method that judged the key; nullptr: not judged yet
   bool has_zone_order = true;    // OrderByZones linearizes it, if it is valid
+  bool without_repeats = false;  // `violations` are those of WithoutRepeats
   uint64_t anomalies = 0;
   Position proven = kNever;               // the event that proves the first violation
   std::vector<ZoneViolation> violations;  // the first few; empty if the frontier decided
@@ -91,9 +94,11 @@ class KeyJudge {
   void Explain(const RegisterKey& key, const KeyResult& judged, size_t most,
                const Budget& to_shrink, CheckResult* result) const {
     const size_t end = std::min(result->anomalies.size() + most, options_.max_anomalies);
+    const RegisterKey unique = judged.without_repeats ? WithoutRepeats(key) : RegisterKey();
+    const RegisterKey& of_zones = judged.without_repeats ? unique : key;
     for (const ZoneViolation& v : judged.violations) {
       if (result->anomalies.size() >= end) return;
-      result->anomalies.push_back(ExplainZones(history_, key, v));
+      result->anomalies.push_back(ExplainZones(history_, of_zones, v));
     }
     if (!judged.violations.empty()) return;
     const RegisterEvidence evidence = ShrinkViolation(key, judged.frontier, {to_shrink});
@@ -108,6 +113,10 @@ class KeyJudge {
     result.concurrency = Concurrency(key);
     ZoneResult zones = CheckZones(key, options_.max_anomalies);
     result.has_zone_order = zones.applicable && !zones.ignored_mismatch;
+    if (!zones.applicable && zones.count == 0 && result.concurrency > kEasyConcurrency) {
+      zones = CheckZonesWithoutRepeats(key, options_.max_anomalies);
+      result.without_repeats = true;
+    }
     if (zones.count > 0) {
       result.verdict = Verdict::kInvalid;
       result.anomalies = zones.count;

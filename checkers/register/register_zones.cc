@@ -13,7 +13,11 @@ using Kind = RegisterOp::Kind;
 
 class Zones {
  public:
-  Zones(const RegisterKey& key, size_t most) : key_(key), most_(most), facts_(key.values.size()) {}
+  /// `key` is `original`, or WithoutRepeats of it.
+  Zones(const RegisterKey& key, const RegisterKey& original, size_t most)
+      : key_(key), original_(original), most_(most), facts_(key.values.size()) {
+    result_.ignored_mismatch = &key != &original;
+  }
 
   ZoneResult Run() {
     if (!Writers()) {
@@ -26,8 +30,8 @@ class Zones {
     Chains();
     if (result_.count > 0) return std::move(result_);
     Sweep();
-    result_.mismatches_fit =
-        result_.ignored_mismatch && result_.count == 0 && MismatchesFit(key_, facts_, blocks_);
+    result_.mismatches_fit = result_.ignored_mismatch && result_.count == 0 &&
+                             MismatchesFit(key_, original_, facts_, blocks_);
     return std::move(result_);
   }
 
@@ -201,7 +205,7 @@ class Zones {
     Violation(ZoneViolation::Kind::kOverwritten, {x, y, z, r});
   }
 
-  const RegisterKey& key_;
+  const RegisterKey &key_, &original_;
   const size_t most_;
   std::vector<ValueFacts> facts_;
   std::vector<bool> matters_;
@@ -212,7 +216,30 @@ class Zones {
 
 }  // namespace
 
-ZoneResult CheckZones(const RegisterKey& key, size_t most) { return Zones(key, most).Run(); }
+ZoneResult CheckZones(const RegisterKey& key, size_t most) { return Zones(key, key, most).Run(); }
+
+RegisterKey WithoutRepeats(const RegisterKey& key) {
+  std::vector<uint32_t> makers(key.values.size(), 0);
+  makers[RegisterKey::kInitial] = 1;
+  for (const RegisterOp& op : key.ops) makers[op.b] += op.changes();
+  RegisterKey unique = key;
+  const auto new_value = [&](ValueId value) {
+    unique.values.push_back(value);
+    return static_cast<uint32_t>(unique.values.size() - 1);
+  };
+  const uint32_t never_written = new_value(kNoValue);
+  for (RegisterOp& op : unique.ops) {
+    if (op.changes() && makers[op.b] > 1) op.b = new_value(key.values[op.b]);
+    if (!op.demands() || makers[op.a] <= 1) continue;
+    op.kind = op.changes() ? Kind::kWrite : Kind::kDiffer;
+    op.a = never_written;
+  }
+  return unique;
+}
+
+ZoneResult CheckZonesWithoutRepeats(const RegisterKey& key, size_t most) {
+  return Zones(WithoutRepeats(key), key, most).Run();
+}
 
 std::vector<bool> CrashedThatMatter(const RegisterKey& key) {
   std::vector<bool> matters(key.ops.size(), false), observed(key.values.size(), false);

@@ -43,6 +43,15 @@ struct ZoneResult {
 /// `most` bounds the violations that are kept. Thread-safe, deterministic.
 ZoneResult CheckZones(const RegisterKey& key, size_t most);
 
+/// A register whose values repeat, as null does after deletes, with unique values instead. Each
+/// write of such a value gets a value of its own, and all demands on it are dropped. So this key
+/// allows all that the original does. Its operations have the same indices. O(operations).
+RegisterKey WithoutRepeats(const RegisterKey& key);
+
+/// Checks the zones of WithoutRepeats(key), whose violations are certain. If there are none, it
+/// tries one order in which the dropped demands and the mismatches fit: see `mismatches_fit`.
+ZoneResult CheckZonesWithoutRepeats(const RegisterKey& key, size_t most);
+
 /// Which crashed operations can have mattered: those whose value was read, or was taken by a cas
 /// that mattered. The others may be left out of any linearization. Indexed like key.ops.
 std::vector<bool> CrashedThatMatter(const RegisterKey& key);

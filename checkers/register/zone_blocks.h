@@ -27,9 +27,10 @@ struct ZoneBlock {
   uint32_t blamed;      // the last operation reported as called too late; kNone: none yet
 };
 
-/// Tries one linearization in which the failed cas find a place too. False says nothing. The zones
-/// must have found no violation, and `blocks` are sorted by F. O(n log n).
-bool MismatchesFit(const RegisterKey& key, std::span<const ValueFacts> facts,
-                   std::span<const ZoneBlock> blocks);
+/// Tries one linearization of `original` in which all fits that the zones of `key` have ignored.
+/// `key` is `original`, or WithoutRepeats of it. False says nothing. The zones must have found no
+/// violation, and `blocks` are sorted by F. O(n log n).
+bool MismatchesFit(const RegisterKey& key, const RegisterKey& original,
+                   std::span<const ValueFacts> facts, std::span<const ZoneBlock> blocks);
 
 }  // namespace cleave

@@ -8,6 +8,7 @@
 
 #include "checkers/run/final_table.h"
 #include "checkers/sessions/session_guarantees.h"
+#include "checkers/sessions/sorted_versions.h"
 #include "checkers/transactions/registers/isolation_words.h"
 #include "checkers/transactions/registers/surroundings.h"
 
@@ -193,7 +194,11 @@ class SessionLevels {
     all.insert(all.end(), listed.begin(), listed.end());
     const auto together = CyclicVersions(all);
     if (together.empty()) return true;
+    std::vector<AssumedOrder> shared = orders.SharedOrders();
+    shared.append_range(listed);
+    const SortedVersions versions(std::move(shared), all);
     for (const uint32_t session : SuspectsFirst(together)) {
+      if (!versions.Contradict(orders.OwnOrders(session), budget_)) continue;
       std::vector<AssumedOrder> seen = orders.SeenBy(session);
       seen.insert(seen.end(), listed.begin(), listed.end());
       const auto cycles = CyclicVersions(seen);

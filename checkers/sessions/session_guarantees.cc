@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <ranges>
 
 namespace cleave {
 
@@ -22,8 +23,7 @@ SessionGuarantee::SessionGuarantee(const IsolationHistory& history, Guarantee gu
 }
 
 std::vector<AssumedOrder> SessionGuarantee::SeenBy(uint32_t session) const {
-  std::vector<AssumedOrder> orders;
-  Walk(session, true, &orders);
+  std::vector<AssumedOrder> orders = OwnOrders(session);
   std::vector<uint32_t> keys;
   for (const uint32_t t : sessions_[session]) {
     for (const ExternalRead& read : history_.ReadsOf(t)) keys.push_back(read.key);
@@ -38,6 +38,16 @@ std::vector<AssumedOrder> SessionGuarantee::SeenBy(uint32_t session) const {
     orders.insert(orders.end(), for_all_[key].begin(), for_all_[key].end());
   }
   return orders;
+}
+
+std::vector<AssumedOrder> SessionGuarantee::OwnOrders(uint32_t session) const {
+  std::vector<AssumedOrder> orders;
+  Walk(session, true, &orders);
+  return orders;
+}
+
+std::vector<AssumedOrder> SessionGuarantee::SharedOrders() const {
+  return for_all_ | std::views::join | std::ranges::to<std::vector>();
 }
 
 std::vector<AssumedOrder> SessionGuarantee::SeenByAny() const {

@@ -16,7 +16,10 @@ class SessionGuarantee {
   /// What the guarantee demands of the order in which a session sees the versions of the keys that
   /// it uses. The guarantee holds if no session's demands are cyclic. O(operations on those keys).
   std::vector<AssumedOrder> SeenBy(uint32_t session) const;
-  /// The same for all sessions together, each demand once. O(micro-operations).
+  /// The parts of these demands: those on this session alone, and those on every session.
+  std::vector<AssumedOrder> OwnOrders(uint32_t session) const;
+  std::vector<AssumedOrder> SharedOrders() const;
+  /// The demands on all sessions together, each once. O(micro-operations).
   std::vector<AssumedOrder> SeenByAny() const;
   /// Under writes-follow-reads, a write follows all earlier reads of its session. A chain of
   /// helpers, numbered behind the transactions, says so with few orders. This removes them from a

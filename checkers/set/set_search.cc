@@ -28,11 +28,13 @@ class LazySet {
     for (uint32_t i = 0; i < count; ++i) {
       for (const ValueId value : Shown(i)) elements_[Number(value)].last_shown = op(i).call;
     }
+    FindEarliestAdds();
     uint32_t called = 0;
     for (const uint32_t i : InOrderOfTime(count, [&](uint32_t o) { return op(o).ret; })) {
       for (; called < count && op(called).call < op(i).ret; ++called) {
         if (!Call(called)) return {};
       }
+      now_ = op(i).ret;
       if (!done_[i] && !Return(i)) return {};
     }
     return {.order = std::move(order_)};
@@ -44,6 +46,9 @@ class LazySet {
     uint32_t open = kNone;   // the latest change that was called; other_ leads to the earlier ones
     uint32_t shown_by = kNone;
     Position last_shown = 0;  // the latest call of a read that has it
+    uint32_t adds = 0;
+    Position may_be_gone = kNever;  // a read that lacks it and returns earlier precedes its add
+    Position last_lacked = 0;       // the latest call of such a read while the add was open
   };
   struct OpenRead {
     uint32_t op;
@@ -68,6 +73,43 @@ class LazySet {
   }
   void Step(uint64_t steps, uint32_t i) const {
     budget_.Step(steps, [&] { return "near event " + std::to_string(op(i).call); });
+  }
+
+  /// Needs `last_shown`, and sets the fields behind it.
+  void FindEarliestAdds() {
+    for (const ModelOp& change : object_.ops) {
+      if (change.function == kRead) continue;
+      Element& e = elements_[Number(change.input)];
+      if (change.function == kAdd) {
+        ++e.adds;
+      } else {
+        e.may_be_gone = std::min(e.may_be_gone, std::max(change.call, e.last_shown));
+      }
+    }
+    std::vector<uint32_t> adding, shown_by(elements_.size(), kNone);
+    for (uint32_t i = 0; i < object_.ops.size(); ++i) {
+      if (op(i).function == kAdd) adding.push_back(i);
+      if (op(i).function != kRead) continue;
+      for (const ValueId value : Shown(i)) shown_by[Number(value)] = i;
+      std::erase_if(adding, [&](uint32_t add) {
+        const uint32_t number = Number(op(add).input);
+        Element& e = elements_[number];
+        if (std::min(op(add).ret, e.last_shown) < op(i).call) return true;
+        if (shown_by[number] != i && op(i).ret < e.may_be_gone) e.last_lacked = op(i).call;
+        return false;
+      });
+      Step(adding.size(), i);
+    }
+  }
+
+  /// Whether some read needs the element as it is, and would find no later moment for that.
+  bool MustWait(uint32_t number) const {
+    const Element& e = elements_[number];
+    if (e.adds != 1) return false;
+    if ((Present(number) ? e.last_shown : e.last_lacked) > now_) return true;
+    return std::ranges::any_of(reads_, [&](const OpenRead& other) {
+      return !other.Differs(number) && (Present(number) || op(other.op).ret < e.may_be_gone);
+    });
   }
 
   bool Call(uint32_t i) {
@@ -136,7 +178,7 @@ class LazySet {
     const auto returning = std::ranges::find(reads_, i, &OpenRead::op);
     if (returning == reads_.end() && read.Differs(Number(op(i).input))) return false;
     return std::ranges::all_of(read.difference, [&](uint32_t e) {
-      if (OpenChange(e, !Present(e)) == kNone) return false;
+      if (OpenChange(e, !Present(e)) == kNone || MustWait(e)) return false;
       if (returning == reads_.end() || &*returning == &read) return true;
       Step(returning->difference.size(), i);
       return returning->Differs(e) || OpenChange(e, Present(e)) != kNone;
@@ -170,6 +212,7 @@ class LazySet {
 
   const ObjectHistory& object_;
   const Budget budget_;
+  Position now_ = 0;
   std::vector<bool> done_;
   std::vector<uint32_t> other_, order_;
   boost::unordered_flat_map<ValueId, uint32_t> number_;  // of each element

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <numeric>
 #include <string>
+#include <utility>
 
 #include "checkers/budget.h"
 
@@ -231,6 +232,39 @@ class CausalEdges {
 void ForceCausalEdges(const IsolationHistory& history, bool sessions, const Budget& budget,
                       CommitOrder* order) {
   CausalEdges(history, sessions, order).Find(budget);
+}
+
+void ForceEdgesOfStaleReads(const IsolationHistory& history, const Budget& budget,
+                            CommitOrder* order) {
+  constexpr uint64_t kStepsPerTransaction = 32;
+  const size_t count = history.transactions.size();
+  std::vector<uint32_t> place(count), seen_by(count, kNone), causes;
+  std::vector<std::vector<uint32_t>> written_at(history.keys);  // places, up to the reader's
+  uint64_t steps = 0;
+  for (uint32_t at = 0, walks = 0; at < count && steps < kStepsPerTransaction * count; ++at) {
+    const uint32_t reader = order->order()[at];
+    place[reader] = at;
+    for (const auto& [key, writer] : history.ReadsOf(reader)) {
+      const auto missed = std::ranges::upper_bound(written_at[key], place[writer]);
+      if (missed == written_at[key].end()) continue;
+      const auto visit = [&, walk = walks++](uint32_t t) {
+        if (place[t] >= *missed && std::exchange(seen_by[t], walk) != walk) causes.push_back(t);
+      };
+      causes = {reader};
+      for (size_t next = 0; next < causes.size();) {
+        const uint32_t t = causes[next++];
+        if (t != reader && history.Writes(t, key)) {
+          order->Force(t, writer, key, reader);  // Its own causes precede it anyway.
+          continue;
+        }
+        visit(order->SessionPredecessor(t));
+        for (const ExternalRead& read : history.ReadsOf(t)) visit(read.writer);
+      }
+      steps += causes.size();
+      budget.Step(causes.size(), [] { return std::string("while causes are traced"); });
+    }
+    for (const uint32_t key : history.WritesOf(reader)) written_at[key].push_back(at);
+  }
 }
 
 }  // namespace cleave

@@ -13,4 +13,10 @@ namespace cleave {
 void ForceCausalEdges(const IsolationHistory& history, bool sessions, const Budget& budget,
                       CommitOrder* order);
 
+/// Adds only forced edges that lead backwards in `order`, and not all of them. It walks from each
+/// reader back to the writers that it has missed, so its time does not depend on the number of
+/// sessions. It stops after a number of steps that is linear in the history. Throws OverBudget.
+void ForceEdgesOfStaleReads(const IsolationHistory& history, const Budget& budget,
+                            CommitOrder* order);
+
 }  // namespace cleave

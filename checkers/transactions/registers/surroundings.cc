@@ -64,6 +64,8 @@ WeakVerdict CheckCausalLevel(const IsolationHistory& history, bool sessions, con
   constexpr size_t kManyChains = 1000;
   const WeakLevel causal{WeakLevel::Kind::kCausal, sessions};
   if ((sessions ? history.sessions : history.transactions.size() / 10) >= kManyChains) {
+    WeakVerdict stale = FindCausallyStaleRead(history, sessions, budget);
+    if (!stale.holds) return stale;
     const IsolationOrder order =
         FindIsolationOrder(history, {IsolationLevel::Kind::kPrefix, sessions},
                            ForATry(history, budget.Within(budget.Left() / 3)));

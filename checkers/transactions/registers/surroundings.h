@@ -33,9 +33,9 @@ class Surroundings {
 std::vector<uint32_t> TransactionsOf(const std::vector<WeakStep>& cycle);
 
 /// The same as CheckWeakLevel for causal consistency, whose vector clocks take time for each
-/// session. Every timeout begins a new one. So with many sessions, this first looks for an order
-/// that shows prefix consistency, which is stronger, and then at the surroundings of what prevents
-/// one. Throws OverBudget.
+/// session. Every timeout begins a new one. So with many sessions, this first looks for a stale
+/// read, then for an order that shows prefix consistency, which is stronger, and then at the
+/// surroundings of what prevents one. Throws OverBudget.
 WeakVerdict CheckCausalLevel(const IsolationHistory& history, bool sessions, const Budget& budget);
 
 }  // namespace cleave

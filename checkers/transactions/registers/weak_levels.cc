@@ -190,6 +190,17 @@ std::vector<CommitEdge> HowSeen(const IsolationHistory& h, bool sessions, const 
   return order.HappensBefore(e.from, e.reader);
 }
 
+/// `order` has a cycle.
+WeakVerdict ViolationOf(const IsolationHistory& history, bool sessions, const CommitOrder& order) {
+  WeakVerdict verdict{false, {}};
+  for (const CommitEdge& e : order.ShortestCycle()) {
+    verdict.cycle.push_back({e, {}});
+    if (e.reason == CommitReason::kForced)
+      verdict.cycle.back().seen_by = HowSeen(history, sessions, order, e);
+  }
+  return verdict;
+}
+
 }  // namespace
 
 WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, const Budget& budget,
@@ -206,13 +217,17 @@ WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, con
     }
   };
   if (order.Arrange() && (level.kind == Kind::kNoG1c || order.ArrangeWith(force))) return {};
-  WeakVerdict verdict{false, {}};
-  for (const CommitEdge& e : order.ShortestCycle()) {
-    verdict.cycle.push_back({e, {}});
-    if (e.reason == CommitReason::kForced)
-      verdict.cycle.back().seen_by = HowSeen(history, level.sessions, order, e);
+  return ViolationOf(history, level.sessions, order);
+}
+
+WeakVerdict FindCausallyStaleRead(const IsolationHistory& history, bool sessions,
+                                  const Budget& budget) {
+  CommitOrder order(history, sessions, budget);
+  if (order.Arrange()) {
+    ForceEdgesOfStaleReads(history, budget, &order);
+    if (order.Arrange()) return {};
   }
-  return verdict;
+  return ViolationOf(history, sessions, order);
 }
 
 }  // namespace cleave

@@ -52,4 +52,9 @@ struct WeakVerdict {
 WeakVerdict CheckWeakLevel(const IsolationHistory& history, WeakLevel level, const Budget& budget,
                            uint32_t far_ahead = CommitOrder::kFarAhead);
 
+/// Looks for a violation of causal consistency that one stale read proves, in about linear time.
+/// If the verdict says that the level holds, that says nothing. Throws OverBudget.
+WeakVerdict FindCausallyStaleRead(const IsolationHistory& history, bool sessions,
+                                  const Budget& budget);
+
 }  // namespace cleave
