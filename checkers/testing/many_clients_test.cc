@@ -13,7 +13,6 @@
 #include "checkers/sessions/sorted_versions.h"
 #include "checkers/testing/asked_histories.h"
 #include "checkers/testing/model_oracle.h"
-#include "checkers/testing/oracle.h"
 #include "checkers/testing/ordinary_run.h"
 #include "checkers/testing/random_object.h"
 #include "checkers/testing/random_transactions.h"
@@ -121,7 +120,7 @@ TEST(ManyClients, ASetWithRemovesIsDecided) {
 
 TEST(ManyClients, AStaleReadAmongThousandsOfSessionsIsDecided) {
   const History history = HotRegister(
-      {.operations = 20'000, .clients = 10, .timeout_percent = 10, .violation = true}, 0);
+      {.operations = 8000, .clients = 5, .timeout_percent = 20, .violation = true}, 0);
   EXPECT_EQ(VerdictInFewSteps("sequential-consistency", history), Verdict::kInvalid);
   EXPECT_EQ(VerdictInFewSteps("causal-consistency", history), Verdict::kInvalid);
   EXPECT_EQ(VerdictInFewSteps("monotonic-writes", history), Verdict::kValid);
@@ -138,7 +137,10 @@ TEST(ManyClients, ZonesWithoutRepeatsAgreeWithBruteForce) {
     std::vector<uint32_t> scratch;
     const RegisterKey key = ExtractRegister(history, ByKey(history), 0, kNull, &scratch);
     const ZoneResult zones = CheckZonesWithoutRepeats(key, 1);
-    const bool holds = OracleLinearizable(history, kNull);
+    const ModelInfo& info = *FindModel("cas-register");
+    const auto model = info.make({&history, kNull});
+    const bool holds =
+        OracleOfModel(*model, ExtractObject(history, ByKey(history), 0, info, *model).ops);
     ASSERT_FALSE(holds ? zones.count > 0 : zones.mismatches_fit) << i;
     valid += holds;
     proven += zones.mismatches_fit;

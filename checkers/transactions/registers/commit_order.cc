@@ -14,7 +14,7 @@ namespace cleave {
 namespace {
 
 /// How many steps the search for a shorter cycle may take, once it has found one.
-constexpr uint64_t kCycleSteps = 20'000'000;
+constexpr uint64_t kCycleSteps = 1'000'000;
 
 void JoinSessionSteps(std::vector<CommitEdge>* path) {
   std::vector<CommitEdge> joined;
