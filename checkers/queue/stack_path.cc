@@ -161,7 +161,7 @@ class StackPeeler {
         v = longer_[v];
         continue;
       }
-      const bool after = p.take_ret > end || p.take_call == kNever;
+      const bool after = p.take_ret > end || p.take == kNone;
       if (after && p.put_ret < end && !removed_[v]) return v;
       --v;  // kNone after 0
     }
@@ -226,7 +226,7 @@ std::vector<uint32_t> StackOrder(const ObjectHistory& object, const Passages& pa
   for (size_t i = 0; i < peeled.size(); ++i) {
     const Passage& p = passages.values[peeled[i].value];
     places.push_back({peeled[i].from - 1, pushes + i, p.put});
-    if (p.take_call == kNever) continue;
+    if (peeled[i].to == kNever) continue;  // It stays, even if it was given to a crashed pop.
     places.push_back({peeled[i].to, pops + peeled.size() - 1 - i, TakerOf(object, p)});
   }
   for (size_t i = 0; i < brief.size(); ++i) {

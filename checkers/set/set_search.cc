@@ -1,7 +1,8 @@
 // Tries one order for a set with removes. Each change happens as late as possible: just before it
 // returns, or before a read that shows it. An open read is kept as its difference from the set, and
 // happens as soon as there is none. Before a change, the open reads that lack it get their turn,
-// the nearest first. If each element is added and removed once, there is hardly another choice.
+// the nearest first, unless that would spoil another read. If each element is added and removed
+// once, there is hardly another choice.
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <span>

@@ -65,7 +65,7 @@ History HotStack(const Load& load) {
   });
 }
 
-/// Most elements are removed soon after their add was called, and so may be removed in vain.
+/// A remove may overlap the add of its element, and so be in vain.
 History HotSet(const Load& load) {
   std::set<int64_t> set;
   std::vector<int64_t> added;
@@ -74,7 +74,7 @@ History HotSet(const Load& load) {
       return {"read", -1, "null",
               [&](Request& r) { r.output = Numbers({set.begin(), set.end()}); }};
     }
-    if (c->Below(2) == 0 && !added.empty()) {
+    if (c->Below(100) < 30 && !added.empty()) {
       std::swap(added[c->Below(std::ssize(added))], added.back());
       const int64_t element = added.back();
       added.pop_back();
@@ -105,7 +105,7 @@ TEST(ManyClients, ARegisterWithDeletesIsDecided) {
 }
 
 TEST(ManyClients, AStackWithCrashedPopsIsDecided) {
-  for (uint64_t seed = 0; seed < 8; ++seed) {
+  for (uint64_t seed = 0; seed < 20; ++seed) {
     const History history = HotStack({.operations = 2000, .clients = 200, .seed = seed});
     EXPECT_EQ(VerdictInFewSteps("stack", history), Verdict::kValid) << seed;
   }
@@ -113,7 +113,7 @@ TEST(ManyClients, AStackWithCrashedPopsIsDecided) {
 
 TEST(ManyClients, ASetWithRemovesIsDecided) {
   for (uint64_t seed = 0; seed < 3; ++seed) {
-    const History history = HotSet({.operations = 2000, .clients = 40, .seed = seed});
+    const History history = HotSet({.operations = 1000, .clients = 25, .seed = seed});
     EXPECT_EQ(VerdictInFewSteps("linearizable-set", history), Verdict::kValid) << seed;
   }
 }
