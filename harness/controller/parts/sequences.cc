@@ -171,7 +171,7 @@ void SetUpSequences(const LiveRun& run) {
   if (setup->workload.write_once) LetSequencesSend(run, &stage);
   LetSequencesTakeRoles(run, &stage);
   stage.avoid = info.avoid;
-  stage.timeouts = &context.timeouts;
+  stage.timeouts = &run.nemesis.context().timeouts;
   stage.coordinators = context.Coordinators();
   stage.leader_only = setup->target.Traits().leader.serves_alone == true;
   stage.guesses_leader = setup->target.Traits().leader.told_by == Leadership::kNobody;
