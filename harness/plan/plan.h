@@ -61,8 +61,9 @@ struct Plan {
   WayBack way_back = {};       // RunPlan sets it
   bool promise_named = false;  // by --consistency, and not by the target
   std::optional<std::chrono::steady_clock::time_point> search_ends = {};  // see TestSetup
-  bool accepts_failures = false;                                          // see TestSetup
-  std::vector<std::string> ends_at = {};                                  // see TestSetup
+  bool ends_if_slow = false;              // The search would rather go on in faster time.
+  bool accepts_failures = false;          // see TestSetup
+  std::vector<std::string> ends_at = {};  // see TestSetup
   /// In a local run, each of these paths shows the other file: see ReplaceFiles.
   std::map<std::string, std::string> replaced_files = {};
   std::shared_ptr<const Build> build = nullptr;  // RunPlan sets it

@@ -7,6 +7,7 @@
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
+#include "harness/record/slow_store.h"
 #include "harness/run/faults/membership_action.h"
 #include "harness/verdict/run_checks.h"
 #include "nemesis/sequences/move_strikes.h"
@@ -72,6 +73,16 @@ bool StoreRefusedSequence(const std::string& name, std::span<const FaultSpan> fa
       faults, [](const FaultSpan& fault) { return fault.action && fault.effective != false; });
 }
 
+/// Faults that strike a store which is down anyway test nothing.
+bool ServedBetween(const History& history, int64_t from, int64_t to) {
+  const auto times = history.times();
+  for (auto op = std::ranges::lower_bound(times, from, {}, &Times::call);
+       op != times.end() && op->call <= to; ++op) {
+    if (history.operations()[op - times.begin()].outcome == Outcome::kOk) return true;
+  }
+  return times.empty();
+}
+
 /// `turns` counts those of MoveTour::Names that have met a move. Returns a part of the reason.
 std::string AddTurnsAtMoves(const std::map<std::string, uint64_t>& turns, CheckResult* result) {
   constexpr size_t kMostNamedTurns = 3;
@@ -111,8 +122,13 @@ Json SequenceEventsOf(const History& history) {
     if (name.empty()) continue;
 
     if (StoreRefusedSequence(name, {first, end}, removals)) events.back() = {{"refused", name}};
+    constexpr int64_t kJustBefore = 5 * kSecond;
+    if (first != end && !ServedBetween(history, first->asked.time - kJustBefore, event.time))
+      events.back() = {{"unserved", name}};
     first = end;
   }
+  for (const RunMark& event : history.course().Marks({kSlowStoreMark}))
+    events.push_back({{"slow-failover-ms", At(event.value, "failover-ms")}});
   return events;
 }
 
@@ -120,7 +136,7 @@ std::optional<CheckResult> JudgeSequences(const RunFacts& facts) {
   std::map<std::string, uint64_t> refused, rounds, turns;
   for (const Json& event : SequenceEventsOf(facts.run.history)) {
     if (event.contains("refused")) ++refused[TextAt(event, "refused")];
-    ++rounds[TextAt(event, "played", TextAt(event, "refused"))];
+    ++rounds[TextAt(event, "played", TextAt(event, "refused", TextAt(event, "unserved")))];
     if (event.contains(kMoveTurn)) ++turns[TextAt(event, kMoveTurn)];
   }
   if (refused.empty() && !rounds.contains(kMovesSequence)) return std::nullopt;

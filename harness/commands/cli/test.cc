@@ -51,6 +51,7 @@ int RunOneTest(const TestRequest& request, const FromSuite& suite) {
         began + std::chrono::milliseconds(std::llround(1000 * *order.search_seconds));
   }
   plan.accepts_failures = order.accepts_failures;
+  plan.ends_if_slow = order.ends_if_slow;
   plan.ends_at = order.ends_at;
   plan.replaced_files = order.replaced_files;
   PlanOutcome outcome;

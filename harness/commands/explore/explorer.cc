@@ -85,17 +85,21 @@ class Explorer : public RunSearch {
       CountTrial(run, &tonight_);
       return run;
     }
+    const double failover = memory_.time_rates.empty() ? memory_.failover : 0;
+    const double least = std::max(30 * failover, 3 * memory_.overhead);
     // Sequences wait for the store, and one that recovers slowly must not use up a short search.
-    const double longest = std::max({120.0, 30 * memory_.failover, seconds_left / 6});
+    const double longest = std::max({120.0, least, seconds_left / 6});
     const double limit = std::clamp(most, 1.0, longest);
     // Even with one job, a short search has time for each storm and for the first sequences.
-    const double of_storm = std::max({50.0, 30 * memory_.failover, seconds_left / 4});
+    const double of_storm = std::max({50.0, least, seconds_left / 4});
     Random random = Random::For(seed, "explore");
     for (int attempts = 1;; ++attempts) {
       ChosenTrial trial = ChooseTrial(space_, memory_, tonight_, limit, random, of_storm);
       if (go_on_ && !space_.Fixed("keep-going")) trial.options.Set(&TestOptions::keep_going, true);
       SkipKnownRequests(random, &trial.options);
       ExploredRun run{trial.options.Words(), trial.chosen};
+      run.ends_if_slow =
+          MayHurry(space_) && !memory_.time_rates.contains(ValueChosen(run, "variant="));
       CountTrial(run, &tonight_);
       const std::string refusal = space_.Refusal(trial.options);
       if (refusal.empty()) return run;
@@ -115,7 +119,10 @@ class Explorer : public RunSearch {
     WithFile([run](const auto& file) { RememberRun(file, *run); });
     run->explored.news = memory_.Add(*run);
     if (!run->first.store_version.empty()) version_ = run->first.store_version;
-    if (DropRefusedChoice(*run)) return CountTrial(run->explored, &tonight_, -1);
+    // A run that has only measured the store gives its turn to one in faster time.
+    const bool measured = std::ranges::contains(run->explored.covered, kSignOfSlowStore) &&
+                          run->status != RunStatus::kFailed;
+    if (measured || DropRefusedChoice(*run)) return CountTrial(run->explored, &tonight_, -1);
     CountOutcome(*run, &tonight_);
     go_on_ = go_on_ || run->first.judgement.verdict == Verdict::kInvalid;
   }
@@ -203,7 +210,8 @@ class Explorer : public RunSearch {
     }
     if (option.Sets(&TestOptions::time_limit) || option.Sets(&TestOptions::rounds) ||
         option.Sets(&TestOptions::nemesis_interval) || option.Sets(&TestOptions::keep_going) ||
-        option.Sets(&TestOptions::skip_requests) || option.Sets(&TestOptions::recovery_time)) {
+        option.Sets(&TestOptions::skip_requests) || option.Sets(&TestOptions::recovery_time) ||
+        option.Sets(&TestOptions::time_rate)) {
       return true;
     }
     constexpr int kMostClients = 20;  // Those of `api` follow the nodes, and are no dimension.

@@ -6,6 +6,7 @@
 #include "harness/base/words.h"
 #include "harness/commands/explore/kinds.h"
 #include "harness/history/faults/requested_fault.h"
+#include "harness/plan/plan_clocks.h"
 #include "harness/run/nodes/shard_mover.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/storm_names.h"
@@ -76,10 +77,17 @@ std::string SequenceOfAimedWrites(const SearchSpace& space) {
   if (base.options.workload != TestOptions().workload) return "";
   if (!space.Fixed("workload") && !space.Has("workload", base.options.workload)) return "";
   // Under `convergent`, any write may win.
-  const bool orders_writes = base.options.consistency == "eventual";
+  const bool orders_writes =
+      base.options.consistency == "eventual" && base.target->traits.writes_replace;
   if (!orders_writes && !base.workload.write_once) return "";
   const std::string name = orders_writes ? kSlowClockSequence : kMinoritySequence;
   return FaultsFor(SequenceNamed(name), space.limits()).empty() ? "" : name;
+}
+
+bool MayHurry(const SearchSpace& space) {
+  const Plan& base = space.base();
+  return !space.Fixed("time-rate") && base.target->storms.variant.empty() &&
+         !WantsFasterTime(base) && WhyNoFasterTime(base).empty();
 }
 
 }  // namespace cleave

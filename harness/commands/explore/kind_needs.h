@@ -33,4 +33,8 @@ bool HasMainDataType(const SearchSpace& space, const std::string& kind);
 /// The sequence that suits the promise of a store without a leader; "" if none can be played.
 std::string SequenceOfAimedWrites(const SearchSpace& space);
 
+/// Whether the search chooses the rate of time. A store's own short timers are cheaper, and an
+/// application speeds its waits up by itself.
+bool MayHurry(const SearchSpace& space);
+
 }  // namespace cleave

@@ -6,7 +6,10 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
+#include "harness/commands/explore/kinds.h"
+#include "harness/commands/suite/results/standstill.h"
 #include "harness/commands/suite/run_files.h"
+#include "harness/commands/suite/spare_cores.h"
 #include "harness/record/recorded_assertion.h"
 
 namespace cleave {
@@ -21,6 +24,7 @@ void MemoryMembers(auto& memory, const auto& visit) {
   visit("overhead", memory.overhead);
   visit("failover", memory.failover);
   visit("failovers", memory.failovers);
+  visit("time-rates", memory.time_rates);
   visit("tries", memory.tries);
   visit("fruitful", memory.fruitful);
   visit("seen", memory.seen);
@@ -47,6 +51,18 @@ std::string ValueChosen(const ExploredRun& run, std::string_view prefix) {
   return "";
 }
 
+int TimeRateOf(const ExploredRun& run) {
+  const auto option = std::ranges::find(run.words, kTimeRateOption);
+  return run.words.end() - option < 2 ? 1 : std::stoi(option[1]);
+}
+
+int SearchMemory::TimeRateFor(const std::string& variant) const {
+  constexpr double kHighestRate = 30;
+  return time_rates.contains(variant)
+             ? static_cast<int>(std::clamp(time_rates.at(variant), 1.0, kHighestRate))
+             : 1;
+}
+
 double SearchMemory::FailoverOf(const std::string& variant) const {
   return failovers.contains(variant) ? failovers.at(variant) : failover;
 }
@@ -71,11 +87,16 @@ std::vector<std::string> SearchMemory::Add(const NightRun& run) {
     if (!news.empty()) ++fruitful[choice];
     if (reached) ++fruitful[kSignOfAssertion + choice];
   }
-  if (run.first.judgement.verdict == Verdict::kValid) {
+  const std::string variant = ValueChosen(explored, "variant=");
+  const bool is_slow = std::ranges::contains(explored.covered, kSignOfSlowStore);
+  if (is_slow) time_rates.try_emplace(variant, 2 * explored.failover);
+  // At this rate the machine may be too slow for the store.
+  const bool suffered = OnlyStoodStill(run) || explored.covered.empty() || WasSlow(run);
+  if (TimeRateOf(explored) > 1 && suffered) time_rates[variant] = TimeRateOf(explored) / 2.0;
+  if (run.first.judgement.verdict == Verdict::kValid || is_slow) {
     Blend(explored.overhead, &overhead);
     Blend(explored.failover, &failover);
-    if (explored.failover > 0)
-      Blend(explored.failover, &failovers[ValueChosen(explored, "variant=")]);
+    if (explored.failover > 0) Blend(explored.failover, &failovers[variant]);
     for (auto& finding : findings)
       finding.second.misses += finding.second.chosen == explored.chosen;
     std::erase_if(findings, [](const auto& old) { return old.second.misses >= kMissesToForget; });
@@ -93,7 +114,8 @@ SearchMemory ReadSearchMemory(const std::filesystem::path& file) {
   if (text.empty()) return memory;
   Json json = ParseJson(text);
   if (json.at("version") != kMemoryVersion) throw std::runtime_error("it needs a newer Cleave");
-  json.emplace("failovers", Json::object());  // An older Cleave has not written them.
+  // An older Cleave has not written them.
+  for (const char* name : {"failovers", "time-rates"}) json.emplace(name, Json::object());
   const auto from = [](const Json& object) {
     return [&object](const char* name, auto& value) { object.at(name).get_to(value); };
   };

@@ -6,6 +6,7 @@
 
 #include "harness/base/words.h"
 #include "harness/commands/explore/kinds.h"
+#include "harness/commands/explore/memory.h"
 #include "harness/commands/suite/run_files.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/record/crash_words.h"
@@ -54,8 +55,11 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   std::set<std::string> covered, signs;
   const std::optional<RunEffort>& effort = judgement.effort;
   // A storm that has found a violation has done its work, whoever was seen to lead.
-  const bool no_election = effort && effort->leaders > 0 && effort->leader_changes == 0 &&
-                           judgement.verdict != Verdict::kInvalid;
+  constexpr uint64_t kLongestRoundMs = 30'000;
+  const bool no_election =
+      effort && effort->leaders > 0 &&
+      effort->leader_changes <= CountAt(availability, "asked-ms") / kLongestRoundMs &&
+      judgement.verdict != Verdict::kInvalid;
   bool struck_requests = false;
   for (const Json& fault : ListAt(availability, "faults")) {
     if (At(fault, "effective") != true) continue;
@@ -71,6 +75,9 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     if (event.contains(kMoveTurn)) covered.insert(Join({kMoveTurn, TextAt(event, kMoveTurn)}, "="));
     if (event.contains("failover-ms"))
       failovers.push_back(static_cast<double>(CountAt(event, "failover-ms")) / 1000);
+    if (!event.contains("slow-failover-ms")) continue;
+    failovers = {static_cast<double>(CountAt(event, "slow-failover-ms")) / 1000};
+    covered.insert(kSignOfSlowStore);
   }
   for (const std::string& choice : run->chosen) {
     if (choice.starts_with("fault=") || choice.starts_with("sequence=")) continue;
@@ -92,7 +99,7 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   if (CountAt(At(results, "counts"), "ok") > 0) run->covered.assign(covered.begin(), covered.end());
 
   if (!failovers.empty()) {
-    run->failover = MedianOf(failovers);
+    run->failover = MedianOf(failovers) * TimeRateOf(*run);
     signs.insert("failovers: " + std::to_string(failovers.size()));
   }
   run->pace = At(results, "pace");

@@ -35,6 +35,25 @@ TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
   }
 }
 
+TEST(ObserveRun, ASlowStoreGetsFasterTimeAndLessOfItIfItSuffers) {
+  const TemporaryDirectory directory;
+  directory.Write("results.json",
+                  R"({"counts": {"ok": 1}, "sequences": [{"slow-failover-ms": 7000}]})");
+  NightRun measured, hurried;
+  ObserveRun(directory.path(), &measured.explored);
+  SearchMemory memory;
+  memory.Add(measured);
+  EXPECT_EQ(memory.TimeRateFor(""), 14);
+  EXPECT_EQ(memory.TimeRateFor("--election-ms 100"), 1);
+
+  directory.Write("results.json", R"({"counts": {"ok": 0}, "sequences": [{"failover-ms": 500}]})");
+  hurried.explored.words = {"--time-rate", "14"};
+  ObserveRun(directory.path(), &hurried.explored);
+  EXPECT_EQ(hurried.explored.failover, 7);
+  memory.Add(hurried);
+  EXPECT_EQ(memory.TimeRateFor(""), 7);
+}
+
 TEST(ObserveRun, OnlyTheFirstRunThatReachesASometimesIsFavoured) {
   const TemporaryDirectory directory;
   directory.Write("results.json",

@@ -53,7 +53,7 @@ class Trial {
     if (load == kIdleLoad) seconds = std::max(seconds, kIdleSeconds);
     const std::string variant = PickVariant();
     // A single node has no election to wait for.
-    const double failover = nodes_ == "1" ? 0 : memory_.FailoverOf(variant);
+    const double failover = nodes_ == "1" ? 0 : memory_.FailoverOf(variant) / PickTimeRate(variant);
     const TrialFaults faults = ChooseTrialFaults({space_, turns_, random_, failover, seconds});
     options_ = options_.With(faults.options);
     const auto suits = [&](const std::string& nodes) { return MayHaveNodes(variant, nodes); };
@@ -212,6 +212,16 @@ class Trial {
     return Pick("variant", fits, [this](const std::string& one, double weight) {
       return one == "none" && turns_.RunsOfKind() < 2 ? 0 : weight;
     });
+  }
+
+  /// Some races need many requests within one timeout, so a long search also has the normal rate.
+  int PickTimeRate(const std::string& variant) {
+    constexpr int kRunsPerNormalOne = 8;
+    const int rate = memory_.TimeRateFor(variant);
+    const bool is_normal = turns_.tonight().all.begun % kRunsPerNormalOne == kRunsPerNormalOne - 1;
+    if (rate == 1 || (is_normal && !turns_.IsEarly()) || !MayHurry(space_)) return 1;
+    Set("time-rate", std::to_string(rate));
+    return rate;
   }
 
   /// Each setting takes its turns by itself, so that their values combine.

@@ -268,7 +268,7 @@ class FaultChooser {
 
   size_t CountFor(double beats, size_t least) const {
     constexpr size_t kMost = 12;
-    if (turns_.IsEarly()) return least;
+    if (&turns_.Length() == &PreferencesOfSearch().early) return least;
     return std::clamp(static_cast<size_t>(run_.seconds / beats / beat_), least, kMost);
   }
 

@@ -94,7 +94,9 @@ bool ChoiceTurns::IsEarly() const {
 }
 
 const RunLength& ChoiceTurns::Length() const {
-  return IsEarly() ? PreferencesOfSearch().early : PreferencesOfSearch().late;
+  constexpr double kSlowOverhead = 20;  // seconds; such a store gets few starts, and many faults
+  return IsEarly() && memory_.overhead < kSlowOverhead ? PreferencesOfSearch().early
+                                                       : PreferencesOfSearch().late;
 }
 
 double ChoiceTurns::TurnsTaken(const std::string& dimension,

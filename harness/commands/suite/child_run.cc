@@ -228,6 +228,7 @@ std::string RunOrder::ToText() const {
                        {"ends-at", ends_at},
                        {"replaced-files", replaced_files},
                        {"accepts-failures", accepts_failures},
+                       {"ends-if-slow", ends_if_slow},
                        {"parent", parent}});
 }
 
@@ -240,6 +241,7 @@ RunOrder RunOrder::FromText(const std::string& text) try {
   json.at("ends-at").get_to(order.ends_at);
   json.at("replaced-files").get_to(order.replaced_files);
   json.at("accepts-failures").get_to(order.accepts_failures);
+  json.at("ends-if-slow").get_to(order.ends_if_slow);
   json.at("parent").get_to(order.parent);
   return order;
 } catch (const Json::exception&) {
@@ -320,6 +322,11 @@ std::string NoteOnRecovery(const std::string& directory, const NightDirectory& n
   const PhaseRecord now = PhaseOfChild(directory, night);
   if (now.phase != "recovery" || now.late_nodes.empty()) return "";
   return " (waits for " + Join(now.late_nodes) + ": see --recovery-time)";
+}
+
+bool StartsStore(const std::string& directory, const NightDirectory& night) {
+  const std::string phase = PhaseOfChild(directory, night).phase;
+  return phase.empty() || phase == "setup";
 }
 
 bool AwaitsStore(const std::string& directory, const NightDirectory& night) {

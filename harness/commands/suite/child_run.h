@@ -20,9 +20,9 @@ inline constexpr int kCrashedChild = 253;
 struct RunOrder {
   std::optional<double> search_seconds = {};  // that are left, if the run belongs to a search
   int64_t haste = 0;                          // see HasteOfAudits; 0: none
-  std::vector<std::string> ends_at = {};      // see Plan, also for the next two
+  std::vector<std::string> ends_at = {};      // see Plan, also for the next three
   std::map<std::string, std::string> replaced_files = {};
-  bool accepts_failures = false;
+  bool accepts_failures = false, ends_if_slow = false;
   int parent = 0;  // RunChild sets it: see DieWithSuite
 
   std::string ToText() const;
@@ -58,6 +58,7 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
 std::string WhatChildDoes(const std::string& directory, const NightDirectory& night);
 /// " (waits for n2: see --recovery-time)" once that child has said so, and otherwise "".
 std::string NoteOnRecovery(const std::string& directory, const NightDirectory& night);
+bool StartsStore(const std::string& directory, const NightDirectory& night);
 /// Whether that child has healed its faults, and waits for the store to recover or to agree.
 bool AwaitsStore(const std::string& directory, const NightDirectory& night);
 

@@ -118,6 +118,8 @@ std::optional<QueuedRun> ExploreQueue::Next(bool idle) {
     place = failures_.erase(place);
     if (next) return next;
   }
+  // The faults must get at least half as long as the start.
+  if (SecondsLeft() < 1.5 * start_) return std::nullopt;
   std::optional<ExploredRun> chosen = test_.search->Next(seed_, SecondsLeft());
   if (!chosen) return std::nullopt;
   QueuedRun next{index_, seed_, std::nullopt, std::move(*chosen)};
@@ -125,6 +127,12 @@ std::optional<QueuedRun> ExploreQueue::Next(bool idle) {
   next.search_seconds = std::max(0.0, SecondsLeft());
   seed_ += night_.shards;
   return next;
+}
+
+void ExploreQueue::SawStart(double seconds, bool ended) {
+  if (!has_started_) start_ = ended ? seconds : std::max(start_, seconds);
+  if (ended) start_ = std::min(start_, seconds);
+  has_started_ = has_started_ || ended;
 }
 
 void ExploreQueue::Finished(size_t place, bool repeated) {

@@ -16,6 +16,8 @@ class ExploreQueue {
   /// Repetitions and shrinking come first, and wait until the machine is `idle`. Shrinking also
   /// waits until the search has tried every sequence, for half of the budget at the most.
   std::optional<QueuedRun> Next(bool idle);
+  /// A store has been starting for so long.
+  void SawStart(double seconds, bool ended);
   /// Completes the run at this place of the night, before it is recorded.
   void Finished(size_t place, bool repeated);
   /// Whether the other runs should be interrupted for a repetition. Without --first, only the first
@@ -34,11 +36,13 @@ class ExploreQueue {
   const size_t index_;
   Night& night_;
   Stopwatch age_;
-  double spent_ = 0, seconds_ = 0;     // before this queue, and for it
-  uint64_t seed_ = 0;                  // of the next run
-  std::deque<size_t> failures_;        // places of runs to repeat or shrink
-  double shrink_budget_ = 0;           // seconds, for all findings
-  int errors_ = 0, invalid_ = 0;       // runs; errors count only in a row
+  double spent_ = 0, seconds_ = 0;  // before this queue, and for it
+  uint64_t seed_ = 0;               // of the next run
+  std::deque<size_t> failures_;     // places of runs to repeat or shrink
+  double shrink_budget_ = 0;        // seconds, for all findings
+  double start_ = 0;  // seconds: of the quickest start, or of the longest while none has ended
+  bool has_started_ = false;
+  int errors_ = 0, invalid_ = 0;  // runs; errors count only in a row
   bool found_ = false, has_repeated_ = false;
 };
 

@@ -12,6 +12,7 @@
 #include "harness/commands/suite/classify.h"
 #include "harness/commands/suite/explore_queue.h"
 #include "harness/commands/suite/pages/coverage.h"
+#include "harness/commands/suite/results/standstill.h"
 #include "harness/commands/suite/run_files.h"
 #include "harness/commands/suite/run_pool.h"
 #include "harness/commands/suite/run_queue.h"
@@ -89,6 +90,7 @@ class NightRunner {
   struct Job {
     QueuedRun queued;
     Stopwatch age;
+    bool starts = !queued.repeats;        // its store
     std::optional<NightRun> result = {};  // only the job's thread writes it
   };
 
@@ -175,14 +177,28 @@ class NightRunner {
   /// How many runs may share the machine, as far as one of them can know.
   int UsualJobs() const { return options_.add_jobs ? std::max(options_.jobs, 2) : options_.jobs; }
 
+  /// Tells the search how long its store needs to start. Returns how many stores are starting.
+  size_t WatchStarts() {
+    for (Job& job : jobs_) {
+      if (!search_ || !job.starts) continue;
+      job.starts = StartsStore(FolderOf(job.queued), directory_);
+      search_->SawStart(job.age.seconds(), !job.starts);
+    }
+    return std::ranges::count(jobs_, true, &Job::starts);
+  }
+
   void StartJobs() {
     // A number of jobs that the user has given also counts the runs that only wait.
     const bool adapts = options_.add_jobs && search_;
-    while (SecondsLeft() > 0 && pool_.HasRoom(options_.jobs, adapts ? &spare_ : nullptr)) {
+    const size_t starting = WatchStarts();
+    while (SecondsLeft() > 0 &&
+           pool_.HasRoom(options_.jobs,
+                         adapts && SpareCores::AllowStart(starting) ? &spare_ : nullptr)) {
       const bool idle = pool_.Idle();
-      const std::optional<QueuedRun> next =
+      std::optional<QueuedRun> next =
           search_ ? search_->Next(idle) : queue_.Next(SecondsLeft(), idle);
       if (!next) return;
+      next->shrink_jobs = std::max(UsualJobs(), adapts ? static_cast<int>(spare_.jobs()) : 0);
       NightRun run = next->repeats ? night_.runs[*next->repeats] : NightRun();
       run.test = night_.tests[next->test].name;
       run.seed = next->seed;
@@ -207,7 +223,7 @@ class NightRunner {
     if (queued.shrink > 0) {
       ChildRun child = {&test, run.seed, run.first.directory, suite_.redact, {}, queued.anomaly};
       child.number = queued.number;
-      run.explored.shrunk = ShrinkChild(child, queued.shrink, UsualJobs(), directory_, stop);
+      run.explored.shrunk = ShrinkChild(child, queued.shrink, queued.shrink_jobs, directory_, stop);
       return run.explored.shrunk.is_null() ? std::nullopt : std::optional(run);
     }
     const std::string folder = FolderOf(queued);
@@ -219,6 +235,10 @@ class NightRunner {
     run.keeps_going = !test.search && !test.request.options().keep_going &&
                       (again || test.expectation.LooksBeyondAnomalies());
     if (run.keeps_going) child.explored.emplace_back("--keep-going");
+    // A failure to serve counts only if it repeats at the normal rate.
+    const auto rate = std::ranges::find(child.explored, kTimeRateOption);
+    if (queued.repeats && child.explored.end() - rate >= 2) child.explored.erase(rate, rate + 2);
+    child.order.ends_if_slow = queued.explored.ends_if_slow;
     child.order.search_seconds = queued.search_seconds;
     child.order.accepts_failures = queued.search_seconds && !test.expectation.known.empty();
     const auto attempt = RunChild(child, directory_, stop);

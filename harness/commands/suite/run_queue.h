@@ -18,6 +18,7 @@ struct QueuedRun {
   bool seen_enough = false;  // the search has kept the servers' data of many failures
   std::string anomaly = {};  // the kind that it shrinks
   size_t number = 0;         // see SeenAnomaly
+  int shrink_jobs = 1;
   std::optional<double> search_seconds = {};  // see RunOrder
 };
 

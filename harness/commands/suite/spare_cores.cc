@@ -50,12 +50,13 @@ double FreeBytes() {
   return std::min(available, limit - FigureInFile("/sys/fs/cgroup/memory.stat", "anon"));
 }
 
-/// A run that waits for a timeout looks idle, and all of them may wake up together.
-size_t MostRuns() {
-  constexpr size_t kRunsPerCore = 8, kMostRuns = 32;
+size_t CountOfCores() {
   const cpu_set_t cores = AllowedCores();
-  return std::min(kMostRuns, kRunsPerCore * static_cast<size_t>(CPU_COUNT(&cores)));
+  return CPU_COUNT(&cores);
 }
+
+/// A run that waits for a timeout looks idle, and all of them may wake up together.
+constexpr size_t kRunsPerCore = 8;
 
 }  // namespace
 
@@ -103,7 +104,7 @@ void JobLevel::Take(const NightRun& run) {
 }
 
 SpareCores::SpareCores()
-    : level_(MostRuns()), idle_(IdleSecondsOfCores()), used_(SecondsOfGroup()) {}
+    : level_(kRunsPerCore * CountOfCores()), idle_(IdleSecondsOfCores()), used_(SecondsOfGroup()) {}
 
 double SpareCores::IdleCores() {
   const double seconds = since_.seconds(), idle = IdleSecondsOfCores(), used = SecondsOfGroup();
@@ -115,6 +116,10 @@ double SpareCores::IdleCores() {
   used_ = used;
   since_ = Stopwatch();
   return cores;
+}
+
+bool SpareCores::AllowStart(size_t starting) {
+  return starting < std::max<size_t>(2, CountOfCores());
 }
 
 bool SpareCores::AllowAnother(size_t running) {

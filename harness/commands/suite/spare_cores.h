@@ -46,6 +46,9 @@ class SpareCores {
   SpareCores();
   /// Must be asked often. It keeps to the memory that is left, and to the limits of a container.
   bool AllowAnother(size_t running);
+  /// A store that is starting may only wait, and need its core afterwards.
+  static bool AllowStart(size_t starting);
+  size_t jobs() const { return level_.jobs(); }
   void Take(const NightRun& run) { level_.Take(run); }
 
  private:

@@ -36,7 +36,7 @@ SetUpPart SetUpMachines, SetUpRefusals, SetUpOnlineCheck, SetUpFaults, SetUpSequ
     SetUpLateAnswers, SetUpLastLook, SetUpBuildWatch, SetUpDriver, SetUpAssertions,
     SetUpLeaderStorm, SetUpSnapshotWatch, SetUpTestFiles, SetUpSupervisor;
 SetUpPart SetUpEffects, SetUpWorkers, SetUpRoles, SetUpStrikeStorm, SetUpUndecidedRequests;
-SetUpPart SetUpNodesTime;
+SetUpPart SetUpNodesTime, SetUpSlowStore;
 
 /// The parts are set up in this order, and the run calls them in it. A part wraps the clients and
 /// the faults of those above it.
@@ -72,6 +72,7 @@ inline constexpr SetUpPart* kParts[] = {
     SetUpRepair,
     SetUpClientClocks,
     SetUpStandstillWatch,
+    SetUpSlowStore,
     SetUpTestFiles,
     SetUpOwnSpeed,
     SetUpSupervisor,

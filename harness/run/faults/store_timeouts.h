@@ -17,6 +17,8 @@ class StoreTimeouts {
   void SawReaction(int64_t took);
 
   bool Elects() const { return !elections_.empty(); }
+  /// Whether elections take seconds. A single one may only have met a busy machine.
+  bool ElectsSlowly() const { return elections_.size() > 1 && Failover() > 3'000'000'000; }
   /// How long the store needs to get over a fault; 0 if that is unknown.
   int64_t Failover() const;
   /// How long the store needs to miss its leader; 0 if that is unknown.

@@ -51,6 +51,13 @@ class Causes(unittest.TestCase):
             known = str(judge(CLEAVE, {0: run})[0]["summary"].get("known"))
             self.assertEqual("etcd-stale-linearizable-read" in known, step == "pause", known)
 
+    def test_a_sequence_counts_only_if_it_has_met_a_store_that_served(self):
+        run = Run().works()
+        for name in "crash-all", "blackout":
+            run.start("kill", NODES).mark("sequence", played=name).stop("kill").fails(6)
+        self.assertEqual(judge(CLEAVE, {0: run.works().end()})[0]["sequences"],
+                         [{"played": "crash-all"}, {"unserved": "blackout"}])
+
     def test_an_outage_quotes_the_new_lines_of_any_node_and_the_file_that_they_name(self):
         damage = {"destroyed": {"n1": {"files": [{"file": "marker"}]},
                                 "n3": {"files": [{"file": "cache"}, {"file": "meta/status"}]}}}

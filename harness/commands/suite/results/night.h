@@ -66,8 +66,9 @@ struct ExploredRun {
   std::vector<std::string> news = {};                  // errors and templates of log lines
   /// Seconds: outside the main phase; of a failover, or 0; of the test's budget until its end.
   double overhead = 0, failover = 0, spent = 0;
-  Json shrunk = nullptr;  // shrink.json, with the "anomaly" and the "seconds" that it took
-  Json pace = nullptr;    // see harness/record/run_pace.h
+  Json shrunk = nullptr;      // shrink.json, with the "anomaly" and the "seconds" that it took
+  Json pace = nullptr;        // see harness/record/run_pace.h
+  bool ends_if_slow = false;  // see Plan; it is not stored
 };
 /// The files of `cleave shrink` lie beside those of the run.
 inline constexpr char kShrunkSuffix[] = "-shrunk";

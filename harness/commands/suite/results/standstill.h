@@ -8,13 +8,17 @@
 
 namespace cleave {
 
+inline constexpr char kTimeRateOption[] = "--time-rate";
+
 inline bool OnlyStoodStill(const NightRun& run) {
   return run.status == RunStatus::kFailed && !run.causes.empty() &&
          std::ranges::all_of(run.causes, IsStandstill);
 }
 
+/// Faster time is a slower machine.
 inline bool StoodStillOnBusyMachine(const NightRun& run) {
-  return OnlyStoodStill(run) && (run.first.jobs > 1 || run.first.load > 1);
+  const bool hurried = std::ranges::contains(run.explored.words, kTimeRateOption);
+  return OnlyStoodStill(run) && (run.first.jobs > 1 || run.first.load > 1 || hurried);
 }
 
 }  // namespace cleave

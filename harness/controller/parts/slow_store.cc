@@ -1,0 +1,25 @@
+// Ends a run of a search once its store has failed over slowly. A run in faster time gets many times
+// as many elections into the rest of its time.
+#include "harness/record/slow_store.h"
+
+#include "harness/controller/parts/parts.h"
+#include "harness/plan/mechanisms.h"
+#include "harness/plan/plan_clocks.h"
+
+namespace cleave {
+
+void SetUpSlowStore(const LiveRun& run) {
+  if (!run.plan.ends_if_slow || !WhyNoFasterTime(run.plan).empty()) return;
+  const auto look = [&run, done = false](const Event&) mutable {
+    const StoreTimeouts& timeouts = run.nemesis.context().timeouts;
+    if (!timeouts.ElectsSlowly() || std::exchange(done, true)) return;
+    if (!WhyMachineLacks(kClocksMechanism).empty()) return;
+    // Later, because the runner is still recording this event.
+    asio::post(run.io, [&run, ms = timeouts.Failover() / kMillisecond] {
+      run.setup.mark(kSlowStoreMark, {{"failover-ms", ms}});
+    });
+  };
+  run.setup.parts.push_back(PartOf({.take = look}));
+}
+
+}  // namespace cleave
