@@ -18,6 +18,7 @@ from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, TextI
 # Cleave replaces a client that answers late, so the answer must leave before the time is over.
 _SHARE_OF_TIMEOUT = 0.85
 _CLOSE_SECONDS = 0.1
+_ALARMS_OF_BLOCKED_LOOP = 2
 # The first connection gets all of this time. A later one gets a multiple of what the last one took,
 # so that an attempt which a fault has stalled does not keep a quick driver away for long.
 _MOST_CONNECT_SECONDS, _CONNECT_MARGIN = 30.0, 3
@@ -32,6 +33,9 @@ class _State(threading.local):
     end: float | None = None  # of the operation, under `serve_all`
     news: Any = None  # a queue to the thread that waits for this one, under `serve_all`
     loop: Any = None
+    task: Any = None  # that the loop is running
+    unheard = 0  # alarms since the loop last ran
+    damaged = False  # An interruption may have left the loop or a driver in any state.
 
 
 state = _State()
@@ -74,9 +78,21 @@ def interrupt_in(seconds: float) -> None:
     signal.setitimer(signal.ITIMER_REAL, max(min(seconds, seconds_left()), 0.001), 0.05)
 
 
+def _cancel(task: Any) -> None:
+    state.unheard = 0
+    task.cancel()
+
+
 def _interrupt(*_: object) -> None:
-    if _armed:
-        raise Deadline("no answer in time")
+    """An exception could hit the event loop itself, so a task is cancelled unless it blocks."""
+    if not _armed:
+        return
+    if state.task and state.unheard < _ALARMS_OF_BLOCKED_LOOP:
+        state.unheard += 1
+        state.loop.call_soon_threadsafe(_cancel, state.task)
+        return
+    state.damaged = state.damaged or bool(state.task)
+    raise Deadline("no answer in time")
 
 
 def _within(seconds: float, call: Callable[[], Any]) -> Any:
@@ -102,13 +118,15 @@ def awaited(result: Any) -> Any:
     if not hasattr(result, "__await__"):
         return result
 
-    async def wait() -> Any:
-        return await result
-
-    task = _event_loop().create_task(wait())
+    import asyncio
+    task = asyncio.ensure_future(result, loop=_event_loop())
     try:
+        state.task, state.unheard = task, 0
         return _event_loop().run_until_complete(task)
+    except asyncio.CancelledError:
+        raise Deadline("no answer in time") from None
     finally:
+        state.task = None
         task.cancel()
 
 
@@ -281,7 +299,7 @@ def _converse(requests: Iterable[Any], write: Callable[[str], None], connect: Ca
         if isinstance(getattr(client, "served_by", None), str):
             answer["host"] = getattr(client, "served_by")
         if answer["type"] == "info":
-            answer["reusable"] = True
+            answer["reusable"] = not state.damaged
         write(json.dumps({"id": turn.request["id"], **answer}))
         if reconnect:
             _close(client, within)

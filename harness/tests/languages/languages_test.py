@@ -26,7 +26,7 @@ def require(result, code=0):
     return result.stdout
 
 
-class Conformance:
+class Conversation:
     prefix = ""
 
     def setUp(self):
@@ -54,6 +54,8 @@ class Conformance:
         self.assertEqual(response.get("reusable", False), response["type"] == "info")
         return response
 
+
+class Conformance(Conversation):
     def test_a_refusal_keeps_the_connection(self):
         self.assertEqual(self.expect("ok 1", "read")["host"], "n2")
         self.expect("ok None", "write")
@@ -105,6 +107,17 @@ class Conformance:
 
 class Python(Conformance, unittest.TestCase):
     command = ["python3", "-B", TESTDATA / "client.py"]
+
+
+class PythonAsync(Conversation, unittest.TestCase):
+    command = [sys.executable, TESTDATA / "async_client.py"]
+
+    def test_a_timeout_cancels_the_task_and_a_loop_that_it_has_hit_is_not_used_again(self):
+        self.expect("ok 1", "read")
+        for _ in range(5):
+            self.expect("info timeout", "write", timeout_ms=100)
+            self.expect("ok 1", "read", timeout_ms=20_000)
+        self.assertFalse(self.ask("write", "block", timeout_ms=1000)["reusable"])
 
 
 class PythonWithoutFreeze(Conformance, unittest.TestCase):
