@@ -66,6 +66,7 @@ std::optional<Anomaly> AnomalyOfStop(const History& history, const RunMark& mark
                  .operations = {},
                  .detail = {{"headline", text.substr(0, text.find('\n'))},
                             {"moment", "the test gave up waiting for the work"},
+                            {"workers", workers},
                             {"event", mark.position},
                             {"time", mark.time}}};
 }

@@ -128,6 +128,12 @@ void QuoteNewLines(const RecordedRun& run, Anomaly* outage) {
   std::vector<NewLine> lines = NewLinesOfRun(run.directory, cause->asked.time, healed);
   // A server logs much that is new only because it restarts or stops.
   std::erase_if(lines, [](const NewLine& line) { return line.count < 3; });
+  // A store that serves is not to blame for workers that have stopped.
+  const Json& workers = ListAt(outage->detail, "workers");
+  std::erase_if(lines, [&](const NewLine& line) {
+    return !workers.empty() &&
+           std::find(workers.begin(), workers.end(), line.node) == workers.end();
+  });
   if (lines.empty()) return;
   const std::string damage = NameSuspectDamage(run.history, lines, &outage->detail);
   std::string text = std::format("\nThese warnings are new since the {} at {}:\n", cause->fault,
