@@ -29,7 +29,7 @@ class WorkGate::Gated : public Generator {
     const auto operation = FaultOperation::Parse(step.op.f);
     if (step.kind == Step::Kind::kOp && operation && operation->starts) {
       if (step.time > context.time) return gen::Pending(self, step.time);
-      if (gate_->Holds(operation->fault, context.time)) {
+      if (gate_->Holds(operation->fault, ListAt(step.op.value, "nodes"), context.time)) {
         return gen::Pending(self, context.time + kBetweenLooks);
       }
     }
@@ -68,8 +68,13 @@ void WorkGate::Take(const Event& event) {
   struck_store_ = struck_store_ || nodes.empty() || !std::ranges::all_of(nodes, is_worker);
 }
 
-bool WorkGate::Holds(const std::string& fault, int64_t now) {
+bool WorkGate::Holds(const std::string& fault, const Json& nodes, int64_t now) {
   const WorkBook& book = *rules_.book;
+  // A node without effects may be a worker that starts more slowly than the first one.
+  const bool may_start = schedule_ == nullptr && book.last_fault() < 0 &&
+                         now - book.calm_since() < 3 * book.first_effect();
+  const auto is_worker = [&book](const Json& node) { return book.IsWorker(node); };
+  if (may_start && !std::ranges::all_of(nodes, is_worker)) return true;
   if (resumed_ || has_stopped_) return false;
   if (!book.calm()) return healed_ >= 0 && now - healed_ < longest_fault_;
   if (schedule_ != nullptr) {
@@ -81,7 +86,7 @@ bool WorkGate::Holds(const std::string& fault, int64_t now) {
   wait_.emplace(rules_, struck_store_ ? WorkWait::kOldJobs : WorkWait::kWorkers);
   looked_ = now;
   Look(now);
-  return !resumed_ || ends_faults_;
+  return true;
 }
 
 void WorkGate::Look(int64_t now) {

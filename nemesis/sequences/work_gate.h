@@ -29,7 +29,7 @@ class WorkGate : public std::enable_shared_from_this<WorkGate> {
   class Gated;
 
   /// Whether a fault that is due must wait.
-  bool Holds(const std::string& fault, int64_t now);
+  bool Holds(const std::string& fault, const Json& nodes, int64_t now);
   void Look(int64_t now);
 
   const WorkRules rules_;
