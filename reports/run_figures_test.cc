@@ -40,6 +40,11 @@ Json Register(const Json& holds) {
   return {{"checker", "linearizable"}, {"verdict", "valid"}, {"data", {{"holds", holds}}}};
 }
 
+TEST(MedianOf, LiesBetweenTheTwoValuesInTheMiddle) {
+  EXPECT_EQ(MedianOf({103, 73}), 88);
+  EXPECT_EQ(MedianOf({9, 1, 4}), 4);
+}
+
 TEST(RunFigures, EveryStrikeCountsAndAnOverlapIsMarked) {
   const RunFigures figures =
       FiguresOf(Results("valid", Register({"linearizable"}),

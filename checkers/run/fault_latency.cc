@@ -54,13 +54,17 @@ Json LatencyByFault(const History& history, int64_t end, const std::vector<Strik
     return std::partition_point(answers.begin(), answers.end(),
                                 [&](uint32_t i) { return history.times()[i].call < time; });
   };
-  AnswerRanges without;
+  Answers without;
   std::map<std::string, AnswerRanges> during;
   std::map<std::string, Answers::const_iterator> counted_until;
   auto well = answers.begin();  // the first answer that was called when all was well again
   for (const Strike& strike : strikes) {
     const auto begun = first_called_at(strike.begun);
-    if (well < begun) without.emplace_back(well, begun);
+    // A fault may strike at any time after its call, also at a request that is already open.
+    const int64_t asked =
+        strike.span->asked.time != kNoTime ? strike.span->asked.time : strike.begun;
+    std::copy_if(well, std::max(well, begun), std::back_inserter(without),
+                 [&](uint32_t i) { return history.times()[i].ret <= asked; });
     well = std::max(well, first_called_at(std::max(strike.well, strike.healed)));
     AnswerRanges& ranges = during[strike.span->fault];
     if (!strike.alone && ever_alone.contains(strike.span->fault)) continue;
@@ -70,10 +74,10 @@ Json LatencyByFault(const History& history, int64_t end, const std::vector<Strik
     counted = std::max(from, first_called_at(strike.stopped));
     ranges.emplace_back(from, counted);
   }
-  without.emplace_back(well, answers.end());
+  without.insert(without.end(), well, answers.end());
   Json by_fault = Json::object();
   for (const auto& [fault, ranges] : during) by_fault[fault] = PercentilesIn(history, ranges);
-  return {{"without-faults", PercentilesIn(history, without)}, {"during", std::move(by_fault)}};
+  return {{"without-faults", PercentilesIn(history, {without})}, {"during", std::move(by_fault)}};
 }
 
 }  // namespace cleave

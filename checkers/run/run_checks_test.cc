@@ -158,6 +158,15 @@ TEST(Availability, OverlappingFaultsAreNotAlone) {
             (std::vector<bool>{false, false, true}));
 }
 
+TEST(Availability, ARequestThatAFaultMayHaveMetIsNotWithoutFaults) {
+  const CheckResult result = CheckAvailability(
+      ParseNotation("p0: w1 | +9ms | p0: ok | p1: w2\nnemesis: invoke start-kill {}\np0: w3\n"
+                    "nemesis: info start-kill {}\nnemesis: info stop-kill {}\n"
+                    "+300ms | p0: ok | p1: ok"),
+      {});
+  EXPECT_EQ(result.data["latency-ms"]["without-faults"]["max"], 10.0);
+}
+
 TEST(Availability, LatencyIsMeasuredWithoutFaultsAndDuringThem) {
   const CheckResult result =
       CheckAvailability(ParseNotation("p0: w1 | +9ms | p0: ok\nnemesis: info start-kill {}\n"

@@ -12,6 +12,7 @@
 #include "harness/commands/suite/results/changes.h"
 #include "reports/frame.h"
 #include "reports/html.h"
+#include "reports/run_figures.h"
 
 namespace cleave {
 namespace {
@@ -39,7 +40,7 @@ TrendPoint Quartiles(const TestDigest& test, double RunAttempt::* figure) {
   if (values.empty()) return {};
   std::sort(values.begin(), values.end());
   const auto quartile = [&values](size_t q) { return values[(values.size() * q + 3) / 4 - 1]; };
-  return {quartile(2), quartile(1), quartile(3)};
+  return {MedianOf(values), quartile(1), quartile(3)};
 }
 
 /// The place in its run's report: "#anomaly-2", or "".
