@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/base/shell_word.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "targets/registry.h"
@@ -124,9 +125,11 @@ TestRequest ParseStoreLine(const std::string& line) {
       if (SetsUpStore(row)) known.push_back(AddOptionOfRow(&parser, row, &request)->get_name());
     }
   }
+  const auto words = SplitAsSh(line);
+  if (!words) throw UsageError("a quote is not closed");
   request = TestRequest();
   try {
-    parser.parse(line);
+    parser.parse(std::vector(words->rbegin(), words->rend()));
   } catch (const CLI::ParseError& error) {
     throw UsageError(InOwnWords(error));
   }

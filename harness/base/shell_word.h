@@ -1,7 +1,9 @@
-// Quotes a word for a shell.
+// Quotes a word for a shell, and splits a line as a shell does.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace cleave {
 
@@ -11,5 +13,8 @@ inline std::string QuotedForSh(const std::string& word) {
   for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
   return quoted + "'";
 }
+
+/// It knows quotes and backslashes, and expands nothing. Returns nothing if a quote is not closed.
+std::optional<std::vector<std::string>> SplitAsSh(const std::string& line);
 
 }  // namespace cleave
