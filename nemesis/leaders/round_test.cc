@@ -80,7 +80,7 @@ TEST(LeaderRounds, AStormOfSnapshotsOutgrowsTailsBetweenItsAbsences) {
 
 TEST(LeaderRounds, RivalsMeetOnlyEqualLogs) {
   int rounds = 0;
-  for (int place = 0; place < 200; ++place) {
+  for (int place = 0; place < 1000; ++place) {
     LeaderRound round = DrawLeaderRound({}, 3, place);
     EXPECT_EQ(DrawLeaderRound({.without = {"tail"}}, 3, place).rivals, round.rivals);
     if (!std::exchange(round.rivals, false)) continue;

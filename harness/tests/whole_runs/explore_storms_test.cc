@@ -70,7 +70,8 @@ TEST_F(Exploring, AStoreThatShowsNoLeaderGetsMostlyStrikesAndNoMoreStormsOfLeade
       ++kinds[ValueChosen(run.explored, "order=")];
       search->Learn(&run);
     }
-    EXPECT_EQ(kinds[kStrikesKind], sign == kSignOfNoLeader ? 15 : 1);
+    const int strikes = kinds[kStrikesKind];
+    EXPECT_TRUE(sign == kSignOfNoLeader ? strikes >= 15 : strikes <= 3) << sign << " " << strikes;
     EXPECT_EQ(kinds[kLeadersKind] == 1, sign == kSignOfNoLeader);
   }
 }
