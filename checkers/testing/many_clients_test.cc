@@ -120,7 +120,7 @@ TEST(ManyClients, ASetWithRemovesIsDecided) {
 
 TEST(ManyClients, AStaleReadAmongThousandsOfSessionsIsDecided) {
   const History history = HotRegister(
-      {.operations = 8000, .clients = 5, .timeout_percent = 20, .violation = true}, 0);
+      {.operations = 20'000, .clients = 10, .timeout_percent = 10, .violation = true}, 0);
   EXPECT_EQ(VerdictInFewSteps("sequential-consistency", history), Verdict::kInvalid);
   EXPECT_EQ(VerdictInFewSteps("causal-consistency", history), Verdict::kInvalid);
   EXPECT_EQ(VerdictInFewSteps("monotonic-writes", history), Verdict::kValid);
