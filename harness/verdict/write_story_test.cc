@@ -17,7 +17,7 @@ namespace {
 constexpr char kBeforeFinalReads[] = R"( | nemesis: info phase {"phase":"final"} | )";
 
 Json DetailWithStory(const History& history, CheckResult result,
-                     const KeysOnDisks& disks = KeysOnDisks("", 0, {})) {
+                     const KeysOnDisks& disks = KeysOnDisks("", 0, {}, {})) {
   std::vector<CheckResult> results = {std::move(result)};
   AddStoriesOfWrites(history, disks, &results);
   return results[0].anomalies.at(0).detail;
@@ -260,7 +260,8 @@ TEST(WriteStories, SeeNoRepeatIfTheWriteWasOverOrTheNewerValueComesBack) {
 }
 
 /// Ten writes, each with these steps on n1 before its acknowledgement.
-KeysOnDisks DisksWithSteps(const std::vector<std::pair<char, const char*>>& steps) {
+KeysOnDisks DisksWithSteps(const std::vector<std::pair<char, const char*>>& steps, int nodes = 1,
+                           const KeysOnDisks::NodesByRole& roles = {}) {
   std::ostringstream lines;
   FollowedWrites writes;
   int64_t time = 0;
@@ -271,7 +272,7 @@ KeysOnDisks DisksWithSteps(const std::vector<std::pair<char, const char*>>& step
   }
   const TemporaryDirectory run;
   run.Write("nodes/n1/keys.txt", lines.str());
-  return {run, 1, writes};
+  return {run, nodes, roles, writes};
 }
 
 TEST(WriteStories, DoNotJoinTheStepsOfTwoFiles) {
@@ -292,6 +293,15 @@ std::string DurabilityOfSteps(const std::vector<std::pair<char, const char*>>& s
 TEST(KeysOnDisks, ALogSaysNothingOfAJournalThatHidesTheKeys) {
   EXPECT_EQ(DurabilityOfSteps({{'w', "log"}, {'o', "wal"}}), "");
   EXPECT_THAT(DurabilityOfSteps({{'w', "log"}}), testing::ContainsRegex("0 of 1 node.*in `log`"));
+}
+
+TEST(KeysOnDisks, ARoleThatStoresNoKeyIsNoPartOfTheMajority) {
+  const auto warns = [](const KeysOnDisks::NodesByRole& roles) {
+    const auto result = DisksWithSteps({{'s', "wal"}}, 2, roles).Durability();
+    return result.value_or(CheckResult()).data.contains("warning");
+  };
+  EXPECT_FALSE(warns({{"server", {"n1"}}, {"coordinator", {"n2"}}}));
+  EXPECT_TRUE(warns({{"server", {"n1", "n2"}}}));
 }
 
 TEST(KeysOnDisks, WarnOfWritesThatNoMajorityHadSynced) {

@@ -2,10 +2,10 @@
 // when the child has ended.
 #include "harness/commands/suite/child_run.h"
 
-#include <re2/re2.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <csignal>
 #include <cstdlib>
 #include <thread>
@@ -119,9 +119,11 @@ void RedirectReport(const fs::path& from, const fs::path& to) {
     replace(arguments(before[i].second), arguments(after[i].second));
   }
   replace(LinkToSuite(from), LinkToSuite(to));
-  const auto logs_in = [](const fs::path& run) { return (absolute(run) / "nodes").string(); };
-  changed |=
-      RE2::GlobalReplace(&page, RE2::QuoteMeta(Escape(logs_in(from))), Escape(logs_in(to))) > 0;
+  const auto logs_in = [](const fs::path& run) {
+    return Escape((absolute(run) / "nodes").string());
+  };
+  changed = changed || page.contains(logs_in(from));
+  boost::replace_all(page, logs_in(from), logs_in(to));
   try {
     if (changed) ReplaceFile(to / "report.html", page);
   } catch (const std::runtime_error&) {

@@ -54,8 +54,7 @@ class PlannedActions : public testing::Test {
   /// The actions that a search chooses in 60 runs.
   static std::set<std::string> Explored(const std::string& words) {
     ExploreSetup setup;
-    setup.request = ParseTestLine(words);
-    setup.avoid = {"backup"};
+    setup.request = ParseTestLine(words + " --avoid backup");
     setup.plan = PlanOfRequest;
     setup.parse = [](const std::vector<std::string>& some) { return ParseTestWords(some); };
     const SearchSpace space(setup);
