@@ -218,7 +218,8 @@ void NameViolationLikeVerdict(const Judgement& judgement, RecordedRun* run) {
     Json json = ReadJson(run->directory / "test.json");
     json.update({{"violation", test.violation}, {"violation_name", name}});
     ReplaceFile(run->directory / "test.json", DumpJson(json, 2) + "\n");
-  } catch (const std::exception&) {  // the verdict does not depend on the name
+  } catch (const std::exception& error) {
+    std::cerr << "cleave: " << error.what() << "\n";  // The verdict does not depend on the name.
   }
 }
 

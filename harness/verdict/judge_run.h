@@ -6,7 +6,7 @@
 
 namespace cleave {
 
-/// Has a result if the check during the run found a violation, but the whole history is not invalid.
+/// Has a result if a check during the run found a violation, but the whole history is not invalid.
 std::optional<CheckResult> CompareWithOnline(const RunFacts& facts);
 
 /// A run that failed or was interrupted is never valid, whatever its history shows.
