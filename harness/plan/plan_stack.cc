@@ -3,6 +3,7 @@
 
 #include "checkers/promise.h"
 #include "harness/base/suggest.h"
+#include "harness/plan/play_sequences.h"
 #include "harness/record/request/run_place.h"
 #include "workloads/agreement.h"
 #include "workloads/built_in.h"
@@ -26,7 +27,7 @@ void RequireEffectsOfJobs(const Plan& plan) {
 
 void ChooseForStack(const TestRequest& request, const TargetInfo& target, TestOptions* options) {
   constexpr int64_t kLongestRoundOfStack = 900 * kSecond;
-  if (target.stack.empty() || options->sequences.empty()) return;
+  if (target.stack.empty() || !HasSequences(target, *options)) return;
   if (request.Has(&TestOptions::time_limit) || request.Has(&TestOptions::ops)) return;
   if (options->rounds == 0) options->rounds = 1;
   options->time_limit = options->rounds * kLongestRoundOfStack;

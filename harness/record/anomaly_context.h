@@ -36,7 +36,7 @@ struct AnomalyContext {
 
   Names faults = {};       // that took effect before it, such as "partition:leader"
   Names ingredients = {};  // of the storms among them, such as "pause"
-  /// At most three of the faults, which its evidence points to. Not set if none stands out. An admin
+  /// At most three faults, which its evidence points to. Not set if none stands out. An admin
   /// operation is near a moment only if no other fault has struck by then.
   Names near = {};
   /// The kinds and features of the workload api that each affected scope has got. If no scope is

@@ -48,7 +48,8 @@ bool BrokeOff(const TestRecord& test) { return test.interrupted || !test.error.e
 
 RulesOfEnd RulesOfEndOf(const RunFacts& facts) {
   const bool fresh = PromisesFreshReads(facts.judges);
-  const int64_t lag = std::max(kLongestLag, facts.test.options.recovery_time);
+  const bool may_lag = !fresh || !facts.run.history.course().faults.empty();
+  const int64_t lag = std::max(kLongestLag, may_lag ? facts.test.options.recovery_time : 0);
   return {.form = DataFormOf(facts.run),
           .later = fresh ? LaterWrites::kByTime : LaterWrites::kThatSawIt,
           .converges = OnlyConverges(facts.judges.promise),

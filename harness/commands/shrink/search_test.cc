@@ -164,11 +164,14 @@ TEST(ShrinkSearch, AStormOfLeadersLosesTheRoundsThatDoNotMatter) {
 }
 
 TEST(ShrinkSearch, AShortStormThatMissesOnceIsStillTaken) {
+  const Original run = StormyRun();
+  const int64_t short_time = LastRounds(run, run.recorded).at(0).time;
   int short_runs = 0;
   ModelTrials trials(1, [&](const Scenario& s) {
-    return HasStorm(s) && s.time >= 5 * kSecond && (s.time > 5 * kSecond || ++short_runs > 1);
+    return HasStorm(s) && s.time >= short_time && (s.time > short_time || ++short_runs > 1);
   });
-  EXPECT_EQ(ShrinkWhole(StormyRun(), trials, {4}).steps.at(0).scenario.time, 5 * kSecond);
+  EXPECT_EQ(ShrinkWhole(run, trials, {4}).steps.at(0).scenario.time, short_time);
+  EXPECT_GT(short_runs, 1);
 }
 
 TEST(ShrinkSearch, TwoChangesOfLeaderReplaceAStormThatFailsOnlyIfItIsLong) {
@@ -200,8 +203,9 @@ TEST(ShrinkSearch, AStormBecomesOnlyAFaultThatItContains) {
     run.recorded.schedule.faults[0].value["without"] = without;
     return StepsInWords(ShrinkWhole(run, trials, {4}).steps.back().scenario)[0];
   };
-  EXPECT_EQ(first_step(Json::array({"kill"}), "partition"), "at 1 s: partition leader");
-  EXPECT_EQ(first_step(Json::array(), "kill"), "at 1 s: kill leader");
+  EXPECT_EQ(first_step(Json::array({"kill"}), "partition"),
+            "after 20 ok operations: partition leader");
+  EXPECT_TRUE(first_step(Json::array(), "kill").ends_with("kill leader"));
   EXPECT_TRUE(first_step(Json::array({"kill"}), "kill").contains("storm"));
 }
 

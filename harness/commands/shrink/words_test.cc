@@ -17,11 +17,8 @@ namespace {
 
 TEST(ShrinkWords, EachRemainingRoundOfAStormSaysWhatItDoes) {
   for (int seed = 1; seed <= 50; ++seed) {
-    const Json value = {{"shape", "leaders"},
-                        {"seed", seed},
-                        {"wide", true},
-                        {"rounds", {4, 9}},
-                        {"without", {"delay"}}};
+    const Json value = {
+        {"shape", "leaders"}, {"seed", seed}, {"rounds", {4, 9}}, {"without", {"delay"}}};
     Scenario scenario;
     scenario.schedule = {3,
                          {{kSecond, "start-storm", value}, {2 * kSecond, "stop-storm", nullptr}}};
@@ -30,8 +27,9 @@ TEST(ShrinkWords, EachRemainingRoundOfAStormSaysWhatItDoes) {
     EXPECT_EQ(steps[0],
               "at 1 s: storm of leaders without delay, which changes the leader once for each "
               "node, and then repeats 2 rounds");
-    EXPECT_THAT(steps[2], testing::StartsWith("in round 9: The node that is cut off"));
     const LeaderRound round = DrawLeaderRound(ReadLeaderStorm(value), 3, 4);
+    if (round.order) continue;  // The next test has these.
+    EXPECT_THAT(steps[2], testing::StartsWith("in round 9: The node that is cut off"));
     const auto says = [&](const std::string& words) { return steps[2].contains(words); };
     EXPECT_EQ(says("gets " + std::to_string(round.tail) + " write"), round.tail > 0);
     EXPECT_EQ(says("stays away"), !round.returns);

@@ -9,6 +9,7 @@
 #include "harness/history/checks.h"
 #include "harness/history/reading/history_editor.h"
 #include "reports/screen/summary.h"
+#include "workloads/own/workload_file.h"
 
 namespace cleave {
 namespace {

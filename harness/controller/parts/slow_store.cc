@@ -1,10 +1,11 @@
-// Ends a run of a search once its store has failed over slowly. A run in faster time gets many times
-// as many elections into the rest of its time.
+// Ends a run of a search once its store has failed over slowly. A run in faster time gets many
+// times as many elections into the rest of its time.
 #include "harness/record/slow_store.h"
 
 #include "harness/controller/parts/parts.h"
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan_clocks.h"
+#include "harness/run/faults/nodes_time.h"
 
 namespace cleave {
 

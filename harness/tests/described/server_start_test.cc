@@ -36,11 +36,12 @@ TEST_F(DescribedStartEndToEnd, EachStartHasAnEmptyTmpAndIsFollowedByItsCommand) 
   const std::string schedule = directory_.Write("kill.json", R"({"faults": [
       {"at": 0, "f": "start-kill", "value": {"nodes": ["n2"]}},
       {"after": {"ms": 1}, "f": "stop-kill"}]})");
-  const ProgramResult result = Run(R"({"private_tmp": true, "start": ["sh", "-c",
+  const ProgramResult result =
+      Run(R"({"private_tmp": true, "start": ["sh", "-c",
       "mkdir /tmp/cleave-same-name && test -e {dir}/client.sh && touch up && exec sleep 1000"],
       "up": ["test", "-e", "{data}/up"], "probe_timeout": "5s",
       "after_start": ["sh", "-c", "rm {data}/up && echo {node}"]})",
-                                   "--rate 20 --time-limit 2s --schedule " + schedule);
+          "--rate 20 --time-limit 2s --recovery-time 10s --schedule " + schedule);
   EXPECT_THAT(result.output, testing::HasSubstr("every node served again")) << result.output;
   EXPECT_EQ(Shell("cat latest/nodes/n?/after_start.log"), "n1\nn2\nn2\n");
   EXPECT_FALSE(std::filesystem::exists("/tmp/cleave-same-name"));

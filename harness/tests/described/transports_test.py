@@ -129,7 +129,7 @@ class Grpc(ConnectedCase):
         self.assertEqual(len(server.saw), len(set(server.saw)))
         errors = json.dumps([event["error"] for event in self.events()
                              if (event["f"], event["type"]) == ("add", "info")])
-        for error in "REFUSED_STREAM", "timeout", "one whole message", "status-unavailable":
+        for error in "REFUSED_STREAM", "timeout", "more than one message", "status-unavailable":
             self.assertIn(error, errors)
 
 

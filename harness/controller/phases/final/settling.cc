@@ -7,6 +7,7 @@
 #include "harness/history/convergence.h"
 #include "harness/history/settled_reads.h"
 #include "harness/run/clients/answers.h"
+#include "harness/run/faults/first_fault.h"
 #include "harness/run/sleep.h"
 
 namespace cleave {
@@ -115,7 +116,8 @@ asio::awaitable<std::vector<OpenRead>> SettleFinalReads(const LastPhase& phase,
   std::vector<OpenRead> reads;
   for (Op& read : phase.table.TakeOpenReads(all)) reads.push_back({std::move(read)});
   AgreementWait wait = {std::move(nodes)};
-  wait.patience = std::max(kLongestLag, phase.recovery.limit);
+  const bool may_lag = !phase.fresh_reads || FirstFault::HasBegun();
+  wait.patience = std::max(kLongestLag, may_lag ? phase.recovery.limit : 0);
   const bool fresh = phase.fresh_reads || phase.workload.target_reads_fresh;
   wait.patience_if_equal = fresh ? kLongestLag : wait.patience;
   reads = co_await AwaitAgreement(phase, wait, reads);
