@@ -38,8 +38,8 @@ asio::awaitable<void> RunningTest::CheckOnline() {
   const int64_t timeout = std::clamp(age / kChecksShare, kShortestCheck, kLongestCheck);
   VerdictSoFar found;
   try {
-    found = co_await setup_.online(journal_.bytes(),
-                                   std::chrono::milliseconds(timeout / kMillisecond));
+    found =
+        co_await setup_.online(journal_.bytes(), std::chrono::milliseconds(timeout / kMillisecond));
   } catch (const std::exception& error) {
     Log(std::string("not judged during the run: ") + error.what());  // The verdict will say why.
   }
