@@ -6,6 +6,7 @@
 #include "harness/base/shell_word.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
+#include "targets/redis/redis_target.h"
 #include "targets/registry.h"
 
 namespace cleave {
@@ -119,9 +120,16 @@ TestRequest ParseStoreLine(const std::string& line) {
   thread_local TestRequest request;
   thread_local CLI::App parser;
   thread_local std::vector<std::string> known;
+  static const std::vector<TestOption> rows = [] {
+    std::vector<TestOption> all = TestOptionsWithTargets();
+    const TargetInfo only_in_stacks = LoneRedisTarget();
+    for (const TargetFlag& flag : only_in_stacks.flags)
+      AddTargetFlag(only_in_stacks.name, flag, &all);
+    return all;
+  }();
   if (known.empty()) {
     parser.allow_extras()->set_help_flag();
-    for (const TestOption& row : TestOptionsWithTargets()) {
+    for (const TestOption& row : rows) {
       if (SetsUpStore(row)) known.push_back(AddOptionOfRow(&parser, row, &request)->get_name());
     }
   }

@@ -5,5 +5,7 @@ namespace cleave {
 
 /// A mark with "failover-ms". The run has ended early, because its search wants faster time.
 inline constexpr char kSlowStoreMark[] = "slow-store";
+/// Such a run has this among what it has covered.
+inline constexpr char kSignOfSlowStore[] = "sign=slow-store";
 
 }  // namespace cleave

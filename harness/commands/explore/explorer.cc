@@ -9,6 +9,7 @@
 #include "harness/commands/explore/observe.h"
 #include "harness/commands/explore/trial.h"
 #include "harness/commands/suite/results/refused_workload.h"
+#include "harness/record/slow_store.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/move_strikes.h"
@@ -122,6 +123,10 @@ class Explorer : public RunSearch {
     // A run that has only measured the store gives its turn to one in faster time.
     const bool measured = std::ranges::contains(run->explored.covered, kSignOfSlowStore) &&
                           run->status != RunStatus::kFailed;
+    if (measured && tonight_.all.seconds == 0) {  // The search stops its other runs too.
+      tonight_.all = {};
+      return tonight_.choices.clear();
+    }
     if (measured || DropRefusedChoice(*run)) return CountTrial(run->explored, &tonight_, -1);
     CountOutcome(*run, &tonight_);
     go_on_ = go_on_ || run->first.judgement.verdict == Verdict::kInvalid;

@@ -43,8 +43,6 @@ inline constexpr char kAimAtRequests[] = "aim=requests";
 inline constexpr char kSignOfLeader[] = "sign=leader", kSignOfNoLeader[] = "sign=no-leader";
 /// A write was acknowledged before a majority had synced it.
 inline constexpr char kSignOfLateSync[] = "sign=late-sync";
-/// The run has ended early, because its store takes seconds to fail over.
-inline constexpr char kSignOfSlowStore[] = "sign=slow-store";
 
 /// The workloads that suit a run: see WorkloadTraits.
 enum class WorkloadClass {

@@ -6,11 +6,11 @@
 
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
-#include "harness/commands/explore/kinds.h"
 #include "harness/commands/suite/results/standstill.h"
 #include "harness/commands/suite/run_files.h"
 #include "harness/commands/suite/spare_cores.h"
 #include "harness/record/recorded_assertion.h"
+#include "harness/record/slow_store.h"
 
 namespace cleave {
 namespace {

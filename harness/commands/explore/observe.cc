@@ -13,6 +13,7 @@
 #include "harness/record/recorded_assertion.h"
 #include "harness/record/results.h"
 #include "harness/record/run_effort.h"
+#include "harness/record/slow_store.h"
 #include "nemesis/registry.h"
 #include "nemesis/sequences/move_strikes.h"
 #include "nemesis/sequences/sequences.h"

@@ -20,6 +20,7 @@
 #include "harness/commands/suite/stopwatch.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/run_directory.h"
+#include "harness/record/slow_store.h"
 
 namespace cleave {
 namespace {
@@ -103,7 +104,7 @@ class NightRunner {
       interrupted_ |= options_.should_stop && options_.should_stop();
       if (interrupted_ || (SecondsLeft() <= 0 && !LetsRunsFinish())) pool_.Stop();
       if (MustClearForRepeat()) {
-        cleared_for_repeat_ = true;
+        begins_anew_ = true;
         pool_.Stop();
       }
       StartJobs();
@@ -144,7 +145,7 @@ class NightRunner {
     search_ = std::make_unique<ExploreQueue>(suite_, test, share, options_.earlier, &night_);
     do {
       Guarded([this] { RunJobs(); });
-    } while (std::exchange(cleared_for_repeat_, false) && !Halted());
+    } while (std::exchange(begins_anew_, false) && !Halted());
     night_.tests[test].explore.finished = !Halted();
     search_.reset();
   }
@@ -284,6 +285,13 @@ class NightRunner {
     unpublished_ = true;
     if (search_ && !job.queued.repeats) spare_.Take(run);
     if (search_) search_->Finished(place, job.queued.repeats.has_value());
+    // The others would only measure the store again.
+    const auto measures = [](const Job& other) { return other.queued.explored.ends_if_slow; };
+    if (std::ranges::contains(run.explored.covered, kSignOfSlowStore) &&
+        std::ranges::all_of(jobs_, measures)) {
+      begins_anew_ = true;
+      pool_.Stop();
+    }
     directory_.Append(night_.runs[place]);
     if (!search_) queue_.Finished(job.queued.test, run, place);
     if (options_.on_result) options_.on_result(job.queued.test, run);
@@ -328,7 +336,7 @@ class NightRunner {
   std::unique_ptr<ExploreQueue> search_;  // takes the place of `queue_`
   Stopwatch age_, published_;
   SpareCores spare_;
-  bool unpublished_ = false, interrupted_ = false, cleared_for_repeat_ = false;
+  bool unpublished_ = false, interrupted_ = false, begins_anew_ = false;
   std::list<Job> jobs_;
   RunPool pool_;
 };

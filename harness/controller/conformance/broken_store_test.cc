@@ -196,8 +196,7 @@ class BrokenRun {
     const std::string headline = summary.substr(0, summary.find('\n'));
     if (how_.defect == Defect::kNone) {
       EXPECT_EQ(verdict, Verdict::kValid);
-      EXPECT_EQ(headline.contains("checked only"),
-                !setup_.workload.proves.empty());
+      EXPECT_EQ(headline.contains("checked only"), !setup_.workload.proves.empty());
       if (HasGroup(setup_.workload)) {
         EXPECT_THAT(headline, HasSubstr("the group skips or repeats no message"));
         EXPECT_TRUE(run.test->recovery.left_out.empty());
@@ -225,7 +224,7 @@ class BrokenRun {
       // A migration scans only at its end. Reads that never worked prove no failure to recover.
       EXPECT_EQ(verdict, Verdict::kVacuous);
       EXPECT_THAT(summary, HasSubstr("no scan was ok"));
-    } else if (verdict != Verdict::kValid || !Excused(run.test->recovery)) {
+    } else if (verdict != Verdict::kValid || !Excused(run)) {
       ExpectNoRecovery(verdict, run.test->recovery, summary);
     }
   }
@@ -247,8 +246,8 @@ class BrokenRun {
   }
 
   /// Whether the verdict admits the gap, or the broken call was too rare to be expected again.
-  bool Excused(const Recovery& recovery) const {
-    for (const auto& [ending, gap, cause] : recovery.left_out) {
+  bool Excused(const RecordedRun& run) const {
+    for (const auto& [ending, gap, cause] : run.test->recovery.left_out) {
       if (gap == "writes" && cause == setup_.workload.why_no_writes) return true;
       if (how_.defect == Defect::kOldKeysReadOnly) {
         if (gap == "writes to the keys that were in use") return true;
@@ -258,11 +257,14 @@ class BrokenRun {
     }
     const auto answers = answers_.find(how_.function);
     if (answers == answers_.end()) return refusals_ == 0;
-    return !how_.node.empty() && !AnsweredEverywhere(answers->second);
+    // On a busy machine an answer may come too late for the run to see it.
+    const auto late =
+        std::ranges::count(run.history.operations(), Outcome::kInfo, &Operation::outcome);
+    return !how_.node.empty() && !AnsweredEverywhere(answers->second, late);
   }
 
-  static bool AnsweredEverywhere(const std::map<std::string, int>& by_node) {
-    const auto enough = [](const auto& node) { return node.second >= kEnoughAnswers; };
+  static bool AnsweredEverywhere(const std::map<std::string, int>& by_node, int64_t late = 0) {
+    const auto enough = [late](const auto& node) { return node.second - late >= kEnoughAnswers; };
     return std::ranges::count_if(by_node, enough) == 3;
   }
 

@@ -13,11 +13,15 @@ void SetUpSlowStore(const LiveRun& run) {
   if (!run.plan.ends_if_slow || !WhyNoFasterTime(run.plan).empty()) return;
   const auto look = [&run, done = false](const Event&) mutable {
     const StoreTimeouts& timeouts = run.nemesis.context().timeouts;
-    if (!timeouts.ElectsSlowly() || std::exchange(done, true)) return;
+    constexpr int64_t kSlowerThanAnyBusyMachine = 8 * kSecond;
+    const bool is_slow = timeouts.ElectsSlowly() ||
+                         (timeouts.Elects() && timeouts.Failover() > kSlowerThanAnyBusyMachine);
+    if (!is_slow || std::exchange(done, true)) return;
     if (!WhyMachineLacks(kClocksMechanism).empty()) return;
     // Later, because the runner is still recording this event.
     asio::post(run.io, [&run, ms = timeouts.Failover() / kMillisecond] {
       run.setup.mark(kSlowStoreMark, {{"failover-ms", ms}});
+      run.setup.search_ends = std::chrono::steady_clock::now();
     });
   };
   run.setup.parts.push_back(PartOf({.take = look}));

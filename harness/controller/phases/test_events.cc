@@ -5,7 +5,6 @@
 #include "harness/controller/parts/runner_limits.h"
 #include "harness/controller/phases/test_state.h"
 #include "harness/history/work_marks.h"
-#include "harness/record/slow_store.h"
 #include "harness/record/standstill.h"
 #include "harness/run/clients/workload_client.h"
 
@@ -141,7 +140,6 @@ int64_t RunningTest::Mark(const std::string& what, Json value) {
     stood_still_ = event.value.contains("workers");
     StopSoon(kMain);  // A restart could cure it.
   }
-  if (what == kSlowStoreMark) StopSoon(kMain);
   if (what != kViolationMark) return event.time;
   Violated("the first violation: " + event.value.value("what", ""));
   StopFor(event.value.value("anomaly", ""));

@@ -157,10 +157,8 @@ struct PlainRun {
 };
 
 void ExpectLatency(const PlainRun& run, const LatencyFigures& figures,
-                   const std::function<bool(int64_t call)>& when) {
-  const auto chosen = [&](const Call& c) {
-    return c.answer() && c.call <= run.end && when(c.call);
-  };
+                   const std::function<bool(const Call&)>& when) {
+  const auto chosen = [&](const Call& c) { return c.answer() && c.call <= run.end && when(c); };
   EXPECT_EQ(figures.median, run.Latency(50, chosen));
   EXPECT_EQ(figures.slowest, run.Latency(99, chosen));
 }
@@ -180,16 +178,16 @@ void ExpectFaults(const PlainRun& run, const RunFigures& figures) {
     for (const auto& [from, to] : run.Silences(fault.begun, until))
       longest = std::max(longest, to - from);
     EXPECT_EQ(strike.unserved, longest);
-    ExpectLatency(run, kind.latency, [&](int64_t call) {
+    ExpectLatency(run, kind.latency, [&](const Call& c) {
       return std::ranges::any_of(run.faults, [&](const Fault& f) {
-        return f.name == fault.name && f.begun <= call && call < f.healed &&
+        return f.name == fault.name && f.begun <= c.call && c.call < f.healed &&
                (run.Alone(f) || std::ranges::none_of(kind.strikes, &StrikeFigures::alone));
       });
     });
   }
-  ExpectLatency(run, figures.latency, [&](int64_t call) {
+  ExpectLatency(run, figures.latency, [&](const Call& c) {
     return std::ranges::none_of(run.faults,
-                                [&](auto& f) { return f.begun <= call && call < run.Well(f); });
+                                [&](auto& f) { return f.begun < c.ret && c.call < run.Well(f); });
   });
 }
 
