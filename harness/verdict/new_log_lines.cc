@@ -117,6 +117,7 @@ std::string NameSuspectDamage(const History& history, const std::vector<NewLine>
 
 void QuoteNewLines(const RecordedRun& run, Anomaly* outage) {
   constexpr size_t kMostLines = 3, kLongestLine = 300;
+  if (outage->detail.contains("failed-starts")) return;  // Its crash says more.
   const std::vector<FaultSpan>& faults = run.history.course().faults;
   const FaultSpan* cause =
       FaultThatEndedService(run.history, TextAt(outage->detail, "node"), kNever);

@@ -3,6 +3,7 @@ import json
 import shutil
 import subprocess
 import sys
+import time
 
 from applications_test import BROKER, CALM, Stack, program, workers
 
@@ -84,7 +85,7 @@ class Client:
     def write(self, key, value):
         log = pathlib.Path(sys.argv[1])
         while "end" not in log.read_text(): time.sleep(1)
-        assert time.time() > log.stat().st_mtime + 150
+        assert time.time() > log.stat().st_mtime > float(sys.argv[2]) + 150
         self.values[key] = value
     def read(self, key, _): return self.values.get(key)
     values = {}
@@ -103,7 +104,7 @@ class Timed(Case):
         return {"name": "timers", "nodes": 1, "start": start,
                 "ready": ["grep", "-q", "up", "{logs}/server.log"],
                 "offers": {"register": ["read", "write"]},
-                "client": [sys.executable, "client.py", "{logs}/server.log"]}
+                "client": [sys.executable, "client.py", "{logs}/server.log", str(time.time())]}
 
     def agrees(self, source):
         build, start, text = TIMERS[source]
