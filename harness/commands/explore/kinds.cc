@@ -125,7 +125,8 @@ const RunKind& RunKindNamed(const std::string& name) {
        .nodes = {3, 3, 3, 3, 5},
        .rates = {100, 100, 100, 300},
        .clients = {10, 5},
-       .timeouts = {"2s", "500ms", "500ms"}},
+       .timeouts = {"2s", "500ms", "500ms"},
+       .loads = {kSteadyLoad, kSteadyLoad, kSteadyLoad, kSteadyLoad, kBurstLoad, kBallastLoad}},
       // On a single node no other one makes up for a loss, and every strike tests the recovery. An
       // idle store shows the damage that its next write would repair. Only a transaction can be
       // torn between its parts.
