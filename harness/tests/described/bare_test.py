@@ -42,7 +42,7 @@ class BareCase(Case):
             {"after": {"ok": 60}, "f": f"start-{fault}", "value": value},
             {"after": {"ms": 150}, "f": f"stop-{fault}"}]})
         return self.run_store(code, store, "--schedule", schedule, "--rate", "100", "--ops", "400",
-                              "--concurrency", "6", *arguments)
+                              "--concurrency", "6", "--recovery-time", "20s", *arguments)
 
     def values(self, name):
         return [event["value"] for event in self.events()
