@@ -29,7 +29,8 @@ asio::awaitable<void> LeaderScript::PlayInDrawnOrder() {
   }
   if (order.moment == FaultOrder::kAfterCut && order.left_out != FaultOrder::kLeader) {
     Tell("all links stayed closed until the followers missed their leader");
-    co_await work_.Wait(timeout_ * random_.Between(10, 20) / 10);
+    // The timeout is only an estimate from below, so this lasts as long as a whole election.
+    co_await work_.Wait(timeout_ * random_.Between(17, 25) / 10);
   }
 
   // Nodes outside all parties have seen nothing of the election, so they come after the others.
